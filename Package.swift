@@ -14,7 +14,7 @@ let strict: [SwiftSetting] = [
     .treatAllWarnings(as: .error, inDebug),
 ]
 
-/// `AM_TESTS=AMWebTests,amtool` leaves only these targets and what they depend on, which saves most of a build.
+/// `AM_TESTS=AMWebTests,amtool` keeps only these targets and their dependencies, which saves most build time.
 let chosen = Context.environment["AM_TESTS"]?.split(separator: ",").map(String.init)
 
 /// The files that have only short tests. Set by scripts/test-long.sh, and nil in any other build.
@@ -34,11 +34,12 @@ func tests(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
     .testTarget(name: name, dependencies: dependencies + ["AMTesting"], swiftSettings: strict)
 }
 
-/// Swift Testing has no static library. To optimise tests takes far longer than it saves when they run.
+/// Swift Testing has no static library. Optimising tests takes far more time than it saves when they run.
 let longTestSettings = strict + [.unsafeFlags(["-no-static-stdlib", "-Onone"])]
 
-/// The tests of a module that has long ones. For `make test-long` they are a library of the program `LongTests`,
-/// because a test target cannot be built with the release's options and so could not share its objects.
+/// The test target of a module that has long tests. For `make test-long` it is built as a library of the
+/// program `LongTests`, because a test target cannot use the release options and so could not reuse the
+/// release's object files.
 func engineTests(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
     guard let longTestsExclude else { return tests(name, dependencies) }
     let folder = "Tests/\(name)/"
@@ -81,7 +82,7 @@ let systemLibraries: [Target] = [
     .target(name: "CWebUI", exclude: ["ui", "types", "files.inc"], cSettings: strictC),
 ]
 
-/// Modules of values, which open no socket.
+/// Modules that open no sockets.
 let valueModules: [Target] = [
     module("AMBytes", ["CCrypto", "CCrypt", "CZlib"]),
     module("AMText", ["CArguments", "CRE2"]),
@@ -195,7 +196,7 @@ let allTargets = systemLibraries + valueModules + networkModules + optionalTarge
 let targets = chosen.map { needed(for: $0, among: allTargets) } ?? allTargets
 let names = Set(targets.map(\.name))
 
-/// Each by the target that it is made of.
+/// The products, keyed by the name of their target.
 let products: KeyValuePairs<String, Product> = [
     "AMServer": .executable(name: "amserver", targets: ["AMServer"]),
     "amtool": .executable(name: "amtool", targets: ["amtool"]),
@@ -205,7 +206,7 @@ let products: KeyValuePairs<String, Product> = [
 let package = Package(
     name: "AMServer",
     products: products.filter { names.contains($0.key) }.map(\.value),
-    // The list does not depend on AM_TESTS: SwiftPM deletes the checkout of a package that leaves it.
+    // This list must not depend on AM_TESTS: SwiftPM deletes the checkout of a package that is not listed.
     dependencies: [
         .package(url: "https://github.com/apple/swift-nio.git", from: "2.101.2"),
         .package(url: "https://github.com/apple/swift-nio-http2.git", from: "1.46.0"),

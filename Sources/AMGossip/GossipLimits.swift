@@ -1,6 +1,6 @@
 /// Limits for what this module accepts from peers and what it stores. Those marked AMServer do not exist in
 /// memberlist.
-/// Source: memberlist net.go, util.go, label.go, state.go; those of version 0.6 where they differ.
+/// Source: memberlist net.go, util.go, label.go, state.go; version 0.6 where versions differ.
 package enum GossipLimits {
     /// Parts of one compound message.
     package static let compoundParts = 255
@@ -8,10 +8,10 @@ package enum GossipLimits {
     package static let label = 255
     /// Bytes of a node's metadata.
     package static let metadata = 512
-    /// Bytes of a name. AMServer: with this limit an alive message fits into a packet behind the longest
-    /// label.
+    /// Bytes of a node name. AMServer: with this limit, an alive message fits into a packet even with the
+    /// longest label.
     package static let name = 384
-    /// Bytes of a list of versions. AMServer: six are known.
+    /// Bytes of a version list. AMServer: the protocol defines only six.
     package static let versions = 32
     /// Bytes of a datagram.
     package static let datagram = 65536
@@ -21,20 +21,20 @@ package enum GossipLimits {
     package static let depth = 8
     /// Bytes of a stream, compressed or not. AMServer.
     package static let stream = 128 << 20
-    /// Bytes of the user's state in a push/pull. AMServer: version 0.6 takes 20 MiB, and 0.5, to which
-    /// Alertmanager 0.35 has returned, any size.
+    /// Bytes of the application state in a push/pull. AMServer: memberlist 0.6 accepts 20 MiB, and 0.5, to
+    /// which Alertmanager 0.35 has returned, accepts any size.
     package static let userState = 100 << 20
-    /// Bytes of a user's message on a stream.
+    /// Bytes of an application message on a stream.
     package static let userMessage = 20 << 20
     /// Nodes that one push/pull may list.
     package static let listedNodes = 1 << 20
     /// Nodes that this node knows, dead ones included. AMServer.
     package static let knownNodes = 16384
-    /// Push/pulls of other nodes that wait for an answer. Any more are closed without one.
+    /// Incoming push/pulls that wait for a response. Further streams are closed without a response.
     package static let pushPulls = 127
-    /// Pings for other nodes that are under way. AMServer.
+    /// Pings in flight on behalf of other nodes. AMServer.
     package static let relays = 1024
-    /// Names that are checked at the same time, and stored addresses that nodes have left. AMServer.
+    /// Concurrent name checks, and remembered former addresses of nodes. AMServer.
     package static let nameChecks = 64
     package static let formerAddresses = 64
     /// User messages that wait for gossip. If there are more, those sent most often are dropped at once.

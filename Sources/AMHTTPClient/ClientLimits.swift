@@ -2,40 +2,43 @@ package import AMText
 
 /// The limits of the HTTP client.
 package struct ClientLimits: Sendable {
-    /// Requests in progress to one host, which their owners divide; see `FairQueue`.
+    /// The requests in flight to one host, divided evenly among their owners; see `FairQueue`.
     package var perHost = 64
-    /// How long a request waits for that share before it starts beyond it. A quick host responds to the
-    /// engine's 256 attempts in this time, so it needs no further connections. With a longer wait, a host that
-    /// responds in 0.1 s would get only 640 requests a second.
+    /// How long a request waits for its owner's share of `perHost` before it starts anyway. A fast host
+    /// responds to the engine's 256 attempts within this time, so it needs no further connections. With a
+    /// longer wait, a host that responds in 0.1 s would get only 640 requests a second.
     package var patience = GoDuration.milliseconds(50)
-    /// Requests in progress to all hosts. A quarter of them are kept for owners with nothing under way.
+    /// The requests in flight to all hosts. A quarter is reserved for owners with no request in flight.
     package var total = 2_048
-    /// TLS handshakes at a time with one host, and with all hosts; see `HandshakeQueue`.
+    /// Concurrent TLS handshakes with one host, and with all hosts; see `HandshakeQueue`.
     package var handshakesPerHost = 8
     package var handshakes = 64
-    /// How long an unfinished handshake counts against these.
+    /// How long an unfinished handshake counts against the handshake limits.
     package var handshakePatience = GoDuration.milliseconds(20)
-    /// The longest time for a handshake. Source: prometheus/common config, TLSHandshakeTimeout.
+    /// The timeout for a TLS handshake. Source: prometheus/common config, TLSHandshakeTimeout.
     package var handshakeMilliseconds = 10_000
-    /// How long a request must be unanswered before a newer one may take its place; see `FairQueue.displace`.
+    /// How long a request must be without a response before a newer one may evict it; see
+    /// `FairQueue.displace`.
     package var hungAfter = GoDuration.seconds(10)
-    /// Waiting requests in all. One more fails at once, unless its owner has fewer than `perHost` of them.
+    /// The total of queued requests. Beyond it, a request fails at once unless its owner has fewer than
+    /// `perHost` queued.
     package var waiting = 100_000
     /// Unused connections that are kept open.
     package var idleConnections = 256
-    /// How long a connection may be unused and still be reused. Unit: seconds.
+    /// How long a connection may be idle and still be reused.
     package var idleSeconds = 300
-    /// The longest time to connect, the TLS handshake included. Unit: seconds.
+    /// The timeout for connecting, including the TLS handshake.
     package var connectSeconds = 30
-    /// The longest wait for a file with a secret or a certificate. Unit: milliseconds.
+    /// The timeout for reading a file with a secret or a certificate.
     package var fileMilliseconds = SecretFiles.longestWait
-    /// The longest response header. Unit: bytes.
+    /// The maximum size of a response header.
     package var headerBytes = 262_144
-    /// How much of a body beyond the kept part is read before the connection is closed. Unit: bytes.
+    /// How much of a body is read and discarded beyond the part that is kept, before the connection is
+    /// closed.
     package var drainedBytes = 262_144
     /// Unused transfer handles that are kept.
     package var idleHandles = 512
-    /// Sets of options that are kept with their handles.
+    /// The number of cached `ClientProfile`s.
     package var profiles = 512
 
     package init() {}

@@ -11,14 +11,14 @@ final class ClientProfile {
     private(set) var fields: [HTTPFields.Field] = []
     private(set) var connectLines: [String] = []
     private(set) var material = TLSMaterial()
-    /// The authorities of `material` or of the system, once a request has needed them.
+    /// The CAs of `material` or of the system, once a request has needed them.
     var trusted: TrustStore?
-    /// The first counts changes of `authorization`, `fields` and `connectLines`, the second those of
-    /// `material`.
+    /// `headerGeneration` counts changes of `authorization`, `fields` and `connectLines`.
+    /// `materialGeneration` counts changes of `material`.
     private(set) var headerGeneration = 0
     private(set) var materialGeneration = 0
-    /// A hash of all that a connection over TLS depends on, apart from its host. Only profiles with equal keys share
-    /// connections, which those with different tokens or headers still do.
+    /// A hash of everything that a TLS connection depends on, apart from its host. Only profiles with equal
+    /// keys share connections. Tokens and request headers are not part of the key.
     private(set) var connectionKey: Int = 0
     /// Unused handles that are set up for these options.
     var idle: [Transfer] = []
@@ -27,7 +27,7 @@ final class ClientProfile {
 
     /// The files that a request needs.
     let paths: [String]
-    /// What they held for the last request.
+    /// The contents of `paths` at the last request.
     private var lastFiles: FileContents?
 
     init(_ options: HTTPClientOptions, environment: [String: String]) {
@@ -36,11 +36,12 @@ final class ClientProfile {
         paths = options.paths
     }
 
-    /// Whether a certificate is checked against the system's authorities.
+    /// Whether a certificate is checked against the system's CAs.
     var needsRoots: Bool { options.tls.ca == nil && !options.tls.insecureSkipVerify }
 
-    /// Takes the current contents of `paths`. To be called before each request. If they have not changed, the
-    /// request gets the profile's copy, so that a thousand requests do not hold a thousand bundles.
+    /// Updates the profile from the current contents of `paths`. Call it before each request. If nothing has
+    /// changed, `files` is replaced by the profile's copy, so that a thousand requests do not hold a thousand
+    /// CA bundles.
     func refresh(_ files: inout FileContents) {
         if let lastFiles, lastFiles == files {
             files = lastFiles

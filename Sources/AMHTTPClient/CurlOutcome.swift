@@ -2,15 +2,15 @@ import AMBytes
 import AMSystem
 import CCurl
 
-/// How libcurl reports a failed transfer, with the translation into Go's error texts. A value, so that tests
-/// need no connection.
+/// How libcurl reports a failed transfer, with the translation into Go's error messages. A value, so that
+/// tests need no connection.
 struct CurlOutcome {
     var code: CURLcode
-    /// libcurl's error text.
+    /// libcurl's error message.
     var detail = ""
-    /// The system's error number behind the failure; 0: unknown.
+    /// The `errno` behind the failure, or 0 if unknown.
     var systemError: Int32 = 0
-    /// OpenSSL's result for the certificate chain; 0: valid.
+    /// OpenSSL's verification result for the certificate chain; 0 means valid.
     var result = 0
     /// The addresses of both ends, `ip:port`; empty if unknown.
     var local = ""
@@ -23,7 +23,7 @@ struct CurlOutcome {
     /// The certificate's names as OpenSSL lists them: `DNS:a.test, IP Address:127.0.0.1`.
     var certificateNames = ""
     var proxy: TargetURL?
-    /// The proxy's status for CONNECT; 0: none.
+    /// The proxy's status for CONNECT, or 0 if there is none.
     var connectStatus = 0
     /// Whether the connection was established before the TLS handshake.
     var isConnected = false
@@ -40,7 +40,7 @@ struct CurlOutcome {
         }
     }
 
-    /// The error text as Go writes it. Source: Go net OpError, net/http transport.go, crypto/tls,
+    /// The error message as Go writes it. Source: Go net OpError, net/http transport.go, crypto/tls,
     /// crypto/x509.
     var cause: String {
         switch code {

@@ -2,7 +2,7 @@
 struct DeadlineHeap {
     private var jobs: [QueuedRequest] = []
 
-    /// The nearest deadline. Unit: nanoseconds of the steady clock.
+    /// The earliest deadline, in nanoseconds of the steady clock.
     var nearest: UInt64? { jobs.first?.deadline }
 
     /// Removes and returns the first request whose deadline has passed.

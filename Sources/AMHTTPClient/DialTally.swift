@@ -15,7 +15,7 @@ package struct DialCounts: Sendable, Equatable {
     package var established: UInt64 = 0
     /// Connections that were established and have closed since.
     package var closed: UInt64 = 0
-    /// Connections that failed. Alertmanager also counts refused connections and timeouts as `unknown`.
+    /// Connections that failed. As in Alertmanager, `refused` and `timeout` are also counted as `unknown`.
     package var failed: [Reason: UInt64] = [:]
 
     package init() {}
@@ -62,7 +62,7 @@ final class ClientDial {
         endIfClosed()
     }
 
-    /// The connection is established. May be called more than once.
+    /// Records that the connection is established. May be called more than once.
     func connected() {
         guard state == .dialling else { return }
         state = .established
@@ -71,7 +71,7 @@ final class ClientDial {
         endIfClosed()
     }
 
-    /// No connection can be established any more.
+    /// Records that the attempt has failed.
     func failed(_ reason: DialCounts.Reason) {
         guard state == .dialling else { return }
         state = .over

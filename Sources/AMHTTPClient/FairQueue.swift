@@ -1,26 +1,26 @@
 import AMSystem
 package import AMText
 
-/// Decides which requests or connections start, so that they are bounded and one owner's trouble stays its
-/// own. An owner is usually one integration of one receiver.
+/// Decides which requests or connections may start. It bounds their number, and keeps a slow or hanging owner
+/// from delaying the others. An owner is usually one integration of one receiver.
 ///
-/// - The requests of one owner to one host form a lane, and start in the order of their arrival. Lanes are
-///   served round-robin.
-/// - The lanes of a host divide `perHost` evenly. What a lane has under way does not count against the
-///   others, and each may have one request.
-/// - That share only saves connections to a quick host. A request that has waited for `patience` starts beyond
-///   it, while less than half of `total` is under way.
-/// - Above that, a lane still starts its newest request as a probe, one at a time or each second. So requests
-///   that are never answered do not hide that their host works again.
-/// - The rest of `total` is kept for lanes with little under way; see `hasRoom`.
-/// - When there is no room even for a probe, it takes the place of a request that hangs; see `displace`.
+/// - The requests of one owner to one host form a lane, and start in FIFO order. Lanes are served
+///   round-robin.
+/// - Each lane of a host gets an equal share of `perHost`, and at least one request. The requests that a lane
+///   has in flight do not reduce the shares of the other lanes.
+/// - The share only serves to open fewer connections to a fast host. A request that has waited for `patience`
+///   starts even if the share is used up, as long as less than half of `total` is in flight.
+/// - With more in flight, a lane still starts its newest request as a probe, when its last probe has finished
+///   or is a second old. So a host that has recovered is noticed even if older requests never get a response.
+/// - The rest of `total` is reserved for lanes with few requests in flight; see `hasRoom`.
+/// - If there is no capacity even for a probe, the probe evicts a request that hangs; see `displace`.
 ///
 /// Not safe for concurrent use.
 package final class FairQueue<Item> {
     /// One request from `add` to `remove`.
     package final class Ticket {
         fileprivate let lane: Lane
-        /// Nil after it was removed.
+        /// Nil after the ticket was removed.
         fileprivate var item: Item?
         fileprivate var startedAt: SteadyTime?
         fileprivate let overdueAt: SteadyTime
@@ -48,14 +48,15 @@ package final class FairQueue<Item> {
         let key: Key
         let owner: Load
         let host: Load
-        /// The requests under way, the oldest first.
+        /// The requests in flight, the oldest first.
         var started: [Ticket] = []
-        /// Added to `hungAfter` for its requests.
+        /// Extra time that this lane's requests get, in addition to `hungAfter`, before they may be evicted.
         var extraTime = GoDuration.zero
         var waiting = 0
-        /// May still hold tickets that were removed, but not at its ends.
+        /// The queued requests. May still contain removed tickets, but not as the first or last element.
         var tickets: ArraySlice<Ticket> = []
-        /// The last probe, while it is under way, and when the next one follows all the same.
+        /// The probe in flight, and the time at which the next probe may start even if this one has not
+        /// finished.
         var probe: (ticket: ObjectIdentifier, until: SteadyTime)?
         var isAmongIdle = false
         var isAmongBusy = false
@@ -75,7 +76,7 @@ package final class FairQueue<Item> {
     private var lanes: [Key: Lane] = [:]
     private var owners: [String: Load] = [:]
     private var hosts: [String: Load] = [:]
-    /// Lanes that wait: those with nothing under way, and the others.
+    /// The lanes that wait to start a request: those with no request in flight, and the others.
     private var idleLanes: [Lane] = []
     private var busyLanes = FIFOQueue<Lane>()
     /// All lanes with a request that waits.
@@ -84,7 +85,8 @@ package final class FairQueue<Item> {
     private var beyondShare = 0
     private(set) var waiting = 0
 
-    /// Beyond `mostWaiting` requests that wait, each owner may still have `perHost` of them.
+    /// Creates a queue. Once `mostWaiting` requests are queued, only owners with fewer than `perHost` queued
+    /// requests may add more.
     package init(
         total: Int, perHost: Int, mostWaiting: Int = .max, patience: GoDuration = ClientLimits().patience,
         hungAfter: GoDuration = ClientLimits().hungAfter
@@ -96,7 +98,8 @@ package final class FairQueue<Item> {
         self.mostWaiting = mostWaiting
     }
 
-    /// Adds a request; `next` or `overdue` returns it when it may start. Returns: nil if too many wait.
+    /// Adds a request; `next` or `overdue` returns it when it may start.
+    /// - Returns: The ticket, or nil if the queue is full.
     package func add(_ item: Item, owner: String, host: String, at now: SteadyTime = SystemClock.steady())
         -> Ticket?
     {
@@ -110,16 +113,17 @@ package final class FairQueue<Item> {
         return ticket
     }
 
-    /// A request that may start. It counts as under way until its ticket is removed.
+    /// A request that may start. It counts as in flight until its ticket is removed.
     package func next(at now: SteadyTime = SystemClock.steady()) -> Item? {
         guard let lane = nextIdleLane() ?? nextBusyLane() else { return nil }
         return start(lane.tickets.removeFirst(), at: now)
     }
 
-    /// When `overdue` will have a request, unless others end before; nil: never.
+    /// When `overdue` will return a request if no other request finishes first, or nil if never.
     package var dueAt: SteadyTime? { waitingLanes.lazy.compactMap { self.overdueAt($0) }.min() }
 
-    /// The requests that start beyond their share. Call it when `next` has none.
+    /// Returns the requests that have waited long enough to exceed their lane's share. Call it when `next`
+    /// returns nil.
     package func overdue(at now: SteadyTime) -> [Item] {
         var items: [Item] = []
         var round = waitingLanes[...]
@@ -131,24 +135,25 @@ package final class FairQueue<Item> {
         return items
     }
 
-    /// When `displace` will have a request, unless others end before; nil: never.
+    /// When `displace` will return a request if no other request finishes first, or nil if never.
     package var displacementDueAt: SteadyTime? { nextDisplacement?.dueAt }
 
-    /// Removes a request that hangs, which the caller must end, and starts a probe in its place. Without this, a
-    /// receiver that has recovered would get no page until the requests that it has lost time out, minutes later.
-    /// Call it when `overdue` has none.
+    /// Evicts a request that hangs, which the caller must cancel, and starts a probe instead. Without this, a
+    /// receiver that has recovered would get no page until the hanging requests time out, minutes later. Call
+    /// it when `overdue` returns nothing.
     package func displace(at now: SteadyTime) -> (hung: Item, next: Item)? {
         guard let (lane, ticket, dueAt) = nextDisplacement, dueAt <= now, let hung = ticket.item else {
             return nil
         }
-        // With room for only one, the requests to a slow receiver would otherwise displace each other for ever.
+        // With capacity for only one request, the requests to a slow receiver would otherwise evict each
+        // other forever.
         if ticket.lane.running == 1 { ticket.lane.extraTime = ticket.lane.extraTime + hungAfter }
         if exchange(&lane.isAmongIdle, with: false) { idleLanes.removeAll { $0 === lane } }
         defer { remove(ticket) }
         return startBeyondShare(in: lane, at: now).map { (hung, $0) }
     }
 
-    /// Removes a request that waits or is under way. Does nothing the second time.
+    /// Removes a request that waits or is in flight. Does nothing the second time.
     package func remove(_ ticket: Ticket) {
         guard !ticket.isRemoved else { return }
         ticket.item = nil
@@ -186,7 +191,8 @@ package final class FairQueue<Item> {
 
     private typealias Displacement = (lane: Lane, hung: Ticket, dueAt: SteadyTime)
 
-    /// A lane gives up a request of its own. One that has none takes the place of the request that hangs longest.
+    /// The next eviction. A lane evicts one of its own requests. A lane with none in flight evicts the
+    /// request of another lane that became evictable first.
     private var nextDisplacement: Displacement? {
         guard !hasRoomForProbes, waiting > 0 else { return nil }
         let ofAnyLane =
@@ -200,15 +206,17 @@ package final class FairQueue<Item> {
         }.min { $0.dueAt < $1.dueAt }
     }
 
-    /// The older half of a lane's requests is never given up, so a receiver that is only slow gets to answer.
+    /// The request of a lane that may be evicted, and from when. The older half is never evicted, so a
+    /// receiver that is only slow has time to respond.
     private func displaceable(in lane: Lane) -> (ticket: Ticket, from: SteadyTime)? {
         guard lane.running > 0 else { return nil }
         let ticket = lane.started[lane.running / 2]
         return ticket.startedAt.map { (ticket, $0 + hungAfter + lane.extraTime) }
     }
 
-    /// Whether a lane may start a request within its share. The fewer its owner and its host have, the longer it
-    /// may: neither the many owners of one host nor the many hosts of one owner can take the last ones.
+    /// Whether the total load allows a lane to start a request within its share. The threshold is higher if
+    /// the lane, its owner or its host has nothing in flight. So neither one host with many owners nor one
+    /// owner with many hosts can use up the last slots.
     private func hasRoom(_ lane: Lane) -> Bool {
         if lane.running > 0, running - beyondShare >= total - total / 2 { return false }
         if lane.owner.running > 0 { return running < total - total / 4 }
@@ -246,7 +254,7 @@ package final class FairQueue<Item> {
 
     private func nextBusyLane() -> Lane? {
         while let lane = busyLanes.first {
-            // The lane may have changed since it lined up.
+            // The lane may have changed since it was queued.
             let isReady = lane.hasNext && lane.running > 0 && isWithinShare(lane)
             if isReady, !hasRoom(lane) { return nil }
             _ = busyLanes.popFirst()
@@ -279,7 +287,8 @@ package final class FairQueue<Item> {
     private func dropRemoved(of lane: Lane) {
         while lane.tickets.first?.isRemoved == true { lane.tickets.removeFirst() }
         while lane.tickets.last?.isRemoved == true { lane.tickets.removeLast() }
-        // A slice keeps what was removed from it, and each ticket keeps its lane.
+        // An `ArraySlice` retains its removed elements, and each ticket retains its lane, so this breaks a
+        // cycle.
         if lane.tickets.isEmpty { lane.tickets = [] }
     }
 

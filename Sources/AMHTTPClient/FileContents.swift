@@ -31,14 +31,15 @@ package struct FileContents: Equatable {
         return try content.get()
     }
 
-    /// The content as a secret: text without surrounding white space.
+    /// The content as a secret: text without surrounding whitespace.
     func secret(in path: String) throws(SecretFiles.Unreadable) -> String {
         SecretFileText.secret(in: try bytes(of: path))
     }
 }
 
 extension [UInt8] {
-    /// `==` compares byte by byte, which for a bundle of authorities takes longer than to send the request.
+    /// Compares with `memcmp`. `==` compares byte by byte, which for a CA bundle takes longer than sending
+    /// the request.
     func hasSameBytes(as other: [UInt8]) -> Bool { count == other.count && memcmp(self, other, count) == 0 }
 }
 

@@ -12,10 +12,10 @@ import Synchronization
 package final class HTTPClient: Sendable {
     package typealias Outcome = Result<IncomingResponse, TransportFailure>
 
-    /// Why libcurl cannot be loaded, which is then the failure of every request; nil: it is loaded.
+    /// Why libcurl cannot be loaded, or nil if it is loaded. If set, every request fails with this message.
     package static let libraryFailure = am_curl_load_failure().map { String(cString: $0) }
 
-    /// Reads the files of requests. Others may share it.
+    /// Reads the files that requests need. Other components may share it.
     package let files: SecretFiles
     private let queue = TransferQueue()
     private let thread: SystemThread
@@ -23,8 +23,9 @@ package final class HTTPClient: Sendable {
     private let tokens: TokenCache
     private let dials = DialTally()
 
-    /// `environment` has the process's variables for `proxy_from_environment` (HTTP_PROXY, HTTPS_PROXY,
-    /// NO_PROXY, REQUEST_METHOD) and for the authorities to trust (SSL_CERT_FILE, SSL_CERT_DIR).
+    /// Creates a client. `environment` has the environment variables for `proxy_from_environment`
+    /// (HTTP_PROXY, HTTPS_PROXY, NO_PROXY, REQUEST_METHOD) and for the trusted CAs (SSL_CERT_FILE,
+    /// SSL_CERT_DIR).
     package init(limits: ClientLimits = ClientLimits(), environment: [String: String] = [:]) {
         files = SecretFiles()
         tokens = TokenCache(files: files)
@@ -64,8 +65,7 @@ package final class HTTPClient: Sendable {
     /// What happened to the connections, by the dialler names in the requests.
     package var dialCounts: [String: DialCounts] { dials.all }
 
-    /// An authorization for something other than an HTTP request, such as a login at a mail server: `Bearer
-    /// TOKEN`.
+    /// Returns `Bearer TOKEN` for a use other than an HTTP request, such as a login at a mail server.
     package func authorization(
         _ options: OAuth2Options, userAgent: String, timeoutMilliseconds: Int
     ) async throws(TransportFailure) -> String {
@@ -74,7 +74,7 @@ package final class HTTPClient: Sendable {
         ) { (tokenRequest) throws(TransportFailure) in try await perform(tokenRequest) }
     }
 
-    /// Forgets a token that was refused, so that the next request fetches a new one.
+    /// Forgets a token that was rejected, so that the next request fetches a new one.
     package func forget(_ authorization: String, of options: OAuth2Options) {
         tokens.forget(authorization, of: options)
     }
@@ -99,7 +99,7 @@ package final class HTTPClient: Sendable {
         } catch {
             throw QueuedRequest.failure(of: request, error.kind, error.text)
         }
-        // The token takes precedence over every other authorization, that of the URL's user included.
+        // The token takes precedence over every other authorization, including a user in the URL.
         request.headers.all.removeAll { $0.name.equalsIgnoringASCIICase("Authorization") }
         request.headers.add("Authorization", token)
         if request.timeoutMilliseconds > 0 {
@@ -107,7 +107,7 @@ package final class HTTPClient: Sendable {
             request.timeoutMilliseconds = max(1, request.timeoutMilliseconds - spent)
         }
         let response = try await perform(request)
-        // A refused token is fetched again at the next attempt.
+        // A rejected token is fetched again at the next attempt.
         if response.status == 401 { forget(token, of: options) }
         return response
     }
@@ -127,7 +127,7 @@ package final class HTTPClient: Sendable {
     }
 
     /// Accepts no more requests, lets those in progress finish within the grace period, cancels the rest, and
-    /// returns when all have ended. Not to be called from a completion.
+    /// returns when all have ended. Must not be called from a completion.
     package func stop(graceMilliseconds: Int) {
         precondition(!thread.isCurrent, "A completion cannot wait for its own thread.")
         if isStopped.exchange(true, ordering: .relaxed) { return }

@@ -3,12 +3,13 @@ import AMText
 
 /// Lets only a few requests to a host set up TLS at a time.
 ///
-/// A handshake takes milliseconds of the one thread that sends everything. If a storm began a thousand at once, a
-/// page to another receiver would wait for all of them. Only libcurl knows whether a request finds an open
-/// connection, so each request over TLS passes this queue, and leaves it as soon as it has a connection.
+/// A handshake costs milliseconds of CPU time on the only thread that sends requests. If an alert storm began
+/// a thousand at once, a page to another receiver would wait for all of them. Only libcurl knows whether a
+/// request can reuse a connection, so each TLS request passes through this queue, and leaves it as soon as it
+/// has a connection.
 ///
-/// A handshake with a distant or hanging host takes no time of the thread while it waits. So after
-/// `ClientLimits.handshakePatience` it goes on outside the queue, and the next one begins.
+/// A handshake that waits for a distant or hanging host uses no CPU time. So after
+/// `ClientLimits.handshakePatience` it continues outside the queue, and the next one begins.
 struct HandshakeQueue<Item> {
     /// One request from `add` to `remove`.
     final class Ticket {
@@ -31,7 +32,7 @@ struct HandshakeQueue<Item> {
         return ticket
     }
 
-    /// A request that may begin.
+    /// Returns a request that may begin its handshake, if any.
     mutating func next(at now: SteadyTime) -> Item? {
         while let oldest = begun.first, oldest.givesWayAt <= now { remove(oldest.ticket) }
         guard let (item, ticket) = queue.next(at: now) else { return nil }
@@ -39,7 +40,7 @@ struct HandshakeQueue<Item> {
         return item
     }
 
-    /// When `next` may have a request, although none was removed.
+    /// When `next` may return a request even if none is removed before.
     var dueAt: SteadyTime? { queue.waiting > 0 ? begun.first?.givesWayAt : nil }
 
     /// Removes a request that has a connection or has ended. Does nothing the second time.

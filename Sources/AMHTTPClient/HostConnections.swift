@@ -1,4 +1,4 @@
-/// What is under way to one origin.
+/// The requests in flight to one origin, and its unusable connections.
 final class HostConnections {
     /// The transfers of the requests in progress.
     var transfers: [Transfer] = []

@@ -1,7 +1,7 @@
 import AMBytes
 import AMSystem
 
-/// The error text for a certificate that is not valid for the expected name. Source: Go crypto/x509
+/// The error message for a certificate that is not valid for the expected name. Source: Go crypto/x509
 /// HostnameError.
 package enum NameMismatch {
     /// `names` as OpenSSL lists them: `DNS:a.test, IP Address:127.0.0.1`.

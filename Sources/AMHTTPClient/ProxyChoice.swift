@@ -1,12 +1,12 @@
 package import AMBytes
 
-/// Decides which proxy a request takes, from the option, the URL and the environment only.
+/// Decides which proxy a request uses, based only on the option, the URL and the environment.
 /// Source: Go golang.org/x/net/http/httpproxy, prometheus/common config.ProxyConfig.
 package struct ProxyChoice: Sendable {
     package enum Route: Sendable, Equatable {
         case direct
         case proxy(TargetURL)
-        /// The request must not be sent; the text is Go's.
+        /// The request must not be sent, with Go's error message.
         case refused(String)
     }
 
@@ -16,7 +16,7 @@ package struct ProxyChoice: Sendable {
     private var isCGI = false
     private var problem: String?
 
-    /// `environment` has the process's variables.
+    /// `environment` has the environment variables.
     package init(_ option: HTTPClientOptions.Proxy, environment: [String: String]) {
         switch option {
         case .none: break

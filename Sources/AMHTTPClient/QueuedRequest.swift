@@ -9,32 +9,33 @@ final class QueuedRequest {
     private let firstPlace: Place
     /// The request that is sent now; redirects replace it.
     var hop: Hop { didSet { place = Place(hop.url) } }
-    /// The URL of `hop` with the texts derived from it.
+    /// The URL of `hop` with the strings derived from it.
     private(set) var place: Place
-    /// When the request must have ended. Unit: nanoseconds of the steady clock; 0: never.
+    /// The deadline of the whole request, in nanoseconds of the steady clock, or 0 if there is none.
     let end: UInt64
-    /// The same, or the earlier end of its wait for a file, a name or a handshake.
+    /// The current deadline: `end`, or an earlier one while the request waits for a file, a DNS lookup or a
+    /// handshake.
     var deadline: UInt64
     /// Its index in the deadline heap; -1 if it is not there.
     var heapIndex = -1
     /// Counts the current hop as waiting or in progress.
     var ticket: FairQueue<QueuedRequest>.Ticket?
-    /// Set while it waits for a connection over TLS.
+    /// Set while the request waits for a TLS connection.
     var handshake: HandshakeQueue<QueuedRequest>.Ticket?
-    /// The last handshake that it has begun while it waits for that connection.
+    /// The last handshake that the request has begun for that connection.
     var lastHandshake: TLSHandshake?
     /// The files of its options that have been read.
     var files = FileContents()
-    /// What it needs before it can be sent.
+    /// The file read or DNS lookup that the request is waiting for.
     var awaited: TransferLoop.Reading?
-    /// For the current hop, once they have been looked up. Has the form `HOST:PORT:ADDRESS,ADDRESS`.
+    /// The resolved addresses of the current hop as `HOST:PORT:ADDRESS,ADDRESS`, or nil before the lookup.
     var addresses: String?
     /// Whether the current hop has lost a connection, so that it needs a new one.
     var isRepeat: Bool = false
-    /// The transfer that sends it; nil while it waits.
+    /// The transfer that sends it, or nil while it waits.
     var transfer: Transfer?
 
-    /// A URL with the texts derived from it, which are the same for every request to it.
+    /// A URL with the strings derived from it, which are the same for every request to it.
     final class Place {
         let url: TargetURL
         let origin: String
@@ -63,7 +64,7 @@ final class QueuedRequest {
     /// The URL that the caller requested.
     var first: TargetURL { firstPlace.url }
 
-    /// The method as Go writes it in error texts: `Post`. Source: Go net/http urlErrorOp.
+    /// The method as Go writes it in error messages: `Post`. Source: Go net/http urlErrorOp.
     var operation: String { Self.operation(of: request) }
 
     private static func operation(of request: OutgoingRequest) -> String {

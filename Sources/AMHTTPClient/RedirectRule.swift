@@ -11,7 +11,7 @@ package struct Hop: Sendable, Equatable {
     package var carriesBody = true
     /// Whether the chain has left the first host and its subdomains. From then on no credentials are sent.
     package var hasLeftFirstHost = false
-    /// The Referer that the redirect sets; nil if there is none or the caller set one.
+    /// The Referer that the redirect sets, or nil if there is none or the caller set one.
     package var referer: String?
     /// How many requests of the chain were sent before this one.
     package var before = 0
@@ -24,7 +24,7 @@ package struct Hop: Sendable, Equatable {
     }
 }
 
-/// Go's rules for redirects. Depends on its arguments only.
+/// Go's rules for redirects, as pure functions.
 /// Source: Go net/http client.go (redirectBehavior, makeHeadersCopier, refererForURL, defaultCheckRedirect).
 package enum RedirectRule {
     package enum Decision: Sendable, Equatable {
@@ -64,7 +64,7 @@ package enum RedirectRule {
             return .fail(url: hop.url.shown, cause: "failed to parse Location header: \(words)")
         }
         guard hop.before + 1 < limit else {
-            // As the server wrote it.
+            // Report the location as the server sent it, not the resolved URL.
             let shown = (try? TargetURL(parsing: location)) ?? target
             return .fail(url: shown.place, cause: "stopped after \(limit) redirects")
         }

@@ -1,11 +1,11 @@
 import AMBytes
 
-/// The header lines of one request in the form that libcurl takes. Depends on its arguments only.
+/// Builds the header lines of a request in the form that libcurl expects. All functions are pure.
 enum RequestLines {
     /// Headers that libcurl adds by itself and Go does not send. A line without a value removes them.
     private static let unwanted = ["Accept:", "Expect:", "Proxy-Connection:"]
 
-    /// A header that cannot be sent, with Go's error text.
+    /// A header that cannot be sent, with Go's error message.
     struct Invalid: Error, Equatable {
         var text: String
     }
@@ -25,9 +25,9 @@ enum RequestLines {
     /// The user agent of requests for which the caller sets none. Source: Go net/http defaultUserAgent.
     static let defaultUserAgent = "Go-http-client/1.1"
 
-    /// The header lines. For Authorization, the caller's header takes precedence, then the URL's user, then
-    /// the options; the latter are not sent after the chain has left the first host. `http_headers` are added
-    /// to the other headers.
+    /// Returns the header lines. For Authorization, the caller's header takes precedence, then the URL's
+    /// user, then the options. Credentials from the options are not sent once a redirect has left the first
+    /// host. `http_headers` are added to the other headers.
     static func lines(for hop: Hop, adding additions: Additions) throws(Invalid) -> [String] {
         var lines: [String] = []
         var has = (agent: false, type: false, authorization: false)
@@ -69,8 +69,8 @@ enum RequestLines {
         "Basic " + Base64.standard.encode(Array("\(name):\(password)".utf8))
     }
 
-    /// One header line. Throws: a name or value with characters that a header must not contain, such as a
-    /// line break.
+    /// Returns one header line.
+    /// - Throws: If the name or value has a character that is invalid in a header, such as a line break.
     static func line(_ name: String, _ value: String) throws(Invalid) -> String {
         guard !name.isEmpty, name.utf8.allSatisfy(isTokenByte) else {
             throw Invalid(text: "net/http: invalid header field name \"\(printable(name))\"")

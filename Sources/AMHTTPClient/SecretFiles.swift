@@ -4,13 +4,13 @@ import Glibc
 
 /// Reads files with secrets and certificates, anew for each use, so that requests have the current content.
 ///
-/// A file may hang: a pipe, or a mount whose server is gone. So they are read on threads of their own, one
-/// read for each path at a time, and only those who need that file wait.
+/// A read may hang, for example on a pipe or on a network mount whose server is down. So files are read on
+/// separate threads, one read per path at a time, and only the callers that need that file wait.
 package final class SecretFiles: Sendable {
-    /// A file that cannot be read, with Go's error text: `open /x: no such file or directory`.
+    /// A file that cannot be read, with Go's error message: `open /x: no such file or directory`.
     package struct Unreadable: Error, Equatable {
         package var text: String
-        /// Whether the read did not end in time. A later one may.
+        /// Whether the read timed out. A later read may succeed.
         package var isLate = false
 
         static func late(_ path: String) -> Unreadable {
@@ -23,8 +23,8 @@ package final class SecretFiles: Sendable {
 
     /// The maximum number of bytes of one file.
     static let largest = 4 << 20
-    /// The limit on how long a caller waits. It is half of the shortest flush, so that the failure, which
-    /// names the file, is reported before the flush is given up. Unit: milliseconds.
+    /// The maximum time that a caller waits, in milliseconds. It is half of the shortest flush timeout, so
+    /// that the error, which names the file, is reported before the flush times out.
     package static let longestWait = 5_000
 
     private let reads = BlockingCalls<Content> { SecretFiles.readNow($0) }
@@ -44,7 +44,8 @@ package final class SecretFiles: Sendable {
 
     /// Reads a file on the calling thread.
     static func readNow(_ path: String) -> Content {
-        // Opening a pipe would otherwise wait for a writer, also after a file has taken the pipe's place.
+        // Without O_NONBLOCK, opening a pipe would wait for a writer, even after a regular file has replaced
+        // the pipe.
         let file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard file >= 0 else { return failure("open", path) }
         defer { close(file) }

@@ -13,8 +13,8 @@ enum SocketAddress {
         }
     }
 
-    /// `1.2.3.4:80` or `[::1]:80`; empty for other families. It takes the bytes of a sockaddr_in or
-    /// sockaddr_in6.
+    /// Formats the bytes of a sockaddr_in or sockaddr_in6 as `1.2.3.4:80` or `[::1]:80`. Returns an empty
+    /// string for other families.
     static func text(_ bytes: [UInt8]) -> String {
         bytes.withUnsafeBytes { raw -> String in
             guard raw.count >= MemoryLayout<sockaddr_in>.size else { return "" }

@@ -11,7 +11,7 @@ final class SocketTable {
     private struct Slot {
         /// Opened by `open` and not closed yet.
         var isOwn = false
-        /// The events in the epoll set; 0: not in the set.
+        /// The events registered with epoll, or 0 if the socket is not in the set.
         var registered: UInt32 = 0
         /// The events that libcurl waits for now.
         var wanted: UInt32 = 0
@@ -25,7 +25,7 @@ final class SocketTable {
 
     let epoll: Int32
     private var slots: [Slot] = []
-    /// How long sent bytes may stay unacknowledged. Unit: milliseconds.
+    /// How long sent bytes may stay unacknowledged, in milliseconds.
     private var unacknowledgedLimit: Int32 = 30_000
     private var events = [epoll_event](repeating: epoll_event(), count: 256)
 
@@ -93,10 +93,11 @@ final class SocketTable {
         if isDistrusted(fd) { shutDown(fd) }
     }
 
-    /// Ends a connection without a request. libcurl detects that before it reuses it, and closes the socket.
+    /// Shuts down an idle connection. libcurl detects that before reusing it, and closes the socket.
     private func shutDown(_ fd: Int32) {
         _ = shutdown(fd, Int32(SHUT_RDWR))
-        // libcurl 7.88 takes a connection with unread bytes for open, be they TLS's closing alert or a 408.
+        // Drain the socket: libcurl 7.88 considers a connection with unread bytes open, even if they are a
+        // TLS close_notify or a 408 response.
         withUnsafeTemporaryAllocation(byteCount: 1_024, alignment: 1) { buffer in
             while recv(fd, buffer.baseAddress, buffer.count, Int32(MSG_DONTWAIT)) > 0 {}
         }

@@ -2,12 +2,11 @@ package import AMBytes
 import Glibc
 import Synchronization
 
-/// The certificate authorities that the system trusts: those in the first bundle that can be read, and those
-/// in each file of the folders, whose names may be hashes. They are read once, when the first connection
-/// needs them.
+/// The CAs that the system trusts: those in the first bundle that can be read, and those in each file of the
+/// directories, whose names may be hashes. They are read once, when the first connection needs them.
 /// Source: Go crypto/x509 root_unix.go (loadSystemRoots), root_linux.go.
 package final class SystemRoots: Sendable {
-    /// Where to look for authorities.
+    /// Where to look for CAs.
     private struct Places: Sendable {
         /// Only the first bundle that can be read is used.
         var bundles = [
@@ -18,7 +17,7 @@ package final class SystemRoots: Sendable {
             "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
             "/etc/ssl/cert.pem",
         ]
-        /// All folders are used.
+        /// All directories are used.
         var folders = ["/etc/ssl/certs", "/etc/pki/tls/certs"]
 
         init(_ environment: [String: String]) {
@@ -32,11 +31,11 @@ package final class SystemRoots: Sendable {
     private let places: Places
     private let ready = Mutex<CertificateAuthorities?>(nil)
 
-    /// `environment` may name the places: SSL_CERT_FILE is one bundle, SSL_CERT_DIR a list of folders
+    /// `environment` may name the places: SSL_CERT_FILE is one bundle, SSL_CERT_DIR a list of directories
     /// separated by `:`.
     package init(environment: [String: String]) { places = Places(environment) }
 
-    /// The authorities, prepared to verify certificates. The first call reads them, and may block.
+    /// The CAs, prepared to verify certificates. The first call reads them, and may block.
     package var authorities: CertificateAuthorities {
         ready.withLock { ready in
             let authorities = ready ?? CertificateAuthorities(blocks())
@@ -45,17 +44,17 @@ package final class SystemRoots: Sendable {
         }
     }
 
-    /// The error text if reading them takes too long.
+    /// The error message if reading the CAs times out.
     package var lateText: String {
         let paths = (places.bundles.prefix(1) + places.folders).joined(separator: ", ")
         return
             "unable to read the system's certificate authorities: \(SecretFiles.Unreadable.late(paths).text)"
     }
 
-    /// Reads the authorities. In DER format.
+    /// Reads the CA certificates, in DER format.
     package func certificates() -> [[UInt8]] { blocks().filter(PEMCertificates.isCertificate) }
 
-    /// The same without parsing them, so some may be no certificates.
+    /// Like `certificates`, but without parsing the blocks, so some may not be certificates.
     func blocks() -> [[UInt8]] {
         var seen: Set<[UInt8]> = []
         var found: [[UInt8]] = []
@@ -73,7 +72,7 @@ package final class SystemRoots: Sendable {
         return found
     }
 
-    /// The content of a file; nil if it cannot be read or is not a regular file: opening a pipe would wait
+    /// The content of a file, or nil if it cannot be read or is not a regular file: opening a pipe would wait
     /// for its writer.
     private static func content(of path: String) -> [UInt8]? {
         var status = stat()
@@ -81,7 +80,7 @@ package final class SystemRoots: Sendable {
         return try? SecretFiles.readNow(path).get()
     }
 
-    /// The names in a folder, without links to other files in it. Sorted.
+    /// The names in a directory, without links to other files in it. Sorted.
     private static func names(in folder: String) -> [String] {
         guard let stream = opendir(folder) else { return [] }
         defer { closedir(stream) }

@@ -1,4 +1,4 @@
-/// Translates OpenSSL's error texts for a TLS handshake into Go's.
+/// Translates OpenSSL's error messages for a TLS handshake into Go's.
 /// Source: OpenSSL ssl/ssl_err.c (reasons), Go crypto/tls alert.go (alertText).
 enum TLSAlert {
     /// A part of OpenSSL's text, and Go's text for it. The first match is used.
@@ -28,7 +28,8 @@ enum TLSAlert {
         ("unrecognized name", "remote error: tls: unrecognized name"),
     ]
 
-    /// Go's text, or OpenSSL's if there is no match. Without any text, the peer closed the connection.
+    /// Returns Go's message, or OpenSSL's if none matches. An empty `detail` means that the peer closed the
+    /// connection.
     static func cause(_ detail: String) -> String {
         let text = detail.lowercased()
         if let entry = table.first(where: { text.contains($0.mark) }) { return entry.cause }

@@ -4,7 +4,7 @@ import CCurl
 final class TLSHandshake {
     private let context: UnsafeMutableRawPointer
 
-    /// Takes the SSL_CTX that libcurl has made for this handshake alone.
+    /// Retains the SSL_CTX that libcurl has created for this handshake alone.
     init(context: UnsafeMutableRawPointer) {
         am_tls_retain(context)
         self.context = context

@@ -8,7 +8,7 @@ package struct TargetURL: Sendable, Equatable {
         package var password: String?
     }
 
-    /// A text that is no URL, with Go's error text.
+    /// A parse error, with Go's message.
     package struct Problem: Error, Sendable, Equatable {
         /// Such as `net/url: invalid control character in URL`.
         package var text: String
@@ -24,7 +24,7 @@ package struct TargetURL: Sendable, Equatable {
     package var port = ""
     /// Escaped.
     package var path = ""
-    /// The part after `?`, escaped; nil without a `?`.
+    /// The part after `?`, escaped, or nil without a `?`.
     package var query: String?
     /// The part after `#`; never sent.
     package var fragment: String?
@@ -75,7 +75,7 @@ package struct TargetURL: Sendable, Equatable {
         }
     }
 
-    /// `1.2.3.4:80/x` and `a_b:c` could be read as URLs with a scheme; Go refuses them.
+    /// `1.2.3.4:80/x` and `a_b:c` could be read as URLs with a scheme; Go rejects them.
     private func refuseColonInFirstSegment(_ rest: ArraySlice<UInt8>) throws(Problem) {
         let segment = rest.prefix { $0 != UInt8(ascii: "/") }
         if segment.contains(UInt8(ascii: ":")) {
@@ -129,7 +129,7 @@ package struct TargetURL: Sendable, Equatable {
 }
 
 extension TargetURL {
-    /// Why no request can be sent to this URL, with Go's error text; nil if one can.
+    /// Go's error message if no request can be sent to this URL, otherwise nil.
     package var obstacle: String? {
         guard scheme == "http" || scheme == "https" else {
             return "unsupported protocol scheme \"\(scheme)\""
@@ -157,10 +157,10 @@ extension TargetURL {
         return "\(scheme)://\(hostHeader)\(start)" + (query.map { "?\($0)" } ?? "")
     }
 
-    /// The URL for error texts, with the password replaced by `***`. Source: Go net/http stripPassword.
+    /// The URL for error messages, with the password replaced by `***`. Source: Go net/http stripPassword.
     package var shown: String { text(userinfo: user.map { $0.password == nil ? $0.name : "\($0.name):***" }) }
 
-    /// The URL without user, query and fragment, for texts that must not show secrets from a server or the
+    /// The URL without user, query and fragment, for messages that must not show secrets from a server or the
     /// configuration.
     package var place: String {
         var copy = self

@@ -5,14 +5,14 @@ enum CurlLibrary {
     /// For example `libcurl 7.76.1 with OpenSSL/3.0.7`.
     static var name: String { String(cString: am_curl_name()) }
 
-    /// From 8.17 on, a handle without a file or a text of authorities may get libcurl's built-in bundle.
+    /// From 8.17 on, a handle with neither a CA file nor a CA blob may get libcurl's built-in bundle.
     static var insistsOnBundle: Bool { am_curl_version() >= 0x08_11_00 }
 }
 
-/// Sets options so that no refusal is lost. A handle that went on without an option could trust the wrong
-/// servers, or send a request to the URL of the one before.
+/// Sets options, and records it if libcurl rejects one. A handle that continued without an option could trust
+/// the wrong servers, or send a request to the previous request's URL.
 ///
-/// `setting` is what the user has configured, if the option stems from that.
+/// `setting` names the configuration setting behind the option, if any, for the error message.
 extension Transfer {
     func set(_ option: CURLoption, _ number: Int, for setting: String? = nil) {
         require(am_curl_set_long(easy, option, number), of: option, for: setting)
@@ -30,7 +30,7 @@ extension Transfer {
         require(am_curl_set_blob(easy, option, bytes, bytes.count), of: option, for: setting)
     }
 
-    /// Keeps the first refusal, with which `prepare` then fails.
+    /// Records the first rejected option, which makes `prepare` fail.
     func require(_ code: CURLcode, of option: CURLoption, for setting: String? = nil) {
         guard code != CURLE_OK, refusal == nil else { return }
         let name = am_curl_option_name(option).map { String(cString: $0) } ?? "\(option.rawValue)"

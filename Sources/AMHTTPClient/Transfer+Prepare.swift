@@ -5,7 +5,7 @@ extension Transfer {
     /// Sets the handle up for the request's current hop.
     /// - Parameter isAlone: Whether to open a new connection.
     /// - Parameter store: Nil if neither the server nor the proxy speaks TLS.
-    /// Throws: a header that cannot be sent, or an option that libcurl refuses.
+    /// - Throws: If a header is invalid, or libcurl rejects an option.
     func prepare(
         _ job: QueuedRequest, through route: ProxyChoice.Route, isAlone: Bool, trusting store: TrustStore?
     ) throws(RequestLines.Invalid) {

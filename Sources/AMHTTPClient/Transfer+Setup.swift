@@ -34,11 +34,11 @@ extension Transfer {
         set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1)
         set(CURLOPT_HEADEROPT, Int(CURLHEADER_SEPARATE))
         set(CURLOPT_CONNECTTIMEOUT_MS, limits.connectSeconds * 1_000)
-        // As Go: keeps a firewall from forgetting a connection, and detects one that it has forgotten.
+        // As in Go, keepalives stop a firewall from dropping an idle connection, and detect a dropped one.
         set(CURLOPT_TCP_KEEPALIVE, 1)
         set(CURLOPT_TCP_KEEPIDLE, 15)
         set(CURLOPT_TCP_KEEPINTVL, 15)
-        // The environment is passed as a value; libcurl must not read that of the process.
+        // `ProxyChoice` picks the proxy, so libcurl must not read the environment variables.
         set(CURLOPT_PROXY, text: "")
         set(CURLOPT_NOPROXY, text: "")
         set(CURLOPT_ERRORBUFFER, pointer: errorText)
@@ -85,7 +85,7 @@ extension Transfer {
         set(CURLOPT_CLOSESOCKETDATA, pointer: Unmanaged.passUnretained(loop.sockets).toOpaque())
     }
 
-    /// Has `beginSending` called whenever the request has got a connection.
+    /// Makes libcurl call `beginSending` whenever the request has a connection.
     private func setSendingCallback(_ me: UnsafeMutableRawPointer) {
         let onRequest: am_curl_prereq_cb = { user, _, _, _, _ in
             Transfer.of(user)?.beginSending()
@@ -94,7 +94,7 @@ extension Transfer {
         if am_curl_set_prereq_cb(easy, onRequest) == CURLE_OK {
             return set(AM_CURLOPT_PREREQDATA, pointer: me)
         }
-        // Before 7.80, the next report of progress shows it.
+        // libcurl before 7.80 lacks that callback, so detect the connection in the progress callback.
         let onProgress: am_curl_progress_cb = { user, _, _, _, _ in
             guard let transfer = Transfer.of(user) else { return 0 }
             var time: curl_off_t = 0
@@ -128,7 +128,7 @@ extension Transfer {
     /// No request waits to see whether another one's connection will offer HTTP/2 (CURLOPT_PIPEWAIT), because one
     /// handshake that hangs would then hold up all requests to its host.
     private func setVersion() {
-        // A libcurl that was built without HTTP/2 refuses it, and the server is then asked in HTTP/1.1.
+        // A libcurl that was built without HTTP/2 rejects this option, and HTTP/1.1 is used instead.
         let offersHTTP2 =
             profile.options.enableHTTP2
             && am_curl_set_long(easy, CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_2TLS)) == CURLE_OK

@@ -2,7 +2,7 @@ import AMBytes
 import CCurl
 
 extension Transfer {
-    /// The offered ciphers. OpenSSL's default security level refuses keys and groups of 1,024 bits, which Go
+    /// The offered ciphers. OpenSSL's default security level rejects keys and groups of 1,024 bits, which Go
     /// accepts. Ciphers that Go does not offer come last, because a server may choose a smaller group with
     /// them.
     private static let ciphers = "DEFAULT:+kDHE:@SECLEVEL=1"
@@ -41,20 +41,21 @@ extension Transfer {
         set(CURLOPT_SSL_CTX_DATA, pointer: Unmanaged.passUnretained(self).toOpaque(), for: "tls_config")
         // An encrypted key must fail and not ask for a password on the terminal.
         set(CURLOPT_KEYPASSWD, text: "")
-        // The names in the certificate, for error texts. Costs a little time per handshake only.
+        // The names in the certificate, for error messages. Costs a little time per handshake only.
         if checks == 1 { set(CURLOPT_CERTINFO, 1) }
     }
 
-    /// Each handshake gets the store from the callback above, so libcurl must load no authorities itself.
+    /// Each handshake gets the store from the callback above, so libcurl must load no CAs itself.
     private func trust(_ store: TrustStore) {
         trusted = store
         let setting = "tls_config.ca_file"
         for option in [CURLOPT_CAINFO, CURLOPT_PROXY_CAINFO] { set(option, text: nil, for: setting) }
-        // With a folder that cannot exist, libcurl neither falls back to its defaults nor caches authorities.
+        // With a directory that cannot exist, libcurl neither falls back to its defaults nor caches CAs.
         for option in [CURLOPT_CAPATH, CURLOPT_PROXY_CAPATH] {
             set(option, text: "/dev/null/none", for: setting)
         }
-        // One certificate is parsed much sooner than a bundle.
+        // libcurl insists on some CA, so give it one certificate, which is much faster to parse than a
+        // bundle.
         guard CurlLibrary.insistsOnBundle, let sample = store.sample else { return }
         for option in [AM_CURLOPT_CAINFO_BLOB, AM_CURLOPT_PROXY_CAINFO_BLOB] {
             set(option, bytes: sample, for: setting)
@@ -63,9 +64,10 @@ extension Transfer {
 
     /// Sets the ciphers, and with them the profile's `connectionKey`.
     ///
-    /// libcurl reuses a connection if certain options are equal. It does not know of the store, and depending on its
-    /// version ignores the private key, the login at a proxy, and even the folder of authorities (8.17). But all
-    /// versions compare the ciphers, and OpenSSL skips a name that it does not know.
+    /// libcurl reuses a connection if certain options are equal. It does not know about the trust store, and
+    /// depending on its version ignores the private key, the proxy login, and even the CA directory (8.17).
+    /// But all versions compare the cipher list, and OpenSSL skips unknown names, so the key is appended as a
+    /// fake cipher.
     private func setCiphers() {
         guard connectionKey != profile.connectionKey else { return }
         connectionKey = profile.connectionKey

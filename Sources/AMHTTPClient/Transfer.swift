@@ -12,9 +12,9 @@ final class Transfer {
     /// The loop never drops a profile with a request in progress.
     unowned let profile: ClientProfile
     unowned let loop: TransferLoop
-    /// The request in progress; nil while idle.
+    /// The request in progress, or nil while idle.
     var job: QueuedRequest?
-    /// The error text for the first option that libcurl has refused. Such a handle sends nothing.
+    /// The error message for the first option that libcurl has rejected. Such a handle sends nothing.
     var refusal: String?
 
     // The last values, so that only changes are passed to libcurl.
@@ -38,18 +38,19 @@ final class Transfer {
     private(set) var header: [UInt8] = []
     private(set) var received: [UInt8] = []
     private(set) var overflow = Overflow.none
-    /// The status after the header is complete; 0 before.
+    /// The HTTP status, or 0 until the header is complete.
     private(set) var status = 0
     private var dropped = 0
     let limits: ClientLimits
 
-    /// libcurl's result; nil while the request is in progress, and after it was cancelled.
+    /// libcurl's result, or nil while the request is in progress, and after it was cancelled.
     var result: CURLcode?
-    /// The connection attempt for this request; nil if it reuses a connection.
+    /// The connection attempt for this request, or nil if it reuses a connection.
     var dial: ClientDial?
-    /// How often libcurl began to send this request: again if the server had closed a reused connection.
+    /// How often libcurl has begun to send this request. More than 1 if the server had closed a reused
+    /// connection.
     var sendings = 0
-    /// What libcurl has last reported as CURLINFO_PRETRANSFER_TIME_T, which grows with each sending.
+    /// The last CURLINFO_PRETRANSFER_TIME_T from libcurl, which increases each time the request is sent.
     var timeUntilSending: curl_off_t = 0
     var isAlone = false
 
@@ -107,11 +108,11 @@ final class Transfer {
         dial = nil
     }
 
-    /// Takes a line of the response header.
-    /// Returns: the number of bytes taken; fewer than given end the transfer.
+    /// Handles a line of the response header.
+    /// - Returns: The number of bytes consumed. Fewer than given aborts the transfer.
     func receiveHeader(_ bytes: UnsafeRawBufferPointer) -> Int {
         if bytes.starts(with: "HTTP/".utf8) {
-            // The header before was that of an interim response (1xx).
+            // The previous header belonged to an interim response (1xx).
             header.removeAll(keepingCapacity: true)
             status = 0
         } else if status != 0, !profile.options.requiresHTTP2 {
@@ -130,8 +131,8 @@ final class Transfer {
         return bytes.count
     }
 
-    /// Takes a part of the body. It is kept up to the request's limit, then dropped up to `drainedBytes`;
-    /// beyond that the transfer ends.
+    /// Handles a part of the body. Bytes are kept up to the request's limit, then discarded up to
+    /// `drainedBytes`; beyond that the transfer is aborted.
     func receiveBody(_ bytes: UnsafeRawBufferPointer) -> Int {
         let limit = job?.request.keptBodyLimit ?? 0
         let capacity = max(0, limit - received.count)

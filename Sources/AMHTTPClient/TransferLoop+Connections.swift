@@ -34,7 +34,7 @@ extension TransferLoop {
         }
     }
 
-    /// The sockets of a transfer: those that it opened, or that of the connection it reuses.
+    /// The sockets that a transfer has opened, or the socket of the connection that it reuses.
     private func sockets(of transfer: Transfer) -> [Int32] {
         if let dial = transfer.dial { return dial.sockets }
         let localAddress = address(transfer.easy, CURLINFO_LOCAL_IP, CURLINFO_LOCAL_PORT)

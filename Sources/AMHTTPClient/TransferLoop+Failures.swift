@@ -16,7 +16,7 @@ extension TransferLoop {
         outcome.detail = String(cString: transfer.errorText)
         outcome.systemError = Int32(truncatingIfNeeded: number(easy, CURLINFO_OS_ERRNO))
         outcome.result = number(easy, CURLINFO_SSL_VERIFYRESULT)
-        // With no fault in the server's chain, that of an HTTPS proxy may have one.
+        // If the server's chain has no error, the chain of an HTTPS proxy may have one.
         if outcome.result <= 1 { outcome.result = number(easy, CURLINFO_PROXY_SSL_VERIFYRESULT) }
         outcome.connectStatus = number(easy, CURLINFO_HTTP_CONNECTCODE)
         outcome.local = address(easy, CURLINFO_LOCAL_IP, CURLINFO_LOCAL_PORT)

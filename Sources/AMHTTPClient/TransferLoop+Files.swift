@@ -6,7 +6,7 @@ import AMSystem
 extension TransferLoop {
     enum Reading: Hashable, Sendable {
         case file(String)
-        /// The certificate authorities of the system.
+        /// The CAs of the system.
         case authorities
         /// The addresses of `HOST:PORT`, with commas between them.
         case name(String)
@@ -16,7 +16,7 @@ extension TransferLoop {
         if readings[reading] == nil { begin(reading) }
         readings[reading, default: []].insert(job.id)
         job.awaited = reading
-        // A resolver asks its second server only after five seconds.
+        // A DNS lookup gets more time, because a resolver tries its second server only after five seconds.
         let limit = if case .name = reading { limits.connectSeconds * 1_000 } else { limits.fileMilliseconds }
         limitWait(of: job, toMilliseconds: limit)
     }
@@ -33,7 +33,7 @@ extension TransferLoop {
         }
     }
 
-    /// Goes on with the requests that have waited.
+    /// Resumes the requests that were waiting for this result.
     func finishReading(_ reading: Reading, _ content: SecretFiles.Content) {
         if case .authorities = reading, case .success(let text) = content { rootsText = text }
         let waiting = readings.removeValue(forKey: reading) ?? []
@@ -53,7 +53,8 @@ extension TransferLoop {
         }
     }
 
-    /// The failure of a request whose deadline has come; nil if it does not wait for a file.
+    /// The failure of a request that has timed out waiting for a file or a lookup, or nil if it waits for
+    /// neither.
     func readingFailure(of job: QueuedRequest) -> TransportFailure? {
         switch job.awaited {
         case nil: nil
@@ -63,7 +64,7 @@ extension TransferLoop {
         }
     }
 
-    /// Brings the deadline forward for one step of a request, unless the request must end even sooner.
+    /// Sets a timeout for one step of a request, capped by the deadline of the whole request.
     func limitWait(of job: QueuedRequest, toMilliseconds milliseconds: Int) {
         let limit = SystemClock.uptime() + UInt64(milliseconds) * 1_000_000
         setDeadline(of: job, to: job.end == 0 ? limit : min(job.end, limit))

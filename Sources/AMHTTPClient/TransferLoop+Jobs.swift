@@ -155,8 +155,8 @@ extension TransferLoop {
         transfer.profile.idle.append(transfer)
     }
 
-    /// Separates a request from the queue and its transfer. If the transfer had not ended, its connection
-    /// must not be reused.
+    /// Detaches a request from the queue and from its transfer. If the transfer has not finished, its
+    /// connection must not be reused.
     private func detach(_ job: QueuedRequest) {
         if let ticket = job.ticket.take() { queue.remove(ticket) }
         if let reading = job.awaited.take() { readings[reading]?.remove(job.id) }
@@ -181,7 +181,7 @@ extension TransferLoop {
         job.completion(result)
     }
 
-    /// Ends a request before its transfer has ended.
+    /// Aborts a request before its transfer has finished.
     func giveUp(_ job: QueuedRequest, _ failure: TransportFailure) {
         if let transfer = job.transfer, transfer.status != 0, !isRedirect(job, transfer.status) {
             // The response is there; only its body is incomplete.
@@ -222,7 +222,7 @@ extension TransferLoop {
         job.request.options.followRedirects && status >= 301 && status <= 308
     }
 
-    /// Sends the next request of a redirect chain; false if the response is the final one.
+    /// Sends the next request of a redirect chain. Returns false if the response is the final one.
     private func follow(_ job: QueuedRequest, _ transfer: Transfer) -> Bool {
         let location = HeaderBlock.fields(transfer.header)["Location"]
         let decision = RedirectRule.decide(

@@ -4,11 +4,11 @@ import AMText
 import CCurl
 import Glibc
 
-/// Looks up names in libcurl's place. It would start a thread for each connection, and before 7.87 it waits for
-/// that thread when a request is given up, so one name that hangs would stop all notifications.
+/// Resolves host names instead of libcurl. libcurl would start a thread for each connection, and before 7.87
+/// it waits for that thread when a request is aborted, so one hanging lookup would block all notifications.
 ///
-/// A transfer that finds neither a connection nor cached addresses ends at once. Its request waits for the one
-/// lookup of that name, and begins again with the addresses.
+/// A transfer that finds neither a connection nor cached addresses ends at once. Its request waits for a
+/// lookup, which is shared by all requests for that name, and then restarts with the addresses.
 extension TransferLoop {
     func lookUp(_ name: String) {
         SystemThread.detached(name: "NameLookup", isBrief: true) { [inbox] in
@@ -18,7 +18,7 @@ extension TransferLoop {
         }
     }
 
-    /// Counts a connection that has failed for want of addresses, and returns the failure of its request.
+    /// Counts a connection attempt whose lookup has failed, and returns the failure of its request.
     func failLookup(of name: String, for job: QueuedRequest, _ reason: DialCounts.Reason) -> TransportFailure
     {
         ClientDial(job.request.dialer, dials).failed(reason)
@@ -29,7 +29,7 @@ extension TransferLoop {
         return job.failure(.connection, "\(verb): lookup \(host): \(cause)")
     }
 
-    /// Each has the form `1.2.3.4` or `[::1]`.
+    /// Resolves a host to addresses of the form `1.2.3.4` or `[::1]`.
     private static func addresses(of host: String) -> [String] {
         // RFC 6761 reserves these names, and a container may have no /etc/hosts.
         if ".\(host.lowercased())".hasSuffix(".localhost") { return ["127.0.0.1", "[::1]"] }
@@ -47,7 +47,7 @@ extension TransferLoop {
 }
 
 extension Transfer {
-    /// The server or the proxy as `HOST:PORT`. It is nil if that is an address, or the request has the addresses.
+    /// The server or proxy to resolve, as `HOST:PORT`, or nil if it is an IP address or already resolved.
     var unresolvedName: String? {
         guard let job, job.addresses == nil else { return nil }
         var (host, port) = (job.hop.url.host, job.hop.url.effectivePort)
@@ -57,13 +57,14 @@ extension Transfer {
         return host.contains(":") || IPAddress(host) != nil ? nil : "\(host):\(port)"
     }
 
-    /// Whether it has ended for want of addresses. The code for that depends on libcurl's version.
+    /// Whether the transfer has ended because the host is not resolved yet. The code depends on libcurl's
+    /// version.
     var lacksAddresses: Bool {
         [CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_RESOLVE_PROXY, CURLE_ABORTED_BY_CALLBACK].contains(result)
     }
 
-    /// Puts addresses into libcurl's cache, for the time that `configureCaches` sets.
-    /// Has the form `HOST:PORT:ADDRESS,ADDRESS`.
+    /// Puts addresses into libcurl's DNS cache, for the time that `configureCaches` sets. `entry` has the
+    /// form `HOST:PORT:ADDRESS,ADDRESS`.
     func setAddresses(_ entry: String?) {
         guard entry != nil || addresses != nil else { return }
         let old = addresses

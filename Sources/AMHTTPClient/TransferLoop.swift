@@ -15,9 +15,9 @@ final class TransferLoop {
     let inbox: TransferQueue
     let limits: ClientLimits
     let environment: [String: String]
-    /// Trusted if the options name no authorities.
+    /// Trusted if the options name no CAs.
     let roots: SystemRoots
-    /// Their certificates in PEM, once a request has needed them.
+    /// The certificates of `roots` in PEM, once a request has needed them.
     var rootsText: [UInt8]?
     var trustStores = TrustStores()
     let dials: DialTally
@@ -36,7 +36,7 @@ final class TransferLoop {
     var targets: [String: QueuedRequest.Place] = [:]
     var idleHandles = 0
     private var commands: [TransferCommand] = []
-    /// When libcurl wants to be called again. Unit: nanoseconds of the steady clock.
+    /// When libcurl wants to be called again, in nanoseconds of the steady clock.
     private var curlDue: UInt64?
     /// After `stop`: when the remaining requests are cancelled.
     private var end: UInt64?
@@ -132,7 +132,7 @@ final class TransferLoop {
 
     private func notifyCurl(_ fd: Int32, _ events: Int32) {
         // libcurl counts busy connections against this limit too. With a fixed one, it would close each
-        // connection of a storm after one answer, and the next request would need a new handshake.
+        // connection of a storm after one response, and the next request would need a new handshake.
         require(am_curlm_set_long(multi, CURLMOPT_MAXCONNECTS, limits.idleConnections + jobs.count))
         var stillRunning: Int32 = 0
         curl_multi_socket_action(multi, fd, events, &stillRunning)
@@ -146,7 +146,7 @@ final class TransferLoop {
         collectDone()
     }
 
-    /// How long the loop may sleep. Unit: milliseconds; -1: without limit.
+    /// How long the loop may sleep, in milliseconds, or -1 for no limit.
     private func sleepLimit() -> Int32 {
         var nearest: UInt64?
         let queues = [queue.dueAt, queue.displacementDueAt, handshakes.dueAt]

@@ -16,13 +16,13 @@ enum TransferCommand: Sendable {
 
     indirect case send(Sending)
     case cancel(SendID)
-    /// Another thread has read what requests wait for.
+    /// The result of a file read or DNS lookup on another thread.
     case read(TransferLoop.Reading, SecretFiles.Content)
-    /// Finish the requests in progress until this time of the steady clock, then cancel the rest and end.
-    /// Unit: nanoseconds.
+    /// Let the requests in flight finish until this time, in nanoseconds of the steady clock. Then cancel the
+    /// rest and exit the loop.
     case stop(by: UInt64)
 
-    /// Requests in progress still need these after a stop.
+    /// Whether this is a `read`, which requests in flight still need after `stop`.
     fileprivate var isRead: Bool { if case .read = self { true } else { false } }
 }
 
@@ -50,7 +50,7 @@ final class TransferQueue: Sendable {
     /// An ID that no other request of this client has.
     func newID() -> SendID { SendID(number: lastNumber.add(1, ordering: .relaxed).newValue) }
 
-    /// Adds a command; false if the client was stopped.
+    /// Adds a command. Returns false if the client was stopped.
     func post(_ command: TransferCommand) -> Bool {
         let (isAccepted, mustWake) = content.withLock { content -> (Bool, Bool) in
             if content.isClosed, !command.isRead { return (false, false) }

@@ -80,7 +80,7 @@ enum URLBytes {
         return String(decoding: out, as: UTF8.self)
     }
 
-    /// The first `%` without two hexadecimal digits, quoted as in Go; nil if all escapes are valid.
+    /// The first `%` without two hexadecimal digits, quoted as in Go, or nil if all escapes are valid.
     static func firstBadEscape(_ bytes: ArraySlice<UInt8>) -> String? {
         var index = bytes.startIndex
         while let percent = bytes[index...].firstIndex(of: UInt8(ascii: "%")) {

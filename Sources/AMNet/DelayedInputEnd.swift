@@ -1,11 +1,11 @@
 import NIOCore
 
-/// Stands before the TLS layer of an accepted connection, and lets it finish a handshake before it learns
-/// that the client has closed.
+/// A handler before the TLS layer of an accepted connection. It delays the client's close by one event loop
+/// task, so that the TLS layer can finish its handshake first.
 ///
-/// In TLS 1.3 a client may send its certificate, its message and the end of the connection at once, as
-/// Alertmanager does with large gossip. After a certificate was verified, swift-nio-ssl continues in the next
-/// task of the event loop. If it saw the end first, it would drop the message.
+/// In TLS 1.3 a client may send its certificate and its message and close the connection at once, as
+/// Alertmanager does with large gossip messages. After verifying a certificate, swift-nio-ssl continues in
+/// the next task of the event loop. If it saw the close first, it would drop the message.
 final class DelayedInputEnd: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 

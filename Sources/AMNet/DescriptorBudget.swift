@@ -15,7 +15,7 @@ package struct DescriptorBudget: Sendable, Equatable {
     package let mails: Int
     package let clients: Int
 
-    /// A request may hold this many while it tries IPv6 and IPv4 side by side, and one afterwards.
+    /// A request may hold this many descriptors while it tries IPv6 and IPv4 in parallel, and one afterwards.
     private static let perRequest = 2
     /// The same for a connection with a mail server.
     private static let perMail = 2
@@ -32,13 +32,13 @@ package struct DescriptorBudget: Sendable, Equatable {
         clients = min(max(rest - outgoing, 1), HTTPServerLimits().connections)
     }
 
-    /// The minimum with which a server can open what it always needs.
+    /// The minimum number of descriptors that a server needs to run.
     package static func least(hasPeers: Bool) -> Int { hasPeers ? 48 : 32 }
 
-    /// What the manual and the units ask for. Each part then has its largest share.
+    /// The limit that the manual and the systemd units ask for. Each part then has its maximum share.
     package static let recommended = 65_536
 
-    /// Whether a higher limit would let more requests to receivers be under way.
+    /// Whether a higher limit would let more requests to receivers be in flight.
     package var restrictsRequests: Bool { requests < ClientLimits().total }
 
     /// How many descriptors this process may open.
@@ -53,8 +53,8 @@ package struct DescriptorBudget: Sendable, Equatable {
         DescriptorBudget(descriptors: allowed, hasPeers: hasPeers)
     }
 
-    /// The limits of the HTTP client. The owners at one host divide an eighth of all requests, so that a few
-    /// hosts that hang leave the others their full share.
+    /// The limits of the HTTP client. `perHost` is at most an eighth of all requests, so that a few hanging
+    /// hosts do not reduce the share of the others.
     package var clientLimits: ClientLimits {
         var limits = ClientLimits()
         limits.total = requests

@@ -11,12 +11,12 @@ import Synchronization
 final class StreamDialer: Sendable {
     private struct State {
         var group: MultiThreadedEventLoopGroup?
-        /// Fulfilled when the system's authorities have been read; nil: none were needed yet.
+        /// Fulfilled when the system's CAs have been read. Nil until they are first needed.
         var rootsRead: Promise<Void>?
         var isStopped = false
     }
 
-    /// The longest time to connect. Unit: seconds.
+    /// The timeout for connecting.
     static let connectSeconds: Int64 = 30
 
     private let state = Mutex(State())
@@ -40,7 +40,8 @@ final class StreamDialer: Sendable {
         group?.stop().wait()
     }
 
-    /// Throws: it has stopped.
+    /// Returns the event loop, and starts its thread if necessary.
+    /// - Throws: If the dialer has been stopped.
     func loop() throws(TransportFailure) -> any EventLoop {
         let group: MultiThreadedEventLoopGroup? = state.withLock { state in
             if state.isStopped { return nil }
@@ -52,7 +53,7 @@ final class StreamDialer: Sendable {
         return group.next()
     }
 
-    /// The failure of a wait that the time limit or a cancellation has ended.
+    /// The failure of a wait that the timeout or a cancellation has ended.
     static func late(_ step: String) -> TransportFailure {
         Task.isCancelled
             ? TransportFailure(.cancelled, "context canceled")
@@ -69,8 +70,9 @@ final class StreamDialer: Sendable {
         }
     }
 
-    /// - Parameter milliseconds: The longest wait for each file.
-    /// Throws: settings that cannot be used, in Alertmanager's words.
+    /// Builds a TLS context from the current files.
+    /// - Parameter milliseconds: The timeout for reading each file.
+    /// - Throws: Alertmanager's error message if the settings cannot be used.
     func context(for tls: HTTPClientOptions.TLS, within milliseconds: Int) async throws(TransportFailure)
         -> ClientTLSContext
     {
@@ -91,14 +93,15 @@ final class StreamDialer: Sendable {
         return try ClientTLSContext(tls, material: material, roots: roots)
     }
 
-    /// Call before a handshake, which would otherwise read the system's authorities on the thread of all connections.
+    /// Waits until the system's CAs are read. Call it before a handshake, which would otherwise read them on
+    /// the event loop and block all connections.
     func awaitRoots(of context: ClientTLSContext) async throws(TransportFailure) {
         guard context.needsSystemRoots else { return }
         let end = SystemClock.steady() + .milliseconds(Int64(SecretFiles.longestWait))
         if await readRoots().value(until: end) == nil { throw TransportFailure(.connection, roots.lateText) }
     }
 
-    /// The first call begins to read them.
+    /// Returns a promise that is fulfilled once the system's CAs are read. The first call starts reading.
     @discardableResult
     func readRoots() -> Promise<Void> {
         state.withLock { state -> Promise<Void> in

@@ -3,9 +3,10 @@ import Dispatch
 import NIOCore
 import NIOPosix
 
-// SwiftNIO reports a shutdown on Swift's pool, unless it is given a queue. `Tasks` says why that pool is not
-// used. A failure only means that the threads have ended already. A queue needs a thread, and Dispatch waits without
-// end for one that the system refuses. Then the threads are left to the end of the process.
+// SwiftNIO reports a shutdown on Swift's global thread pool unless it is given a queue; `Tasks` explains why
+// that pool is not used. A shutdown error only means that the threads have exited already. A queue needs a
+// thread, and Dispatch waits forever if the system cannot create one. In that case the threads are left
+// running until the process exits.
 
 extension EventLoopGroup {
     /// Ends the threads. The latch opens after that.
@@ -22,7 +23,7 @@ extension EventLoopGroup {
 }
 
 extension NIOThreadPool {
-    /// Ends the threads, and then those of a group that their jobs use. The latch opens in between.
+    /// Stops the pool's threads, opens the latch, and then stops `group`, which the pool's jobs may use.
     @discardableResult
     func stop(before group: (any EventLoopGroup)? = nil) -> Latch {
         let ended = Latch()

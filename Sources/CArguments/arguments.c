@@ -1,6 +1,6 @@
-/* The Swift runtime looks for the arguments on the stack, beginning at the environment, and finds the stack in /proc. It
-   finds nothing where /proc is missing or where a library has set a variable before, which moves the environment. The C
-   library hands the arguments to every initialiser of the program, just as it hands them to `main`. */
+/* The Swift runtime searches the stack for the arguments, starting at the environment, and locates the stack through
+   /proc. That fails if /proc is missing, or if a library has already set a variable, which moves the environment. So
+   this file gets them from the C library, which passes them to every constructor function as it does to `main`. */
 
 #include "arguments.h"
 

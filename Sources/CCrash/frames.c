@@ -41,7 +41,7 @@ static _Unwind_Reason_Code add_frame(struct _Unwind_Context *frame, void *contex
         am_text_add(walk->text, "    ...\n");
         return _URC_END_OF_STACK;
     }
-    /* The address after a call that does not return can be in the next function. */
+    /* Point into the call: after a call that never returns, the return address may be in the next function. */
     if (!is_interrupted) walk->address -= 1;
     am_text_add(walk->text, "    ");
     dl_iterate_phdr(add_place, walk);

@@ -2,7 +2,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The stack on which a thread reports that its own stack has overflowed. Unit: bytes. */
+/* The size in bytes of the signal stack, which lets a thread report an overflow of its own stack. */
 enum { SIGNAL_STACK_SIZE = 64 * 1024 };
 
 /* Text that is built without locks or the heap, as a signal handler must. What does not fit is dropped. */

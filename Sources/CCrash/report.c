@@ -1,5 +1,5 @@
-/* The report of a crash. It needs no heap, descriptor, thread or other program, since a crash may come from the lack
- * of one. Only the list of threads for SIGQUIT is read from /proc. */
+/* Writes the crash report. It needs no heap memory, file descriptor, thread or other program, because running out of
+   one of these may have caused the crash. Only the list of threads for SIGQUIT is read from /proc. */
 
 #define _GNU_SOURCE
 #include "crash.h"
@@ -15,9 +15,9 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-/* The program ends after this time even if nobody reads standard error. Unit: seconds. */
+/* The process exits after this many seconds, even if nobody reads standard error. */
 enum { PATIENCE = 5 };
-/* How long another thread may take to write its frames. Unit: milliseconds. */
+/* How long another thread may take to write its stack trace, in milliseconds. */
 enum { PATIENCE_WITH_THREAD = 250 };
 
 static const struct {
@@ -35,16 +35,16 @@ static const struct {
 };
 enum { REPORTED_COUNT = sizeof reported / sizeof *reported };
 
-/* The signal that is being reported; 0: none. */
+/* The signal that is being reported, or 0 if there is none. */
 static atomic_int cause;
 /* The last thread that has written its frames. */
 static atomic_int answered;
-/* Made at the start, while the program is sound. */
+/* The version line. It is built at startup, before memory can be corrupted. */
 static Text identity;
-/* The text of this thread's report, while it is made. */
+/* This thread's report, while its stack is being unwound. */
 static _Thread_local Text *unfinished;
 
-/* Ends with the signal, so that the parent sees it and a core is dumped. After SIGQUIT the status is Go's. */
+/* Raises the signal again, so that the parent sees it and a core is dumped. SIGQUIT exits with status 2, as in Go. */
 static _Noreturn void end(int ignored) {
     if (cause == SIGQUIT) _exit(2);
     sigset_t set;
@@ -53,7 +53,7 @@ static _Noreturn void end(int ignored) {
     signal(cause, SIG_DFL);
     pthread_sigmask(SIG_UNBLOCK, &set, NULL);
     raise(cause);
-    /* The first process of a container cannot kill itself. */
+    /* PID 1 of a container cannot kill itself. */
     _exit(128 + cause);
 }
 
@@ -76,7 +76,7 @@ static void write_this_thread(Text *text) {
     answered = gettid();
 }
 
-/* A thread that waits for a disk, for example, takes no signal. */
+/* Reports a thread that does not handle the signal, for example because it is blocked on disk I/O. */
 static void write_silent_thread(Text *text, int threads, const char *thread) {
     char name[17] = {0};
     int file = openat(openat(threads, thread, O_PATH), "comm", O_RDONLY);
@@ -87,7 +87,7 @@ static void write_silent_thread(Text *text, int threads, const char *thread) {
     am_text_write(text);
 }
 
-/* Asks one after the other, so that their lines do not mix. */
+/* Signals the threads one at a time, so that their output does not interleave. */
 static void write_other_threads(Text *text) {
     int threads = open("/proc/self/task", O_RDONLY | O_DIRECTORY);
     _Alignas(struct dirent64) char entries[2048];
@@ -121,7 +121,7 @@ static void add_reason(Text *text, const siginfo_t *info) {
 }
 
 static void report(int number, siginfo_t *info, void *context) {
-    /* A damaged stack has led the unwinder astray. */
+    /* The unwinder itself has crashed on a corrupted stack. */
     if (unfinished) {
         am_text_write(unfinished);
         end(0);
@@ -131,7 +131,7 @@ static void report(int number, siginfo_t *info, void *context) {
     if (!atomic_compare_exchange_strong(&cause, &none, number)) {
         if (number == SIGQUIT && info->si_code != SI_TKILL) return;
         write_this_thread(&text);
-        /* Its state stays as it was reported. */
+        /* Block, so that the thread stays in the reported state. */
         while (true) pause();
     }
     sigset_t alarms;

@@ -24,7 +24,7 @@ static atomic_bool threads_are_required;
 
 void am_require_threads(bool is_required) { threads_are_required = is_required; }
 
-/* The stack for signals is a part of the thread's own. It takes no memory until it is used. */
+/* The signal stack is a part of the thread's own stack. It takes no memory until it is used. */
 static void *run(void *given) {
     Start start = *(Start *)given;
     free(given);

@@ -1,5 +1,5 @@
-/* libcurl brings two dozen libraries along, and to load them takes longer than all that a command line program does
-   that sends nothing. So the program is not linked with it: it is loaded when the first of its functions is called. */
+/* libcurl depends on two dozen libraries, and loading them takes longer than a whole command that sends no request. So
+   the program is not linked with libcurl, but loads it when the first of its functions is called. */
 
 #define _GNU_SOURCE
 #define CURL_DISABLE_TYPECHECK
@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Not seen by other libraries: libcurl must go on calling its own functions. */
+/* Hidden from other libraries, because libcurl must keep calling its own functions. */
 #define FORWARDED __attribute__((visibility("hidden")))
 
 static struct {
@@ -34,7 +34,7 @@ static struct {
     const struct curl_easyoption *(*option_by_id)(CURLoption);
 } the;
 
-/* That of RHEL 9, the oldest system on which a release runs. */
+/* The version in RHEL 9, the oldest system on which a release runs. */
 enum { OLDEST_VERSION = 0x074C00 };
 static unsigned version;
 static char name[128];
@@ -91,11 +91,11 @@ static void load(void) {
         }
         *(void **)functions[i].place = found;
     }
-    /* A libcurl with another TLS library may still bring OpenSSL along, for SSH. quictls is OpenSSL with a patch. */
+    /* A libcurl with another TLS library may still load OpenSSL, for SSH. quictls is a patched OpenSSL. */
     if (strstr(tls, "OpenSSL/") == tls || strstr(tls, "quictls/") == tls) am_tls_load(library);
 }
 
-/* The functions that make something load the library; all others need what these have made. */
+/* Loads libcurl once. Only entry points call this; the other functions need a handle that those have created. */
 static int loads(void) {
     pthread_once(&once, load);
     return !failure[0];
@@ -134,7 +134,7 @@ FORWARDED void curl_slist_free_all(struct curl_slist *list) {
     if (list) the.slist_free_all(list);
 }
 
-/* The one argument behind the option is a pointer, a long or a curl_off_t, all of one size and passed alike. */
+/* The argument after the option is a pointer, a long or a curl_off_t. All have the same size and are passed alike. */
 _Static_assert(sizeof(long) == sizeof(void *) && sizeof(curl_off_t) == sizeof(void *), "one size");
 
 FORWARDED CURLcode(curl_easy_setopt)(CURL *easy, CURLoption option, ...) {

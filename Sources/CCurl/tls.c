@@ -1,10 +1,10 @@
-/* Verifies servers against authorities that all connections share.
+/* Verifies servers against CAs that all connections share.
 
    libcurl would parse a bundle for each connection, which takes OpenSSL 3.0 a tenth of a second and a megabyte. Here
    only the subjects are read in advance, and a certificate is parsed when a server first names it.
 
    The program has a libcrypto of its own, whose objects libcurl's OpenSSL cannot use. So each function is looked up
-   in the libraries that libcurl has brought along. All of them are the same from OpenSSL 1.1.1 on. */
+   in the libraries that libcurl has loaded. All of them are the same from OpenSSL 1.1.1 on. */
 
 #define CURL_DISABLE_TYPECHECK
 #include "shim.h"
@@ -32,7 +32,7 @@
 #define DECLARE(name) __typeof__(name) *name;
 static struct { FUNCTIONS(DECLARE) } ssl;
 
-/* Under this index a store has its `am_authorities`. It is negative if libcurl does not use OpenSSL. */
+/* The ex_data index under which a store keeps its `am_authorities`. Negative if libcurl does not use OpenSSL. */
 static int owner_index = -1;
 
 typedef struct Unparsed {
@@ -57,7 +57,7 @@ am_authorities *am_authorities_new(void) {
     am_authorities *authorities = owner_index < 0 ? NULL : calloc(1, sizeof *authorities);
     if (!authorities) return NULL;
     X509_STORE *store = authorities->store = ssl.X509_STORE_new();
-    /* As in Go, each certificate is a trust anchor, even if another authority has issued it. */
+    /* As in Go, each certificate is a trust anchor, even if another CA has issued it. */
     if (store && ssl.X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN | X509_V_FLAG_TRUSTED_FIRST) &&
         ssl.X509_STORE_set_ex_data(store, owner_index, authorities)) {
         return authorities;
@@ -98,7 +98,7 @@ static X509_NAME *read_subject(const unsigned char *next, const unsigned char *e
 }
 
 void am_authorities_add(am_authorities *authorities, const unsigned char *der, long length) {
-    /* libcurl would take an error that stays in OpenSSL's queue for that of a connection. */
+    /* libcurl would mistake an error left in OpenSSL's queue for a connection error. */
     ssl.ERR_set_mark();
     X509_NAME *subject = read_subject(der, der + length);
     ssl.ERR_pop_to_mark();
@@ -110,7 +110,7 @@ void am_authorities_add(am_authorities *authorities, const unsigned char *der, l
     authorities->unparsed = added;
 }
 
-/* Moves the certificates with this subject into the store. An authority that has changed its key has several. */
+/* Moves the certificates with this subject into the store. A CA that has rotated its key has several. */
 static void parse(am_authorities *authorities, const X509_NAME *subject) {
     for (Unparsed **rest = &authorities->unparsed; *rest;) {
         if (ssl.X509_NAME_cmp((*rest)->subject, subject) != 0) {

@@ -1,15 +1,15 @@
-/// Messages that are added to packets, each a limited number of times. Those sent least often go first, and
-/// of these the longest that fits.
+/// Messages that are piggybacked on packets, each a limited number of times. The messages with the fewest
+/// transmissions go first, and among those the longest that fits.
 /// Source: SWIM, §4.1; memberlist queue.go TransmitLimitedQueue.
 struct BroadcastQueue: Sendable {
     private struct Entry: Sendable {
         let message: [UInt8]
-        /// The node that it is about; nil: none.
+        /// The node that the message is about, if any.
         let name: NodeName?
         var transmits = 0
     }
 
-    /// Messages that were sent equally often. Their ids are kept by the length of the message, in ascending
+    /// Messages with the same number of transmissions. Their IDs are grouped by message length, in ascending
     /// order.
     private struct Tier: Sendable {
         var lengths: [Int] = []
@@ -35,7 +35,7 @@ struct BroadcastQueue: Sendable {
             stack.remove(at: at)
         }
 
-        /// Removes the newest of the longest messages that are no longer than this.
+        /// Removes the newest of the longest messages that do not exceed the given length.
         mutating func takeLongest(_ most: Int) -> UInt64? {
             let at = Self.position(of: most + 1, in: lengths) - 1
             guard at >= 0 else { return nil }
@@ -45,7 +45,7 @@ struct BroadcastQueue: Sendable {
             return id
         }
 
-        /// Removes the oldest of the shortest messages, up to a number.
+        /// Removes up to `count` of the shortest messages, oldest first.
         mutating func takeShortest(_ count: Int) -> [UInt64] {
             guard let length = lengths.first, let stack = stacks[length] else { return [] }
             let taken = Array(stack.prefix(count))
@@ -89,10 +89,11 @@ struct BroadcastQueue: Sendable {
     var count: Int { entries.count }
     var isEmpty: Bool { entries.isEmpty }
 
-    /// Whether a message still waits.
+    /// Whether the message is still queued.
     func contains(_ id: UInt64) -> Bool { entries[id] != nil }
 
-    /// Adds a message. A message about a node replaces an older one about it. Returns: its id.
+    /// Adds a message and returns its ID. A message about a node replaces an older message about the same
+    /// node.
     @discardableResult
     mutating func add(_ message: [UInt8], about name: NodeName? = nil) -> UInt64 {
         if let name, let old = names[name] { remove(old) }
@@ -104,9 +105,9 @@ struct BroadcastQueue: Sendable {
         return id
     }
 
-    /// Picks messages for a packet with `room` free bytes. Each takes its length and the overhead. A message
-    /// that was sent `limit` times leaves the queue.
-    /// - Parameter copies: to how many nodes the packet goes at once.
+    /// Picks messages for a packet with `room` free bytes. Each message needs its length plus `overhead`. A
+    /// message that was sent `limit` times leaves the queue.
+    /// - Parameter copies: The number of nodes that get this packet.
     mutating func pick(room: Int, overhead: Int, limit: Int, copies: Int = 1) -> Picked {
         var picked = Picked()
         var used = 0
@@ -136,7 +137,7 @@ struct BroadcastQueue: Sendable {
         return picked
     }
 
-    /// Drops the messages sent most often until `length` are left. Returns: how many were dropped.
+    /// Drops the most often sent messages until `length` are left, and returns the number dropped.
     mutating func prune(to length: Int) -> Int {
         let before = count
         for tier in tiers.indices.reversed() {
@@ -170,11 +171,11 @@ struct BroadcastQueue: Sendable {
         multiplier * Logarithm.decimalCeiling(nodes + 1)
     }
 
-    /// How often a message of the layer above is sent. memberlist's number leaves nodes out: of five nodes,
-    /// with three copies from each, one in sixty messages does not reach a node before the next push/pull,
-    /// and a node that does not know of a notification sends it again. In a cluster of four nodes, one is
-    /// left out if a probe took a copy to another. So there are two copies for each other node, up to a
-    /// number that leaves out hardly any node.
+    /// How often an application message is sent. memberlist's limit is too low: with five nodes and three
+    /// copies from each, one in sixty messages misses a node until the next push/pull, and a node that has
+    /// not heard of a notification sends it again. With four nodes, one node is missed if a probe has carried
+    /// a copy to another. So two copies are sent per other node, up to `enoughCopies`, at which misses are
+    /// very rare.
     static func userTransmitLimit(_ multiplier: Int, nodes: Int) -> Int {
         max(transmitLimit(multiplier, nodes: nodes), min(2 * (nodes - 1), enoughCopies))
     }

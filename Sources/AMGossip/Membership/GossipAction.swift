@@ -2,21 +2,21 @@ package import AMBytes
 
 /// What the caller of `Membership.handle` must do, in order.
 package enum GossipAction: Sendable, Equatable {
-    /// Send a packet. There is no report whether it arrives.
+    /// Send a packet. Delivery is not confirmed.
     case send(to: Endpoint, [UInt8])
     /// Open a stream, and report exactly one `received` or `ended` for it.
     case dial(Dial)
-    /// Write an answer to an accepted stream, and close it.
+    /// Write a response to an accepted stream, and close it.
     case answer(StreamReply)
     /// Close an accepted stream.
     case close(StreamID)
-    /// Report the state of the layer above with `localState`. One report answers all requests so far.
+    /// Report the application state with the event `localState`. One event satisfies all requests so far.
     case askState
-    /// Pass a message to the layer above.
+    /// Pass a message to the application.
     case deliver([UInt8])
-    /// Pass the state of another node to the layer above.
+    /// Pass the state of another node to the application.
     case deliverState([UInt8], isJoin: Bool)
-    /// Report an event to the layer above.
+    /// Report an event to the application.
     case notice(GossipNotice)
     /// Write a line to the log.
     case log(GossipLogLine)
@@ -27,9 +27,9 @@ package struct Dial: Sendable, Equatable {
     package let id: StreamID
     package let to: Endpoint
     package let message: StreamMessage
-    /// Whether the other side sends an answer.
+    /// Whether the other side sends a response.
     package let awaitsAnswer: Bool
-    /// For the whole stream, or for each of its steps.
+    /// The timeout for the whole stream if it is a ping, otherwise for each of its steps.
     package let timeout: Nanoseconds
     let form: WireForm
 
@@ -49,7 +49,7 @@ package struct Dial: Sendable, Equatable {
     package var bytes: [UInt8] { message.encoded(form, isDialling: true) }
 }
 
-/// An answer to an accepted stream.
+/// A response to an accepted stream.
 package struct StreamReply: Sendable, Equatable {
     package let id: StreamID
     package let message: StreamMessage
@@ -65,9 +65,9 @@ package struct StreamReply: Sendable, Equatable {
     package var bytes: [UInt8] { message.encoded(form, isDialling: false) }
 }
 
-/// An event for the layer above.
+/// An event for the application.
 package enum GossipNotice: Sendable, Equatable {
-    /// A node became a member. At the start this is the node itself.
+    /// A node became a member. At startup this is the local node.
     case joined(Member)
     /// A member left or is dead.
     case gone(Member)
@@ -77,13 +77,13 @@ package enum GossipNotice: Sendable, Equatable {
     case conflict(known: Member, claimed: Endpoint?)
     /// Other members have declared this node dead.
     case declaredDead
-    /// This node's state, or what another node sent on a stream, is longer than a node reads.
+    /// This node's state, or a peer's message on a stream, exceeds the size that nodes accept.
     case ownStateTooLong, peerStateTooLong
-    /// A member answered a direct ping after this time.
+    /// A member responded to a direct ping, with this round-trip time.
     case pinged(NodeName, Nanoseconds)
     /// A join ended. `failure` is nil if it was successful.
     case joinEnded(Endpoint, failure: String?)
-    /// A `sendToMembers` ended: how many members were tried, and to how many of them it failed.
+    /// A `sendToMembers` has finished, with the number of members that were tried and the number that failed.
     case sendEnded(tag: UInt64, attempts: Int, failures: Int)
     /// This node has left the cluster. If not in time, some members may not have received its leave message.
     case leftCluster(inTime: Bool)

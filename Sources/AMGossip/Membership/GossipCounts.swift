@@ -1,4 +1,4 @@
-/// Counters since the start.
+/// Counters since startup.
 package struct GossipCounts: Sendable, Equatable {
     /// Messages and their bytes.
     package struct Tally: Sendable, Equatable {
@@ -19,12 +19,12 @@ package struct GossipCounts: Sendable, Equatable {
     package internal(set) var conflicts: UInt64 = 0
     /// Alive messages by the node that they are about, including stale ones and those about this node.
     package internal(set) var aliveMessages: [NodeName: UInt64] = [:]
-    /// Messages of the layer above; each copy in a packet counts.
+    /// Application messages; each copy in a packet counts.
     package internal(set) var updatesSent = Tally()
     package internal(set) var updatesReceived = Tally()
-    /// Whole states of the layer above.
+    /// Full application states.
     package internal(set) var statesSent = Tally()
     package internal(set) var statesReceived = Tally()
-    /// Messages of the layer above that were dropped because too many waited.
+    /// Application messages that were dropped because too many waited.
     package internal(set) var pruned: UInt64 = 0
 }

@@ -8,32 +8,32 @@ package struct GossipSettings: Sendable {
     package let name: NodeName
     /// The address at which other nodes reach this one.
     package let advertised: Endpoint
-    /// The port that this node listens on. It also stands for the port of messages that name none.
+    /// The port that this node listens on. It is also the default for messages without a port.
     package var bindPort: UInt16
     package var form = WireForm()
     /// Metadata about this node, which all members get. It may have up to 512 bytes. Alertmanager has none.
     package var metadata: [UInt8] = []
 
-    /// `--cluster.gossip-interval`; 0 or less: no gossip.
+    /// `--cluster.gossip-interval`. Zero or less disables gossip.
     package var gossipInterval = Nanoseconds.milliseconds(200)
     /// How many nodes get the messages of one round of gossip.
     package var gossipNodes = 3
     /// How long a dead node still gets gossip and stays in the list.
     package var deadNodeRetention = Nanoseconds.seconds(30)
-    /// `--cluster.pushpull-interval`; 0 or less: only joins exchange states.
+    /// `--cluster.pushpull-interval`. With zero or less, state is exchanged only on a join.
     package var pushPullInterval = Nanoseconds.seconds(60)
     /// `--cluster.tcp-timeout`: for dialling, reading and writing.
     package var streamTimeout = Nanoseconds.seconds(10)
-    /// `--cluster.probe-timeout`: how long to wait for a direct answer.
+    /// `--cluster.probe-timeout`: how long to wait for a direct response.
     package var probeTimeout = Nanoseconds.milliseconds(500)
-    /// `--cluster.probe-interval`; 0 or less: no probes.
+    /// `--cluster.probe-interval`. Zero or less disables probes.
     package var probeInterval = Nanoseconds.seconds(1)
-    /// How many nodes are asked to probe a node that does not answer.
+    /// How many nodes are asked to probe a node that does not respond.
     package var indirectChecks = 3
-    /// Whether a node that does not answer packets is also pinged on a stream.
+    /// Whether a node that does not respond to packets is also pinged on a stream.
     package var pingsOnStreams = true
-    /// The time for a suspected node to refute, in probe intervals, and the factor for it without
-    /// confirmations.
+    /// The first is the time that a suspected node has to refute, in probe intervals. The second multiplies
+    /// that time while no other node has confirmed the suspicion.
     package var suspicionMultiplier = 4
     package var suspicionMaximumMultiplier = 6
     /// The health score stays below this.
@@ -41,15 +41,16 @@ package struct GossipSettings: Sendable {
     /// How often a node sends a message, in multiples of the decimal logarithm of the number of nodes.
     package var membershipMultiplier = 4
     package var userMultiplier = 3
-    /// Bytes of a packet before compression.
+    /// The maximum size of a packet before compression, in bytes.
     package var packetBudget = 1400
     /// Whether this node pings both addresses when a known name is announced for another address. memberlist
-    /// does not: it refuses the new address until the known node has left.
+    /// does not: it rejects the new address until the known node has left.
     package var checksNames = true
-    /// After this time a dead node's name may be used at another address without a check of the old one; 0:
-    /// never.
+    /// After this time, a dead node's name may be used at another address without a check of the old address.
+    /// Zero means never.
     package var deadNodeReclaim = Nanoseconds.zero
-    /// Whether this node refuses nodes that its configured peers do not lead to, and lists none but itself.
+    /// Whether this node rejects nodes that it has not learned of through its configured peers, and lists
+    /// only itself in a push/pull.
     package var avoidsStrangers = false
     /// How long sending the leave message may take.
     package var leaveTimeout = Nanoseconds.seconds(10)
@@ -70,7 +71,7 @@ package struct GossipSettings: Sendable {
         userMultiplier = gossipNodes
     }
 
-    /// The versions of this node: smallest, largest and current, of the protocol and of the layer above. With
-    /// any others, peers would refuse every push/pull that lists this node.
+    /// This node's minimum, maximum and current version, first of the protocol and then of the application.
+    /// With any other values, peers would reject every push/pull that lists this node.
     static let versions: [UInt8] = [1, 5, 2, 0, 0, 0]
 }

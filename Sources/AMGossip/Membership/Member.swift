@@ -10,7 +10,7 @@ package struct Member: Sendable, Hashable {
     /// Increases with each announcement of the node about itself.
     package internal(set) var incarnation: UInt32
     package internal(set) var state: MemberState
-    /// Since when it is in this state.
+    /// When the node entered this state.
     package internal(set) var changedAt: Nanoseconds
 
     /// The newest protocol version that it supports.

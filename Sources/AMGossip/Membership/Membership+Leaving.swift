@@ -1,6 +1,6 @@
 /// Leaving the cluster. Source: memberlist memberlist.go Leave.
 extension Membership {
-    /// Notifies the other members that this node leaves. It still answers until its sockets are closed.
+    /// Announces that this node is leaving. It still responds until its sockets are closed.
     mutating func leave(_ step: inout Step) {
         guard !hasLeft, let own = member(settings.name) else { return }
         hasLeft = true
@@ -9,8 +9,9 @@ extension Membership {
         if liveCount == 0 { finishLeaving(inTime: true, &step) }
     }
 
-    /// Checks whether the leave message was sent, or its time is over. If all nodes leave together, the last
-    /// ones have no member left to notify. Alertmanager then waits for its timeout, AMServer does not.
+    /// Finishes leaving once the leave message was sent or its deadline has passed. If all nodes leave
+    /// together, the last ones have no member left to notify. Alertmanager then waits for its timeout;
+    /// AMServer does not.
     mutating func endLeaving(_ step: inout Step) {
         guard let leaveMessage else { return }
         if liveCount == 0 || !membershipQueue.contains(leaveMessage.message) {

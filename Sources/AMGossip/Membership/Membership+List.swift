@@ -1,20 +1,20 @@
 extension Membership {
     package func member(_ name: NodeName) -> Member? { indexes[name].map { members[$0] } }
 
-    /// The members that are not gone, including this node, by name.
+    /// The members that are neither dead nor have left, including this node, sorted by name.
     package var liveMembers: [Member] {
         members.filter { !$0.state.isGone }.sorted { $0.name < $1.name }
     }
 
-    /// How many live members come before this node in the order of names. It holds after leaving, too.
+    /// The number of live members whose names sort before this node's name. Still valid after leaving.
     package var position: Int {
         members.count { !$0.state.isGone && $0.name < settings.name }
     }
 
-    /// The health of this node. 0: healthy.
+    /// The health score of this node; 0 means healthy.
     package var healthScore: Int { awareness.score }
 
-    /// Messages of the layer above that wait for gossip.
+    /// Application messages that wait for gossip.
     package var queuedUpdates: Int { userQueue.count }
 
     /// Adds a node at a random position, so that nodes that join together are not probed one after another.
@@ -51,7 +51,7 @@ extension Membership {
         counts.aliveMessages = counts.aliveMessages.filter { [indexes] in indexes[$0.key] != nil }
     }
 
-    /// Random members that satisfy a condition, each once.
+    /// Returns up to `count` distinct random members that satisfy a condition.
     func randomMembers(_ count: Int, _ step: inout Step, where isWanted: (Member) -> Bool) -> [Member] {
         var wanted = members.indices.filter { isWanted(members[$0]) }
         let taken = min(max(0, count), wanted.count)

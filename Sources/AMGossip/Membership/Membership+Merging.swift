@@ -1,7 +1,8 @@
-/// Merging the list of another node into that of this node. Source: memberlist state.go mergeState;
+/// Merging another node's member list into the local one. Source: memberlist state.go mergeState;
 /// memberlist.go verifyProtocol.
 extension Membership {
-    /// Merges the state of another node. Returns: the error if nothing was merged.
+    /// Merges the state of another node.
+    /// - Returns: An error message if nothing was merged, otherwise nil.
     mutating func merge(_ theirs: PushPull, isJoin: Bool, _ step: inout Step) -> String? {
         if let error = versionError(theirs.nodes) { return error }
         for node in theirs.nodes { merge(node, &step) }
@@ -22,7 +23,7 @@ extension Membership {
         case .left:
             takeDead(
                 FailureReport(incarnation: node.incarnation, node: node.name, from: node.name), &step)
-        // A report of a death only makes the node suspect, so that it can refute.
+        // A node that is listed as dead only becomes suspect, so that it can refute.
         case .dead, .suspect:
             if node.state == .dead, node.name == settings.name, !hasLeft, node.incarnation >= incarnation {
                 step.actions.append(.notice(.declaredDead))
@@ -53,7 +54,7 @@ extension Membership {
         versions.count >= 6 ? Array(versions.prefix(6)) : nil
     }
 
-    /// The versions that all live nodes support, of the protocol and of the layer above.
+    /// The versions that all live nodes support, of the protocol and of the application.
     private struct Range {
         var protocols: (least: UInt8, most: UInt8) = (0, 255)
         var delegates: (least: UInt8, most: UInt8) = (0, 255)

@@ -3,8 +3,8 @@ import AMBytes
 /// Nodes that moved to another address. memberlist accepts a name at another address only if the known node
 /// has left, and a dead node cannot leave. So a node that knows of the move sends the leave message for it.
 extension Membership {
-    /// Handles that a node no longer answers at its former address. Asks the members that may still have the
-    /// old address for their lists.
+    /// Records that a node no longer responds at its former address, and starts a push/pull with the members
+    /// that may still have that address.
     mutating func handleMove(_ name: NodeName, from endpoint: Endpoint, _ step: inout Step) {
         step.log(.info, "\(name) was at \(endpoint) before")
         let place = FormerAddress(name: name, endpoint: endpoint)
@@ -20,15 +20,15 @@ extension Membership {
         }
     }
 
-    /// Whether a member needs a leave message for the old address. Members with metadata are AMServer nodes
-    /// and check names themselves. Those of earlier versions do not; they get the message from the node that
-    /// moved.
+    /// Whether a member needs a leave message for the old address. Members with metadata are AMServer nodes,
+    /// which check names themselves. Earlier AMServer versions do not, so the node that moved sends the
+    /// message to all members.
     private func needsLeaveMessage(for name: NodeName, to member: Member) -> Bool {
         name == settings.name || member.metadata.isEmpty
     }
 
     /// Checks the list of another node for former addresses.
-    /// - Parameter peer: the sender of the list, if this node may answer with its own.
+    /// - Parameter peer: The sender of the list, or nil if this node must not send its own list in return.
     mutating func checkFormerAddresses(_ nodes: [ListedNode], of peer: Endpoint?, _ step: inout Step) {
         guard !hasLeft, settings.checksNames else { return }
         let asker = peer.flatMap { endpoint in members.first { $0.endpoint == endpoint } }
@@ -57,7 +57,7 @@ extension Membership {
     /// Announces the old entry as alive and then as left. The new entry follows in this node's list, which
     /// the peer reads in order.
     private mutating func leaveEntries(for listed: ListedNode, _ known: Member) -> [ListedNode] {
-        // No higher incarnation is left that could replace the entry.
+        // The incarnation is too close to its maximum for a newer entry to replace this one.
         guard listed.incarnation < .max - 2 else { return [] }
         var former = listed
         former.incarnation += 1

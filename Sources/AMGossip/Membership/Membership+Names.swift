@@ -1,9 +1,9 @@
 import AMBytes
 
-/// One name, two addresses. A node that was killed and restarts at another address under its name replaces
-/// its old entry as soon as no node answers at the old address. memberlist refuses it until the old entry is
-/// removed, half a minute after the node was declared dead. If two live nodes have one name, the known one
-/// keeps it and the conflict is reported.
+/// Handles a name that is announced at two addresses. A node that was killed and restarts at another address
+/// under the same name replaces its old entry as soon as nothing responds at the old address. memberlist
+/// rejects it until the old entry is removed, half a minute after the node was declared dead. If two live
+/// nodes have the same name, the known node keeps it and the conflict is reported.
 extension Membership {
     /// Begins a check when a known name is announced at another address.
     mutating func check(_ claim: Alive, at endpoint: Endpoint, against known: Member, _ step: inout Step) {
@@ -18,8 +18,8 @@ extension Membership {
         guard nameChecks.count < GossipLimits.nameChecks else { return }
         let isOurs = claim.node == settings.name
         let interval = max(settings.probeInterval, settings.probeTimeout * 2)
-        // A live node gets as much time to answer as a suspected one. A former address of this node is asked
-        // longer: by then the others have decided, and need no message.
+        // A live node gets as much time to respond as a suspected one. A former address of this node gets one
+        // more ping: by then the other nodes have finished their own checks and need no leave message.
         let asks = Int64(settings.suspicionMultiplier)
         let count = isOurs ? asks + 1 : known.state.isGone ? 1 : asks
         let check = NameCheck(
@@ -37,7 +37,7 @@ extension Membership {
         }
     }
 
-    /// Pings the name at both addresses. A node with another name does not answer. Other members also ping
+    /// Pings the name at both addresses. A node with another name does not respond. Other members also ping
     /// the old address, in case only this node cannot reach it.
     private mutating func ask(_ check: NameCheck, _ step: inout Step) {
         let name = check.claim.node
@@ -59,7 +59,7 @@ extension Membership {
         }
     }
 
-    /// Handles the answer to a ping of a name check.
+    /// Handles the response to a ping of a name check.
     mutating func takeNameAck(_ sequence: UInt32, _ step: inout Step) {
         for index in nameChecks.indices where nameChecks[index].take(sequence) {
             if nameChecks[index].isDecided { decide(nameChecks.remove(at: index), &step) }
@@ -67,7 +67,7 @@ extension Membership {
         }
     }
 
-    /// Repeats the pings, and decides the checks whose time is over.
+    /// Repeats the pings, and decides the checks whose deadline has passed.
     mutating func runNameChecks(_ step: inout Step) {
         guard nameChecks.contains(where: { $0.nextDeadline <= step.now }) else { return }
         let due = nameChecks.filter { $0.deadline <= step.now }
@@ -87,7 +87,8 @@ extension Membership {
             if check.claimed.isAnswered { return conflict(known, claimed, messages: check.count, &step) }
             return handleMove(name, from: claimed, &step)
         }
-        // No node answers there, so this was an old announcement. Or the node has yet another address by now.
+        // Either nothing responds at the claimed address, so the announcement was stale, or the node has
+        // moved again meanwhile.
         guard check.claimed.isAnswered, known.endpoint == check.known?.endpoint else { return }
         if check.known?.isAnswered == true {
             return conflict(known, claimed, messages: check.count, &step)
@@ -99,7 +100,7 @@ extension Membership {
         handleMove(name, from: known.endpoint, &step)
     }
 
-    /// Two nodes with one name live. The one that is known keeps it.
+    /// Reports that two live nodes have the same name. The known node keeps it.
     mutating func conflict(_ known: Member, _ claimed: Endpoint, messages: UInt64, _ step: inout Step) {
         formerAddresses.removeAll { $0.place == FormerAddress(name: known.name, endpoint: claimed) }
         counts.conflicts += messages

@@ -33,7 +33,7 @@ extension Membership {
         }
     }
 
-    /// A message of the layer above, from a packet or a stream.
+    /// Delivers an application message from a packet or a stream.
     mutating func deliver(_ bytes: [UInt8], _ step: inout Step) {
         counts.updatesReceived.add(bytes.count)
         step.actions.append(.deliver(bytes))
@@ -42,7 +42,7 @@ extension Membership {
     /// Whether a ping is for this node.
     func isForThisNode(_ name: NodeName) -> Bool { name.bytes.isEmpty || name == settings.name }
 
-    /// The sender of this node's pings, so that answers reach it.
+    /// The source that this node's pings carry, so that responses reach it.
     var source: MessageSource {
         MessageSource(
             address: settings.advertised.address, port: settings.advertised.port, node: settings.name)
@@ -57,7 +57,7 @@ extension Membership {
     mutating func send(_ message: Message, to endpoint: Endpoint, _ step: inout Step) {
         let first = message.encoded(settings.form.dialect)
         let queued = pickQueued(behind: first.count).map(\.message)
-        // The node at an address is known only if its name is that address.
+        // As only the address is given, the target can be looked up only if its name is that address.
         let known = hasAddressNames ? member(NodeName(endpoint.address.description)) : nil
         sendPacket([first] + queued, to: endpoint, withChecksum: Self.wantsChecksum(known), &step)
     }
@@ -75,8 +75,8 @@ extension Membership {
 
     // MARK: Gossip
 
-    /// Queues a message of the layer above. A message too long for a packet is dropped, because it would wait
-    /// for ever.
+    /// Queues an application message. A message too long for a packet is dropped, because it could never be
+    /// sent.
     mutating func queue(_ message: [UInt8], about subject: NodeName? = nil) {
         guard message.count + 5 + settings.form.labelOverhead <= settings.packetBudget else {
             counts.pruned += 1
@@ -91,9 +91,9 @@ extension Membership {
     /// A waiting message for a packet, and how many copies of it may be sent.
     private typealias QueuedMessage = (message: [UInt8], copies: Int)
 
-    /// Picks waiting messages that fit into a packet after `length` bytes: first those about nodes, then
-    /// those of the layer above.
-    /// - Parameter targets: to how many nodes the packet goes.
+    /// Picks queued messages that fit into a packet after `length` bytes: first membership messages, then
+    /// application messages.
+    /// - Parameter targets: The number of nodes that get this packet.
     private mutating func pickQueued(behind length: Int, targets: Int = 1) -> [QueuedMessage] {
         let room = settings.packetBudget - length - 2 - settings.form.labelOverhead
         let limit = BroadcastQueue.transmitLimit(settings.membershipMultiplier, nodes: members.count)
@@ -111,13 +111,13 @@ extension Membership {
         return all
     }
 
-    /// One round of gossip: sends waiting messages to a few random nodes. memberlist picks the messages anew
-    /// for each of them.
+    /// Runs one round of gossip: sends queued messages to a few random nodes. memberlist picks the messages
+    /// separately for each node.
     mutating func gossip(_ step: inout Step) {
         if membershipQueue.isEmpty && userQueue.isEmpty { return }
         let targets = nextGossipTargets(&step)
-        // All nodes get the same messages. If each got those sent least, then with many waiting messages some
-        // would send all their copies to one node.
+        // All targets get the same messages. If they were picked per target and the queue were long, all
+        // copies of some messages would go to the same node.
         let queued = pickQueued(behind: 0, targets: targets.count)
         for (i, target) in targets.enumerated() {
             let messages = queued.filter { $0.copies > i }.map(\.message)
@@ -127,7 +127,8 @@ extension Membership {
         }
     }
 
-    /// Random nodes, if possible none of the last round. By chance alone, all nodes may leave out the same one.
+    /// Picks random nodes, preferring those that were not in the last round. With a purely random choice, all
+    /// nodes might skip the same node.
     private mutating func nextGossipTargets(_ step: inout Step) -> [Member] {
         let now = step.now
         let drawn = randomMembers(2 * settings.gossipNodes, &step) { member in

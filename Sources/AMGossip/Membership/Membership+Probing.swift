@@ -16,7 +16,7 @@ extension Membership {
         if let target = nextTarget(&step) { begin(target, &step) }
     }
 
-    /// The next member to probe. At its end the list is renewed once.
+    /// Returns the next member to probe. At the end of the list, the list is pruned and shuffled.
     private mutating func nextTarget(_ step: inout Step) -> Member? {
         var looked = 0
         while looked < members.count {
@@ -62,7 +62,7 @@ extension Membership {
         }
     }
 
-    /// The node did not answer in time: tries it through other members and on a stream.
+    /// The node did not respond in time: tries it through other members and on a stream.
     private mutating func askOthers(_ running: Probe, _ step: inout Step) {
         let target = running.target
         var next = running
@@ -89,7 +89,7 @@ extension Membership {
         }
     }
 
-    /// Decides the probe when its time is over.
+    /// Decides the outcome of a probe at its deadline.
     private mutating func evaluate(_ running: Probe, _ step: inout Step) {
         let name = running.target.name
         if running.answeredOnStream {
@@ -98,15 +98,16 @@ extension Membership {
                 .warn,
                 "was able to connect to \(name) over TCP but UDP probes failed, network may be misconfigured")
         }
-        // The score gets worse by the number of nacks that did not arrive; without expected nacks, by one.
+        // The score rises by the number of missing nacks, or by one if no nacks were expected.
         awareness.apply(running.expectedNacks > 0 ? max(0, running.expectedNacks - running.nacks) : 1)
         step.log(.info, "suspect \(name) has failed, no acks received")
         takeSuspect(
             FailureReport(incarnation: running.target.incarnation, node: name, from: settings.name), &step)
     }
 
-    /// Extends all deadlines after a time in which this node did not run: it received nothing, so a missing
-    /// answer means nothing. Nodes that had asked it to ping others have given up.
+    /// Extends all deadlines after this node was suspended. It could not receive anything, so a missing
+    /// response says nothing about a peer. Indirect pings are dropped, because their requesters have timed
+    /// out.
     mutating func extendDeadlines(after span: Nanoseconds) {
         probe = nil
         relays = [:]
@@ -136,7 +137,7 @@ extension Membership {
         send(.ping(Ping(sequence: number, node: request.node, source: source)), to: target, &step)
     }
 
-    /// Sends a nack to the nodes whose indirect pings got no answer.
+    /// Sends a nack to the nodes whose indirect pings got no response.
     mutating func endRelays(_ step: inout Step) {
         if relaysEnd > step.now { return }
         let due = relays.filter { $0.value.deadline <= step.now }.sorted { $0.key < $1.key }

@@ -4,8 +4,9 @@ import AMBytes
 extension Membership {
     // MARK: Alive
 
-    /// - Parameter isChecked: a name check has found that the node answers at this address, and no longer at
-    ///   its old one.
+    /// Handles an alive message.
+    /// - Parameter isChecked: Whether a name check has found that the node responds at this address, and no
+    ///   longer at its old one.
     mutating func takeAlive(
         _ message: Alive, isOwnStart: Bool = false, isChecked: Bool = false, _ step: inout Step
     ) {
@@ -42,7 +43,7 @@ extension Membership {
         }
     }
 
-    /// The address of the node in an alive message; nil: the message is unusable.
+    /// The address of the node in an alive message, or nil if the message is unusable.
     private func acceptable(_ alive: Alive, _ step: inout Step) -> Endpoint? {
         let versions = alive.versions
         guard versions.count >= 6, versions[0] > 0, versions[1] > 0, versions[0] <= versions[1] else {
@@ -64,8 +65,8 @@ extension Membership {
         }
     }
 
-    /// The position of the node in the list, and whether it has moved to another address; nil: the message is
-    /// not accepted.
+    /// Returns the node's index in `members` and whether it has moved to another address, or nil if the
+    /// message is rejected. Adds an unknown node to the list.
     private mutating func place(
         for alive: Alive, _ endpoint: Endpoint, _ isChecked: Bool, _ step: inout Step
     ) -> (Int, hasMoved: Bool)? {
@@ -166,7 +167,7 @@ extension Membership {
     /// Announces this node as alive with an incarnation above that of the report. Its health score gets
     /// worse, because it may have been too slow.
     private mutating func refute(_ reported: UInt32, _ step: inout Step) {
-        // At the largest number no higher incarnation is left. Starting again at 0 would be worse.
+        // The incarnation stays at its maximum, because wrapping around to 0 would be worse.
         let next = max(incarnation, reported)
         incarnation = next == .max ? .max : next + 1
         awareness.apply(1)
@@ -175,7 +176,7 @@ extension Membership {
         queue(.alive(members[place].alive), about: settings.name)
     }
 
-    /// Queues a message about a node. Returns: its id.
+    /// Queues a message about a node and returns its ID.
     @discardableResult
     mutating func queue(_ message: Message, about name: NodeName) -> UInt64 {
         membershipQueue.add(message.encoded(settings.form.dialect), about: name)

@@ -1,25 +1,27 @@
 package import AMBytes
 
-/// What a node that avoids strangers knows of the origin of messages.
+/// The known sources of messages, for a node with `avoidsStrangers`.
 struct Acquaintances: Sendable {
     /// The addresses of the configured peers.
     var seeds: Set<Endpoint> = []
-    /// Where the packets of members come from. Behind address translation, that is not where they are reached.
+    /// The source address of each member's packets. Behind NAT, it differs from the member's advertised
+    /// address.
     var sources: [NodeName: Endpoint] = [:]
 }
 
-/// memberlist makes one cluster of any two nodes that meet, and a cluster calls the address of a lost member for
-/// hours. A node with `avoidsStrangers` deals only with its seeds, and with the nodes that it has learned from them.
+/// memberlist merges the clusters of any two nodes that meet, and a cluster keeps contacting the address of a
+/// lost member for hours, even if a node of another cluster (a stranger) now has it. A node with
+/// `avoidsStrangers` talks only to its seeds and to the nodes that it has learned of from them.
 extension Membership {
     /// Call with the addresses of the configured peers before they are joined.
     package mutating func setSeeds(_ endpoints: [Endpoint]) { acquaintances.seeds = Set(endpoints) }
 
-    /// Whether the node may call an address at which it knows no member.
+    /// Whether this node may contact an address at which it knows no member.
     package func mayCall(_ endpoint: Endpoint) -> Bool {
         !settings.avoidsStrangers || acquaintances.seeds.contains(endpoint)
     }
 
-    /// Whether a list of nodes is that of another cluster.
+    /// Whether a member list comes from another cluster.
     func isOfStranger(_ list: PushPull) -> Bool {
         settings.avoidsStrangers
             && !list.nodes.contains { node in
@@ -30,7 +32,7 @@ extension Membership {
             }
     }
 
-    /// The messages of a packet that are not a stranger's. An answer to a ping can do no harm.
+    /// Drops the messages of a packet that comes from a stranger, except for acks, which are harmless.
     mutating func withoutStrangers(_ messages: [Message], from origin: Endpoint) -> [Message] {
         guard settings.avoidsStrangers else { return messages }
         for case .ping(let ping) in messages where isKnown(ping.source.node, at: ping.source.endpoint) {
@@ -46,7 +48,8 @@ extension Membership {
         return isOfMember ? messages : messages.filter { if case .ack = $0 { true } else { false } }
     }
 
-    /// Two clusters often use the same names, so the address counts too.
+    /// Whether another member has this name and address. The name is not enough, because two clusters often
+    /// use the same names.
     func isKnown(_ name: NodeName, at endpoint: Endpoint?) -> Bool {
         name != settings.name && endpoint != nil && member(name)?.endpoint == endpoint
     }

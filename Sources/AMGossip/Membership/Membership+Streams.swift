@@ -2,21 +2,22 @@ import AMBytes
 
 /// The purpose of a stream that this node opened or will open.
 enum OutgoingStream: Sendable {
-    /// An exchange of states. `former` precedes this node's list: the leave messages for nodes that moved.
+    /// A state exchange. `former` has the leave entries for nodes that moved, and is sent before this node's
+    /// list.
     case pushPull(with: Endpoint, isJoin: Bool, former: [ListedNode])
     /// A ping of a name check.
     case nameCheck(UInt32)
     /// A ping of the probe with this number.
     case probe(UInt32)
-    /// A message of the layer above with its tag.
+    /// An application message with its tag.
     case reliableSend(UInt64)
 }
 
-/// What the state of the layer above is needed for.
+/// What the application state was requested for.
 enum StateRequest: Sendable {
     /// To open this stream.
     case dial(UInt64)
-    /// To answer this push/pull on this stream.
+    /// To respond to this push/pull on this stream.
     case answer(StreamID, PushPull)
 }
 
@@ -27,11 +28,11 @@ struct ReliableSend: Sendable {
     var failures = 0
 }
 
-/// Opening and answering streams. Source: memberlist net.go handleConn; state.go pushPull.
+/// Opening streams and responding to them. Source: memberlist net.go handleConn; state.go pushPull.
 extension Membership {
     // MARK: Outgoing
 
-    /// Opens a stream. Returns: false if there are too many.
+    /// Opens a stream, or returns false if too many are open.
     mutating func dial(
         _ message: StreamMessage, to endpoint: Endpoint, _ exchange: OutgoingStream, timeout: Nanoseconds,
         isCompact: Bool = false, _ step: inout Step
@@ -54,7 +55,7 @@ extension Membership {
         return nextStream
     }
 
-    /// Handles the answer on a stream that this node opened.
+    /// Handles the response on a stream that this node opened.
     mutating func takeAnswer(_ message: StreamMessage, _ id: UInt64, _ step: inout Step) {
         guard let exchange = outgoingStreams.removeValue(forKey: id) else { return }
         switch (exchange, message) {
@@ -62,7 +63,7 @@ extension Membership {
         where !mayCall(endpoint) && isOfStranger(theirs):
             end(endpoint, isJoin, "the node at this address is of another cluster", &step)
         case (.pushPull(let endpoint, let isJoin, let former), .pushPull(let theirs)):
-            // The peer wrote its answer before it read this node's list.
+            // The peer wrote its response before it read this node's list.
             if former.isEmpty { checkFormerAddresses(theirs.nodes, of: endpoint, &step) }
             let failure = merge(theirs, isJoin: isJoin, &step)
             end(endpoint, isJoin, failure, &step)
@@ -80,7 +81,7 @@ extension Membership {
         }
     }
 
-    /// Handles the end of a stream that this node opened, if there was no answer.
+    /// Handles the end of a stream that this node opened, if there was no response.
     mutating func takeEnd(_ end: StreamEnd, _ id: UInt64, _ step: inout Step) {
         guard let exchange = outgoingStreams.removeValue(forKey: id) else { return }
         let reason =
@@ -127,7 +128,7 @@ extension Membership {
         step.actions.append(.close(id))
     }
 
-    /// Handles a stream of another node that carried no valid message. The node gets the error as an answer,
+    /// Handles an incoming stream that carried no valid message. The peer gets the error as a response,
     /// unless it seems to belong to another cluster.
     mutating func takeBrokenRequest(_ end: StreamEnd, _ id: StreamID, _ step: inout Step) {
         switch end {
@@ -176,8 +177,8 @@ extension Membership {
         stateRequests.append(purpose)
     }
 
-    /// Continues the streams that waited for the state of the layer above. An answer is written before the
-    /// received state is merged.
+    /// Continues the streams that waited for the application state. A response is written before the received
+    /// state is merged.
     mutating func takeLocalState(_ state: [UInt8], _ step: inout Step) {
         let waiting = stateRequests
         stateRequests = []

@@ -1,8 +1,8 @@
 import AMBytes
 
-/// memberlist as a value: it finds out which nodes are alive, and spreads this and the messages of the layer
-/// above. It has no socket and no clock: `handle` takes an event with its time and returns the actions to
-/// perform.
+/// The memberlist protocol as a state machine. It detects which nodes are alive, and gossips this together
+/// with the messages of the application (the caller; memberlist calls them user messages). It has no socket
+/// and no clock: `handle` takes an event with its time and returns the actions to perform.
 /// Source: Das, Gupta, Motivala, "SWIM"; hashicorp/memberlist.
 package struct Membership: Sendable {
     package let settings: GossipSettings
@@ -19,13 +19,13 @@ package struct Membership: Sendable {
 
     /// The incarnation of this node's last announcement.
     var incarnation: UInt32 = 0
-    /// The number of the last ping.
+    /// The sequence number of the last ping.
     var sequence: UInt32 = 0
     var awareness: Awareness
     /// One for each member that is suspected.
     var suspicions: [NodeName: Suspicion] = [:]
-    /// No suspicion ends before the first time, and no ping for another node before the second. The next one
-    /// may end later; the check at this time then moves it on.
+    /// Lower bounds for the deadlines in `suspicions` and `relays`. The earliest real deadline may be later;
+    /// the bound is recomputed when it is reached.
     var suspicionsEnd = Nanoseconds(.max)
     var relaysEnd = Nanoseconds(.max)
     var membershipQueue = BroadcastQueue()
@@ -33,22 +33,22 @@ package struct Membership: Sendable {
     var lastGossipTargets: [NodeName] = []
 
     var probe: Probe?
-    /// The position in `members` where the next probe begins to look.
+    /// The index in `members` at which the search for the next probe target begins.
     var probeIndex = 0
-    /// Pings for other nodes, by the number of this node's ping.
+    /// Pings on behalf of other nodes, by the sequence number of this node's ping.
     var relays: [UInt32: Relay] = [:]
 
     /// Checks of names that were announced for a second address. In the order in which they began.
     var nameChecks: [NameCheck] = []
-    /// Former addresses of nodes, with the time when they no longer answered there. The latest comes last.
+    /// Former addresses of nodes, with the time at which they were found unused, oldest first.
     var formerAddresses: [(place: FormerAddress, at: Nanoseconds)] = []
 
     var acquaintances = Acquaintances()
 
-    /// Streams that this node opened, and those that wait for the state of the layer above.
+    /// Streams that this node opened, and those that wait for the application state.
     var outgoingStreams: [UInt64: OutgoingStream] = [:]
     var nextStream: UInt64 = 1
-    /// The streams that wait for the state of the layer above, in order.
+    /// The streams that wait for the application state, in order.
     var stateRequests: [StateRequest] = []
     /// Messages that go to each member on streams, by tag.
     var sends: [UInt64: ReliableSend] = [:]
@@ -64,7 +64,7 @@ package struct Membership: Sendable {
     var pushPullAt = Nanoseconds(.max)
     private var latest = Nanoseconds(.min)
 
-    /// One call of `handle`.
+    /// The context of one call of `handle`.
     struct Step {
         let now: Nanoseconds
         var randomSource: GossipRandom
@@ -147,7 +147,7 @@ package struct Membership: Sendable {
     private var knowsOthers: Bool { members.count > 1 }
     private var hasGossip: Bool { knowsOthers && !(membershipQueue.isEmpty && userQueue.isEmpty) }
 
-    /// When `handle` must be called with `wake` at the latest; nil: never.
+    /// The latest time at which `handle` must be called with `wake`, or nil if no timer is pending.
     package var nextWake: Nanoseconds? {
         guard isStarted else { return nil }
         var next = min(pruneTicker.next, leaveMessage?.deadline ?? Nanoseconds(.max))

@@ -3,7 +3,7 @@ import AMBytes
 /// A check of two addresses for which the same name was announced. It finds out whether the node moved, two
 /// nodes have the same name, or one announcement is old.
 struct NameCheck: Sendable {
-    /// One of the addresses, and the number of the pings that go there.
+    /// One of the two addresses, with the sequence number of the pings sent to it.
     struct Place: Sendable {
         let endpoint: Endpoint
         let sequence: UInt32
@@ -12,11 +12,11 @@ struct NameCheck: Sendable {
 
     /// What was announced.
     let claim: Alive
-    /// The known address; nil: the name is that of this node.
+    /// The known address, or nil if the name is this node's own.
     private(set) var known: Place?
     /// The address in the announcement.
     private(set) var claimed: Place
-    /// Announcements so far.
+    /// The number of announcements so far.
     var count: UInt64 = 1
     /// When the next pings are sent.
     private(set) var askAt: Nanoseconds
@@ -37,7 +37,7 @@ struct NameCheck: Sendable {
         deadline = now + interval * count
     }
 
-    /// Records the answer to a ping. Returns: whether the ping belongs to this check.
+    /// Records the response to a ping, and returns whether the ping belongs to this check.
     mutating func take(_ sequence: UInt32) -> Bool {
         if claimed.sequence == sequence {
             claimed.isAnswered = true
@@ -60,11 +60,11 @@ struct NameCheck: Sendable {
     /// When the check needs its next step.
     var nextDeadline: Nanoseconds { min(askAt, deadline) }
 
-    /// Whether no further answer can change the outcome.
+    /// Whether no further response can change the outcome.
     var isDecided: Bool { claimed.isAnswered && known?.isAnswered != false }
 }
 
-/// An address at which a node no longer is.
+/// An address that a node has left.
 struct FormerAddress: Hashable, Sendable {
     let name: NodeName
     let endpoint: Endpoint

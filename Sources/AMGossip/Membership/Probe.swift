@@ -15,7 +15,7 @@ struct Probe: Sendable {
     var isIndirect = false
     var expectedNacks = 0
     var nacks = 0
-    /// Whether the node answered on a stream.
+    /// Whether the node responded on a stream.
     var answeredOnStream = false
 
     /// When the probe needs its next step.
@@ -25,7 +25,7 @@ struct Probe: Sendable {
 /// A ping that was sent for another node.
 struct Relay: Sendable {
     let asker: Endpoint
-    /// The number of the asker's ping.
+    /// The sequence number of the requester's ping.
     let sequence: UInt32
     let wantsNack: Bool
     let deadline: Nanoseconds
@@ -44,7 +44,7 @@ struct Ticker: Sendable {
 
     func isDue(at now: Nanoseconds) -> Bool { next <= now && next.count < .max }
 
-    /// Moves on to the first tick after `now`. Missed ticks are not made up for.
+    /// Advances to the first tick after `now`. Missed ticks are skipped.
     mutating func advance(past now: Nanoseconds) {
         guard isDue(at: now) else { return }
         next = next + interval * ((now.count - next.count) / interval.count + 1)

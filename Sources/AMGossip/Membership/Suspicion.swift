@@ -5,13 +5,13 @@ struct Suspicion: Sendable {
     /// When the node is to be declared dead.
     private(set) var deadline: Nanoseconds
     private(set) var confirmations = 0
-    /// How many confirmations are expected; 0: the cluster is too small for any.
+    /// The number of expected confirmations, which is 0 if the cluster is too small for any.
     let expected: Int
 
     private var start: Nanoseconds
     private let least: Nanoseconds
     private let most: Nanoseconds
-    /// At most one more than `expected`.
+    /// The nodes that have reported the suspicion: at most `expected + 1`.
     private var reporters: Set<NodeName>
 
     /// A suspicion in a cluster of `nodes` known nodes.
@@ -34,7 +34,7 @@ struct Suspicion: Sendable {
         deadline = deadline + span
     }
 
-    /// Records a confirmation. Returns: whether it is new, so that it must be passed on.
+    /// Records a confirmation, and returns whether it is new and must be gossiped.
     mutating func confirm(by reporter: NodeName) -> Bool {
         guard confirmations < expected, reporters.insert(reporter).inserted else { return false }
         confirmations += 1

@@ -14,7 +14,7 @@ struct GossipRandom: RandomNumberGenerator {
         return z ^ (z >> 31)
     }
 
-    /// A random span shorter than this one.
+    /// Returns a random duration below `span`.
     mutating func below(_ span: Nanoseconds) -> Nanoseconds {
         Nanoseconds(span.count <= 0 ? 0 : Int64.random(in: 0..<span.count, using: &self))
     }

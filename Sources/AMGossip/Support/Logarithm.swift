@@ -24,10 +24,11 @@ enum Logarithm {
         return exponent * ln2 + 2 * sum
     }
 
-    /// The decimal logarithm of a number from 1 on, in thousandths, rounded down.
+    /// The decimal logarithm of a number of at least 1, in thousandths, rounded down.
     static func thousandthsOfDecimal(_ n: Int) -> Int64 {
         let ln10 = 2.302585092994045684017991
-        // Only the logarithms of powers of ten lie this close to a whole thousandth.
+        // The epsilon corrects rounding errors at powers of ten. No other logarithm is this close to a whole
+        // thousandth.
         return Int64(1000 * natural(Double(max(1, n))) / ln10 + 1e-9)
     }
 

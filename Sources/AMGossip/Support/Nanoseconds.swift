@@ -1,5 +1,5 @@
-/// A time of the steady clock, or a span between two. Unit: nanoseconds; a time counts from an arbitrary
-/// start. Sums are limited to the range of the type.
+/// An instant of the steady clock or a duration, in nanoseconds. Instants count from an arbitrary origin.
+/// Arithmetic saturates instead of overflowing.
 package struct Nanoseconds: Hashable, Comparable, Sendable {
     package var count: Int64
 
@@ -14,7 +14,7 @@ package struct Nanoseconds: Hashable, Comparable, Sendable {
         let (sum, overflow) = a.count.addingReportingOverflow(b.count)
         return Nanoseconds(overflow ? (b.count > 0 ? .max : .min) : sum)
     }
-    /// The span from `b` to `a`, or a time or span that is shorter by `b`.
+    /// Subtracts two instants or durations, saturating on overflow.
     package static func - (a: Nanoseconds, b: Nanoseconds) -> Nanoseconds {
         let (difference, overflow) = a.count.subtractingReportingOverflow(b.count)
         return Nanoseconds(overflow ? (b.count < 0 ? .max : .min) : difference)

@@ -28,8 +28,8 @@ enum Field: String {
 }
 
 extension MessagePackReader {
-    /// The maximum number of pairs of one map, and bytes of one skipped value. A map that arrives in pieces
-    /// is read again with each piece.
+    /// The maximum number of pairs in a map, and the maximum size of a skipped value in bytes. They bound the
+    /// cost of an incomplete map, which is parsed again whenever more bytes arrive.
     private static let mostPairs = 64
     private static let mostSkipped = 4096
 

@@ -23,7 +23,7 @@ extension Message {
 }
 
 extension MessageSource {
-    /// Reads a field that belongs to a source. Returns: whether it does.
+    /// Reads a field if it belongs to the source, and returns whether it does.
     mutating func take(
         _ field: Field, _ reader: inout MessagePackReader
     ) throws(MessagePackError) -> Bool {

@@ -5,24 +5,23 @@ package enum Message: Sendable, Hashable {
     case ping(Ping)
     case indirectPing(IndirectPing)
     case ack(Ack)
-    /// The indirect ping with this number had no answer in time.
+    /// The indirect ping with this sequence number timed out.
     case nack(UInt32)
     case suspect(FailureReport)
     case alive(Alive)
     case dead(FailureReport)
-    /// Bytes of the layer above.
+    /// Application data.
     case user([UInt8])
 }
 
-/// The sender of a ping, to which the answer goes. Each part may be missing.
+/// The sender of a ping, to which the response goes. Each part may be missing.
 package struct MessageSource: Sendable, Hashable {
     package var address: IPAddress?
-    /// 0: missing.
+    /// 0 if missing.
     package var port: UInt16
-    /// Empty: missing.
+    /// Empty if missing.
     package var node: NodeName
 
-    /// A source; nothing is known of it by default.
     package init(address: IPAddress? = nil, port: UInt16 = 0, node: NodeName = NodeName("")) {
         self.address = address
         self.port = port
@@ -39,7 +38,7 @@ package struct MessageSource: Sendable, Hashable {
 /// Asks a node whether it is alive.
 package struct Ping: Sendable, Hashable {
     package var sequence: UInt32
-    /// The node that must answer; empty: any node.
+    /// The node that must respond, or empty for any node.
     package var node: NodeName
     package var source: MessageSource
 
@@ -52,14 +51,14 @@ package struct Ping: Sendable, Hashable {
 
 /// Asks a node to ping another one.
 package struct IndirectPing: Sendable, Hashable {
-    /// The number of the sender's own ping.
+    /// The sequence number of the sender's own ping.
     package var sequence: UInt32
-    /// The address of the node to ping; nil: an unusable one.
+    /// The address of the node to ping, or nil if it is invalid.
     package var target: IPAddress?
-    /// 0: the port that this node listens on.
+    /// 0 means the port that this node listens on.
     package var port: UInt16
     package var node: NodeName
-    /// Whether the sender wants a nack if there is no answer.
+    /// Whether the sender wants a nack if there is no response.
     package var wantsNack: Bool
     package var source: MessageSource
 
@@ -76,10 +75,10 @@ package struct IndirectPing: Sendable, Hashable {
     }
 }
 
-/// Answers a ping.
+/// The response to a ping.
 package struct Ack: Sendable, Hashable {
     package var sequence: UInt32
-    /// nil on streams and in answers to indirect pings.
+    /// nil on streams and in responses to indirect pings.
     package var payload: [UInt8]?
 
     package init(sequence: UInt32, payload: [UInt8]?) {
@@ -92,7 +91,7 @@ package struct Ack: Sendable, Hashable {
 package struct FailureReport: Sendable, Hashable {
     package var incarnation: UInt32
     package var node: NodeName
-    /// The reporting node. If it is the node itself, it leaves.
+    /// The reporting node. If it equals `node`, that node is leaving.
     package var from: NodeName
 
     package init(incarnation: UInt32, node: NodeName, from: NodeName) {
@@ -106,9 +105,9 @@ package struct FailureReport: Sendable, Hashable {
 package struct Alive: Sendable, Hashable {
     package var incarnation: UInt32
     package var node: NodeName
-    /// nil: an unusable one.
+    /// Nil if the address is invalid.
     package var address: IPAddress?
-    /// 0: the port that this node listens on.
+    /// 0 means the port that this node listens on.
     package var port: UInt16
     /// nil and empty mean the same: old nodes forward one as the other.
     package var metadata: [UInt8]?

@@ -7,7 +7,7 @@ package enum Packet {
     package struct Content: Sendable, Equatable {
         /// The messages that could be read, in order.
         package fileprivate(set) var messages: [Message] = []
-        /// The errors of the others. At most one for a packet of another cluster.
+        /// The errors of the unreadable messages. A packet of another cluster has at most one.
         package fileprivate(set) var faults: [WireError] = []
         /// How many more bytes may be decompressed.
         fileprivate var budget = GossipLimits.unpackedPacket
@@ -90,7 +90,7 @@ package enum Packet {
         return try unpack(&reader, limit: limit)
     }
 
-    /// The content of a compressed message, with the reader placed after the message.
+    /// Decompresses a message, and advances the reader past it.
     static func unpack(_ reader: inout MessagePackReader, limit: Int) throws(WireError) -> [UInt8] {
         var algorithm: UInt64 = 0
         var packed: ArraySlice<UInt8> = []
@@ -160,14 +160,14 @@ extension Packet {
         }
     }
 
-    /// The message after its checksum.
+    /// Prefixes a message with its checksum.
     package static func checksummed(_ message: [UInt8]) -> [UInt8] {
         let sum = CRC32.checksum(message)
         let head = [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: sum >> $0) }
         return [MessageType.checksum.rawValue] + head + message
     }
 
-    /// A packet, or the beginning of a stream, after its label. An empty label is left out.
+    /// Prefixes a packet, or the beginning of a stream, with the label. An empty label is omitted.
     package static func labelled(_ bytes: [UInt8], _ label: [UInt8]) -> [UInt8] {
         if label.isEmpty { return bytes }
         return [MessageType.label.rawValue, UInt8(label.count)] + label + bytes

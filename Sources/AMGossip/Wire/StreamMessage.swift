@@ -4,19 +4,19 @@ package import AMBytes
 package enum StreamMessage: Sendable, Hashable {
     case ping(Ping)
     case ack(Ack)
-    /// Bytes of the layer above that are too long for a packet.
+    /// Application data that is too long for a packet.
     case user([UInt8])
     case pushPull(PushPull)
     /// The other side could not read the message that it got.
     case error(String)
 }
 
-/// The state of a node: its list of nodes, and the state of the layer above.
+/// The state of a node: its list of nodes, and the application state.
 package struct PushPull: Sendable, Hashable {
     /// Whether it belongs to a join.
     package var isJoin: Bool
     package var nodes: [ListedNode]
-    /// Empty: none.
+    /// Empty if there is none.
     package var userState: [UInt8]
 
     package init(isJoin: Bool, nodes: [ListedNode], userState: [UInt8]) {
@@ -29,14 +29,14 @@ package struct PushPull: Sendable, Hashable {
 /// A node in the list of a push/pull.
 package struct ListedNode: Sendable, Hashable {
     package var name: NodeName
-    /// nil: an unusable one.
+    /// Nil if the address is invalid.
     package var address: IPAddress?
-    /// 0: the port that this node listens on.
+    /// 0 means the port that this node listens on.
     package var port: UInt16
     /// nil and empty mean the same.
     package var metadata: [UInt8]?
     package var incarnation: UInt32
-    /// nil: an unknown one.
+    /// Nil if the message has an unknown state number.
     package var state: MemberState?
     /// Six bytes, or fewer from incompatible nodes.
     package var versions: [UInt8]
@@ -60,10 +60,10 @@ package enum MemberState: Int, Sendable, Hashable, CaseIterable {
     case alive = 0
     case suspect = 1
     case dead = 2
-    /// It has announced that it leaves.
+    /// The node has announced that it is leaving.
     case left = 3
 
-    /// Whether no answer is expected from it.
+    /// Whether the node is dead or has left.
     package var isGone: Bool { self == .dead || self == .left }
 }
 
@@ -73,7 +73,7 @@ extension StreamMessage {
     package func encoded(_ form: WireForm, isDialling: Bool) -> [UInt8] {
         let plain = plain(form.dialect)
         let bytes = form.isCompressing ? Packet.compressed(plain, form.dialect) : plain
-        // The answer on a connection has no label, even in a cluster that has one.
+        // The response on a connection has no label, even in a cluster that has one.
         return isDialling ? Packet.labelled(bytes, form.label) : bytes
     }
 

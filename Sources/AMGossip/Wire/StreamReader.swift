@@ -35,7 +35,7 @@ package struct StreamReader: Sendable {
     /// A reader for the side that accepts a connection, where the label comes first.
     package static func accepting(label: [UInt8]) -> StreamReader { StreamReader(.label, label) }
 
-    /// A reader for the answer on a stream that this side opened.
+    /// A reader for the response on a stream that this side opened.
     package static func dialling() -> StreamReader { StreamReader(.type, []) }
 
     private init(_ stage: Stage, _ label: [UInt8]) {
@@ -43,7 +43,7 @@ package struct StreamReader: Sendable {
         self.label = label
     }
 
-    /// Whether a stream that ends now ends within a message.
+    /// Whether a message has been read only in part.
     package var isWithinMessage: Bool {
         if case .done = stage { return false }
         return !bytes.isEmpty

@@ -36,7 +36,7 @@ package enum WireError: Error, Sendable, Equatable, CustomStringConvertible {
         }
     }
 
-    /// The text for the log and for the peer.
+    /// The error message for the log and for the peer.
     package var description: String {
         switch self {
         case .malformed(let error): error.description

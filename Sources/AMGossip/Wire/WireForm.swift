@@ -2,8 +2,7 @@ package import AMBytes
 
 /// The format options that all nodes of a cluster share.
 package struct WireForm: Sendable, Hashable {
-    /// The label of the cluster on each packet and stream; empty: none.
-    /// It may have up to 255 bytes.
+    /// The cluster label on each packet and stream: up to 255 bytes, or empty for none.
     package let label: [UInt8]
     /// How signed integers are written. Both forms are read.
     package var dialect: MessagePackDialect
@@ -18,6 +17,6 @@ package struct WireForm: Sendable, Hashable {
         self.isCompressing = isCompressing
     }
 
-    /// Bytes that the label takes of each packet.
+    /// The size of the label header in each packet, in bytes.
     var labelOverhead: Int { label.isEmpty ? 0 : 2 + label.count }
 }

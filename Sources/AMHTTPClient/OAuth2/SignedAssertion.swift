@@ -4,12 +4,12 @@ import AMText
 /// A JSON Web Token that identifies the client, signed with its private key.
 /// Source: RFC 7519, RFC 7523 §3; prometheus/common config/oauth_assertion.go.
 enum SignedAssertion {
-    /// How long the assertion is valid. Unit: seconds.
+    /// How long the assertion is valid, in seconds.
     static let lifetime: Int64 = 600
 
     /// The signed assertion.
     /// - Parameters:
-    ///   - now: Unit: seconds since 1970.
+    ///   - now: The time in seconds since 1970.
     ///   - number: Unique for each assertion.
     static func make(
         _ options: OAuth2Options, _ assertion: OAuth2Options.Assertion, pem: [UInt8], now: Int64,

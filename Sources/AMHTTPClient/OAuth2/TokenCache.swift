@@ -14,7 +14,7 @@ final class TokenCache: Sendable {
         var authorization: String
         /// The secret that it was fetched with.
         var secret: String
-        /// When it expires; nil: never. Unit: nanoseconds of the steady clock.
+        /// When the token expires, in nanoseconds of the steady clock, or nil if it never does.
         var end: UInt64?
     }
 
@@ -25,7 +25,7 @@ final class TokenCache: Sendable {
 
     private struct Storage {
         var states: [OAuth2Options: State] = [:]
-        /// The form that each token URL accepted.
+        /// How each token URL accepts the client credentials.
         var styles: [String: TokenForm.Style] = [:]
         /// How often all tokens were forgotten.
         var generation = 0
@@ -34,12 +34,12 @@ final class TokenCache: Sendable {
     private let storage = Mutex(Storage())
     private let files: SecretFiles
 
-    /// A token is not used in the last seconds of its lifetime, because it must still be valid when it
-    /// arrives. Unit: seconds.
+    /// A token is not used in the last `margin` seconds of its lifetime, because it must still be valid when
+    /// it arrives.
     private static let margin: Int64 = 10
-    /// The time limit of a fetch if the request has none. Unit: milliseconds.
+    /// The timeout of a fetch if the request has none, in milliseconds.
     private static let defaultTimeout = 30_000
-    /// How much of a response is read. Unit: bytes.
+    /// The maximum size of a response that is read.
     private static let maximumBytes = 1 << 20
 
     init(files: SecretFiles = SecretFiles()) { self.files = files }
@@ -120,7 +120,7 @@ final class TokenCache: Sendable {
         }
     }
 
-    /// Ends a fetch. The waiting tasks look again; if the fetch failed, one of them starts the next.
+    /// Completes a fetch. The waiting tasks check the cache again; if the fetch failed, one of them retries.
     private func settle(
         _ options: OAuth2Options, _ token: TokenResponse.Token?, _ secret: String, _ generation: Int
     ) {
@@ -146,10 +146,11 @@ extension TokenCache {
         /// The client secret or the private key.
         var secret: String
         var userAgent: String
-        /// When the fetch must have ended. Unit: nanoseconds of the steady clock.
+        /// The deadline of the fetch, in nanoseconds of the steady clock.
         var deadline: UInt64
 
-        /// Removes what was sent from error texts: an endpoint may repeat it in its error response.
+        /// Returns a redactor that hides the sent credentials, because an endpoint may echo them in its error
+        /// response.
         func redactor(_ headers: HTTPFields, _ body: [UInt8]) -> SecretRedactor {
             let parameters = URLQuery.parse(String(decoding: body, as: UTF8.self)).parameters
                 .filter { !["grant_type", "scope", "client_id"].contains($0.0) }

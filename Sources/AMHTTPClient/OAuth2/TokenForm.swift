@@ -11,9 +11,9 @@ enum TokenForm {
         case parameters
     }
 
-    /// The request of a client with a secret.
-    /// Throws: a configured parameter would replace one of the protocol's.
+    /// Builds the token request of a client with a secret.
     /// Source: golang.org/x/oauth2 clientcredentials, internal/token.go newTokenRequest.
+    /// - Throws: If a configured parameter would replace a parameter of the protocol.
     static func credentials(
         _ options: OAuth2Options, secret: String, _ style: Style
     ) throws(TransportFailure) -> (headers: HTTPFields, body: [UInt8]) {

@@ -6,7 +6,7 @@ struct TokenResponse {
     struct Token: Sendable, Equatable {
         /// The value of the Authorization header.
         var authorization: String
-        /// How long it is valid; nil: without limit. Unit: seconds.
+        /// How long the token is valid, in seconds, or nil if it does not expire.
         var lifetime: Int64?
     }
 
@@ -16,8 +16,8 @@ struct TokenResponse {
     }
 
     /// The token in a response.
-    /// - Parameter isNamed: Whether to read the error code of the response, as for clients with a secret.
     /// Source: golang.org/x/oauth2 internal/token.go doTokenRoundTrip; RFC 6749 §5.
+    /// - Parameter isNamed: Whether to read the error code of the response, as for clients with a secret.
     static func token(
         _ response: IncomingResponse, _ body: [UInt8], isNamed: Bool
     ) throws(TokenError) -> Token {

@@ -11,14 +11,14 @@ enum SOCKS {
         [1] + (try counted(user.name)) + (try counted(user.password ?? ""))
     }
 
-    /// The proxy looks the name up, as for all other requests.
+    /// Returns a CONNECT request. The proxy resolves the host name, as for all other requests.
     static func connect(to target: TargetURL) throws(TransportFailure) -> [UInt8] {
         let port = UInt16(target.effectivePort) ?? 0
         return [5, 1, 0, 3] + (try counted(target.host)) + [UInt8(port >> 8), UInt8(port & 0xFF)]
     }
 
-    /// Removes a reply and returns its method or status; nil: it is not complete.
-    /// - Parameter hasAddress: Whether it answers `connect`.
+    /// Consumes a reply and returns its method or status, or nil if the reply is incomplete.
+    /// - Parameter hasAddress: Whether this is the reply to `connect`.
     static func takeReply(from bytes: inout [UInt8], hasAddress: Bool) throws(TransportFailure) -> UInt8? {
         guard bytes.count >= 2 else { return nil }
         let malformed = TransportFailure(.connection, "the proxy does not speak SOCKS 5")

@@ -14,7 +14,7 @@ package struct WebSocketHandshake: Sendable {
 
     private enum Awaited { case socksMethod, socksLogin, socksTunnel, tunnel, upgrade }
 
-    /// The maximum size of the head of a response. Unit: bytes.
+    /// The maximum size of the head of a response, in bytes.
     package static let longestHead = 65_536
     private static let acceptSuffix = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
 
@@ -25,9 +25,10 @@ package struct WebSocketHandshake: Sendable {
     private var awaited = Awaited.upgrade
     private var received: [UInt8] = []
 
+    /// Prepares a handshake.
     /// - Parameters:
     ///   - url: With `ws` or `wss`. It may be secret, so no failure quotes it.
-    ///   - environment: The process's variables, for `proxy_from_environment`.
+    ///   - environment: The environment variables, for `proxy_from_environment`.
     ///   - nonce: 16 random bytes.
     package init(
         _ url: String, _ options: HTTPClientOptions, environment: [String: String], nonce: [UInt8]
@@ -59,7 +60,7 @@ package struct WebSocketHandshake: Sendable {
 
     private var usesSOCKS: Bool { proxy?.scheme.hasPrefix("socks5") == true }
 
-    /// The connection is established.
+    /// Returns the first steps. Call it when the connection is established.
     package mutating func begin() -> [Step] {
         guard let proxy else { return upgrade() }
         awaited = usesSOCKS ? .socksMethod : .tunnel
@@ -68,7 +69,7 @@ package struct WebSocketHandshake: Sendable {
             + [.send(connectRequest)]
     }
 
-    /// Takes bytes that have arrived. Do not call it after `Step.open`.
+    /// Consumes received bytes and returns the next steps. Do not call it after `Step.open`.
     package mutating func take(_ bytes: some Sequence<UInt8>) throws(TransportFailure) -> [Step] {
         let searched = received.count
         received += bytes
@@ -113,7 +114,7 @@ package struct WebSocketHandshake: Sendable {
     }
 
     private mutating func tunnelIsOpen() throws(TransportFailure) -> [Step] {
-        // These bytes would count as encrypted without being so.
+        // These bytes arrived in plain text, and must not be mistaken for data received over TLS.
         guard received.isEmpty else {
             throw TransportFailure(.connection, "the proxy sends data before it is asked")
         }
@@ -157,8 +158,8 @@ package struct WebSocketHandshake: Sendable {
         return Array(((lines + (hasAgent ? [] : [agent])).joined(separator: "\r\n") + "\r\n\r\n").utf8)
     }
 
-    /// Removes the head of a response from what was received; nil: it is not complete.
-    /// - Parameter searched: So many bytes are known not to contain its end.
+    /// Consumes the head of a response, or returns nil if it is incomplete.
+    /// - Parameter searched: The number of bytes that were already searched for the end of the head.
     private mutating func head(after searched: Int) throws(TransportFailure) -> Head? {
         let range = received.prefix(Self.longestHead).dropFirst(max(0, searched - 3))
         guard let end = range.firstRange(of: [0x0D, 0x0A, 0x0D, 0x0A]) else {
@@ -179,7 +180,7 @@ package struct WebSocketHandshake: Sendable {
         var status: Int
         var fields: ArraySlice<String>
 
-        /// - Parameter name: In lower case.
+        /// Returns the value of a field. `name` must be in lower case.
         func value(of name: String) -> String? {
             fields.first { $0.lowercased().hasPrefix(name + ":") }?.dropFirst(name.count + 1)
                 .filter { !$0.isWhitespace }

@@ -2,14 +2,14 @@ import AMGossip
 import NIOCore
 import NIOPosix
 
-/// A connection that another node opened, from its arrival until it is answered or closed. Over TLS it may
-/// carry packets instead of a stream. After a user message it waits for another stream. Confined to its event loop.
+/// A connection that another node opened, until it gets its response or is closed. Over TLS it may carry
+/// packets instead of a stream. After a user message it waits for another stream. Confined to its event loop.
 final class AcceptedStream {
     private var number: UInt64
     private let streams: GossipStreams
     private let connection: StreamConnection
     private var carriesPackets = false
-    /// When the peer last sent something; the far future while it waits for this node.
+    /// When the peer last sent something, or `.distantFuture` while the peer waits for this node.
     private(set) var idleSince = NIODeadline.now()
 
     init(_ number: UInt64, _ streams: GossipStreams) {
@@ -50,7 +50,7 @@ final class AcceptedStream {
         connection.beginReading()
     }
 
-    /// The connection carries packets and has no time limit.
+    /// The connection carries packets and has no timeout.
     private func sawPacket() {
         idleSince = .now()
         guard !carriesPackets else { return }
@@ -96,7 +96,7 @@ final class AcceptedStream {
         connection.beginReading()
     }
 
-    /// This node must respond now, within the time limit.
+    /// This node must respond now, within the timeout.
     private func awaitReply() {
         idleSince = .distantFuture
         connection.limit(deadline)

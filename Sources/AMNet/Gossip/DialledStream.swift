@@ -21,7 +21,7 @@ final class DialledStream {
 
     private var timeout: TimeAmount { .nanoseconds(max(1, dial.timeout.count)) }
 
-    /// The end of the step that begins now. For a probe, one limit covers all steps.
+    /// The deadline of the step that begins now. For a ping, one timeout covers all steps.
     private var deadline: NIODeadline {
         if case .ping = dial.message { return started + timeout }
         return .now() + timeout

@@ -5,7 +5,7 @@ import Glibc
 import NIOCore
 
 extension Endpoint {
-    /// Reads `127.0.0.1:9094` or `[::1]:9094`; nil for names.
+    /// Parses `127.0.0.1:9094` or `[::1]:9094`. Fails for host names.
     init?(literal text: String) {
         guard let parts = try? ListenAddress(text), let address = IPAddress(literal: parts.host),
             let port = UInt16(parts.port)

@@ -6,22 +6,22 @@ import AMText
 /// Where a node listens for gossip, and the address that it advertises to its peers, from the flags.
 /// Source: cluster/cluster.go Create; cluster/advertise.go.
 package struct GossipAddresses: Sendable, Equatable {
-    /// The host to listen on, without brackets. Empty or a name: all addresses of the machine.
+    /// The host to listen on, without brackets. An empty string or a host name means all addresses.
     package let host: String
-    /// The port to listen on; 0: any free port.
+    /// The port to listen on, or 0 for any free port.
     package let port: UInt16
-    /// `--cluster.advertise-address`; nil: not set.
+    /// `--cluster.advertise-address`, or nil if it is not set.
     package let configured: Endpoint?
 
     /// The address that peers are given.
     package struct Advertised: Sendable, Equatable {
         package var endpoint: Endpoint
-        /// Whether it was found on the machine, because the listen address names none.
+        /// Whether the address was taken from a network interface, because the listen address is a wildcard.
         package var isDiscovered: Bool
     }
 
     /// Reads `--cluster.listen-address` and `--cluster.advertise-address`.
-    /// Throws: Alertmanager's text, which follows `unable to initialize gossip mesh: `.
+    /// - Throws: Alertmanager's error message, which follows `unable to initialize gossip mesh: `.
     package init(listen: String, advertise: String) throws(GossipTransportError) {
         let place = try Self.split(listen, "invalid listen address: ")
         host = place.host
@@ -83,7 +83,7 @@ package struct GossipAddresses: Sendable, Equatable {
 
     /// The address to advertise: the configured one; the listen address; or, if that means all addresses, the
     /// first private address of the machine, or with `allowsPublic` its first public one.
-    /// Throws: Alertmanager's text.
+    /// - Throws: Alertmanager's error message.
     package func advertised(
         bound: Endpoint, machine: MachineAddresses, allowsPublic: Bool
     ) throws(GossipTransportError) -> Advertised {

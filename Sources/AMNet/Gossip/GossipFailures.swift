@@ -4,7 +4,7 @@ import AMSystem
 import NIOCore
 import NIOPosix
 
-/// Error texts of connections between nodes, as Go writes them.
+/// Error messages of connections between nodes, as Go writes them.
 enum GossipFailures {
     /// Why no connection was established. Source: Go net.OpError.
     static func connecting(_ error: any Error, to endpoint: Endpoint) -> String {

@@ -11,7 +11,7 @@ final class GossipFrameHandler: ChannelInboundHandler {
 
     private let shared: GossipShared
     private let saw: (_ isStream: Bool) -> Void
-    /// Nil: a stream has begun, or the connection is closed.
+    /// Nil once a stream has begun or the connection is closed.
     private var reader: GossipFrameReader? = GossipFrameReader()
     private var isBroken = false
 

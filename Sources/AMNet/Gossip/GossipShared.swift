@@ -7,8 +7,8 @@ import Synchronization
 
 /// What all parts of a gossip transport share, on any thread.
 final class GossipShared: Sendable {
-    /// A function must not be the value of a lock. Swift 6.3 wraps it in two more functions at each access,
-    /// until a call overflows the stack.
+    /// Wraps the callback, because a closure must not be stored directly in a `Mutex`: Swift 6.3 adds two
+    /// thunks at each access, until a call overflows the stack.
     private struct Receiver {
         let deliver: GossipTransport.Deliver
     }
@@ -17,13 +17,13 @@ final class GossipShared: Sendable {
     let tally = GossipTally()
     /// Threads that compress and decompress, so that the threads with sockets do not have to.
     let coders = NIOThreadPool(numberOfThreads: 2)
-    /// The bytes that streams hold.
+    /// Limits the bytes that all streams buffer.
     let memory: MemoryBudget
     private let backlog: Backlog
     private let receiver = Mutex<Receiver?>(nil)
     private let lastNotices = Mutex<[String: UInt64]>([:])
 
-    /// The shortest time between two notices of the same kind. Unit: nanoseconds.
+    /// The shortest time between two notices of the same kind, in nanoseconds.
     private static let noticeInterval: UInt64 = 10_000_000_000
 
     init(_ settings: GossipTransportSettings) {
@@ -53,7 +53,7 @@ final class GossipShared: Sendable {
         deliver(.datagram(from: endpoint, packet))
     }
 
-    /// The receiver has taken the oldest packets.
+    /// Records that the receiver has handled the `count` oldest packets.
     func took(_ count: Int) { backlog.take(count) }
 
     /// Reports something to the operator, at most once in ten seconds for each kind.
@@ -75,7 +75,7 @@ final class MemoryBudget: Sendable {
 
     init(limit: Int) { self.limit = limit }
 
-    /// Reserves bytes; false if that would exceed the limit.
+    /// Reserves bytes. Returns false if that would exceed the limit.
     func take(_ count: Int) -> Bool {
         held.withLock { held in
             guard held + count <= limit else { return false }
@@ -91,7 +91,7 @@ final class MemoryBudget: Sendable {
     func giveBack(_ count: Int) { held.withLock { $0 -= count } }
 }
 
-/// Limits the packets that are delivered and not taken yet.
+/// Limits the packets that are delivered but not handled yet.
 final class Backlog: Sendable {
     private struct State {
         /// The sizes, the oldest first, beginning at index `first`.
@@ -110,7 +110,7 @@ final class Backlog: Sendable {
         self.bytes = bytes
     }
 
-    /// Adds a packet; false if that would exceed a limit.
+    /// Adds a packet. Returns false if that would exceed a limit.
     func admit(_ size: Int) -> Bool {
         state.withLock { state in
             guard state.sizes.count - state.first < count, state.bytes + size <= bytes else { return false }

@@ -22,7 +22,8 @@ struct GossipSockets {
         var isTaken: Bool
     }
 
-    /// Throws: Alertmanager's text.
+    /// Binds the sockets.
+    /// - Throws: Alertmanager's error message.
     init(_ settings: GossipTransportSettings) throws(GossipTransportError) {
         var attempt = 1
         while true {

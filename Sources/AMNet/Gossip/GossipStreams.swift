@@ -6,7 +6,7 @@ import NIOPosix
 final class GossipStreams {
     let shared: GossipShared
     let eventLoop: any EventLoop
-    /// Nil: streams are not encrypted.
+    /// Nil if streams are not encrypted.
     let tls: GossipTLSContexts?
     let kept = KeptConnections()
     private var accepted: [UInt64: AcceptedStream] = [:]
@@ -24,8 +24,8 @@ final class GossipStreams {
 
     // MARK: Accepted streams
 
-    /// Takes an accepted connection.
-    /// Throws: if it cannot be served; the caller must close it then.
+    /// Starts to serve an accepted connection.
+    /// - Throws: If the connection cannot be served. The caller must then close it.
     func accept(_ channel: any Channel) throws {
         if accepted.count >= shared.settings.limits.accepted { try closeLongestIdle() }
         let number = takeNumber()
@@ -44,12 +44,13 @@ final class GossipStreams {
         return nextNumber
     }
 
-    /// false: so many user messages are not handled yet that the next one must keep its connection waiting.
+    /// Whether a connection may go on to its next stream. False if too many user messages are not handled
+    /// yet.
     var canAdvance: Bool { unhandled.count < shared.settings.limits.accepted }
 
-    /// The user message of an accepted stream is read, and its connection carries the next stream.
+    /// Moves an accepted connection on to its next stream, after a user message was read.
     /// - Parameter intake: Holds the memory of the message until its stream is closed, or the deadline passes.
-    /// Returns: the number of the next stream.
+    /// - Returns: The number of the next stream.
     func advance(from number: UInt64, holding intake: StreamIntake, until deadline: NIODeadline) -> UInt64 {
         let bound = NIOLoopBound(self, eventLoop: eventLoop)
         unhandled[number] = (
@@ -66,7 +67,7 @@ final class GossipStreams {
         intake.end()
     }
 
-    /// An accepted connection has ended.
+    /// Forgets an accepted connection that has ended.
     func remove(_ number: UInt64) { accepted[number] = nil }
 
     /// Closes the connection whose peer has been silent for longest.
@@ -112,7 +113,7 @@ final class GossipStreams {
         DialledStream(dial, self).begin()
     }
 
-    /// A dialled stream has ended.
+    /// Records that a dialled stream has ended, and starts the next waiting one.
     func ended() {
         dialled -= 1
         if !waiting.isEmpty { begin(waiting.removeFirst()) }

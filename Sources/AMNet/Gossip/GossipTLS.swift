@@ -9,8 +9,8 @@ package struct GossipTLS: Sendable {
     package var server: @Sendable () -> Result<ServerTLS, HTTPServerError>
     /// `tls_client_config`. Its files are read again for each dialled connection.
     package var client: HTTPClientOptions.TLS
-    /// The process's variables: SSL_CERT_FILE and SSL_CERT_DIR name the authorities to trust if the settings
-    /// name none.
+    /// The environment variables: SSL_CERT_FILE and SSL_CERT_DIR name the CAs to trust if the settings name
+    /// none.
     package var environment: [String: String]
 
     package init(
@@ -23,8 +23,8 @@ package struct GossipTLS: Sendable {
     }
 
     /// Checks both parts.
-    /// Throws: `invalid TLS server config: …` or `invalid TLS client config: …`.
     /// Source: cluster/tls_transport.go NewTLSTransport.
+    /// - Throws: `invalid TLS server config: …` or `invalid TLS client config: …`.
     func check() throws(GossipTransportError) {
         do throws(HTTPServerError) {
             try server().get().check()
@@ -39,14 +39,14 @@ package struct GossipTLS: Sendable {
     }
 }
 
-/// Both parts, prepared for handshakes. Belongs to one event loop.
+/// The server and client settings, prepared for handshakes. Confined to one event loop.
 final class GossipTLSContexts {
     /// The frame that begins a stream.
     static let streamFrame = GossipFrame.stream.encoded
 
     private let server: ServerTLSSource
     private let client: ClientTLSSource
-    /// The name that a certificate must have; empty: the address of the connection.
+    /// The name that a peer's certificate must have. If empty, the peer's IP address is expected.
     private let name: String
 
     init(_ tls: GossipTLS) {

@@ -9,13 +9,13 @@ import Synchronization
 /// The sockets of a cluster node for packets and streams, plain or over TLS. It performs the actions of the
 /// membership protocol and delivers what arrives, without interpreting it.
 package final class GossipTransport: Sendable {
-    /// Takes an event. Called on the threads of the sockets: it must return quickly.
+    /// Handles an event. It is called on the socket threads, so it must return quickly.
     package typealias Deliver = @Sendable (GossipEvent) -> Void
 
     private struct Running {
         var group: MultiThreadedEventLoopGroup
         var streams: NIOLoopBound<GossipStreams>
-        /// Nil: packets are sent as datagrams.
+        /// Nil if packets are sent as datagrams.
         var pool: NIOLoopBound<PacketPool>?
     }
 
@@ -34,7 +34,7 @@ package final class GossipTransport: Sendable {
     private let state = Mutex(State.open)
 
     /// Opens the sockets; nothing is read before `start`.
-    /// Throws: Alertmanager's text, which follows `unable to initialize gossip mesh: `.
+    /// - Throws: Alertmanager's error message, which follows `unable to initialize gossip mesh: `.
     package init(_ settings: GossipTransportSettings) throws(GossipTransportError) {
         do throws(GossipTransportError) {
             try settings.tls?.check()
@@ -60,7 +60,7 @@ package final class GossipTransport: Sendable {
 
     deinit { stop() }
 
-    /// The counters since the start.
+    /// The counters since startup.
     package var counts: GossipTransportCounts { shared.tally.now }
 
     /// Starts to receive. Call it once; after `stop` it does nothing.
@@ -138,8 +138,8 @@ package final class GossipTransport: Sendable {
         }
     }
 
-    /// The receiver has handled the oldest delivered packets (`GossipEvent.datagram`), so as many new ones
-    /// are accepted. Without these calls packets are dropped when the limit is reached.
+    /// Reports that the receiver has handled the `count` oldest packets (`GossipEvent.datagram`), which frees
+    /// capacity for new ones. Without these calls, packets are dropped once the limit is reached.
     package func tookPackets(_ count: Int) { shared.took(count) }
 
     private func onStreams(_ work: @escaping @Sendable (GossipStreams) -> Void) {
@@ -157,7 +157,7 @@ package final class GossipTransport: Sendable {
         }
     }
 
-    /// Closes all sockets; nothing is delivered afterwards. Not to be called on a thread of the transport.
+    /// Closes all sockets; nothing is delivered afterwards. Must not be called on a thread of the transport.
     package func stop() {
         let former = state.withLock { state in
             defer { state = .stopped }

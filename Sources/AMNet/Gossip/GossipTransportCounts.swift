@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Counters since the start.
+/// Counters since startup.
 package struct GossipTransportCounts: Sendable, Equatable {
     /// Bytes of packets that were sent, and received, over TLS.
     package var packetBytesSent: UInt64 = 0
@@ -17,7 +17,7 @@ package struct GossipTransportCounts: Sendable, Equatable {
     package var streamWriteErrors: UInt64 = 0
     /// Received packets that were dropped because too many waited.
     package var packetsDropped: UInt64 = 0
-    /// Datagrams that the system refused to send.
+    /// Datagrams for which `sendto` failed, or whose address the socket cannot reach.
     package var datagramsUnsent: UInt64 = 0
     /// Accepted connections that were closed because of a limit.
     package var connectionsShed: UInt64 = 0

@@ -1,4 +1,5 @@
-/// Why the cluster's sockets cannot be opened or used as the flags require, in Alertmanager's words.
+/// Why the cluster's sockets cannot be opened or used as the flags require, with Alertmanager's error
+/// message.
 package struct GossipTransportError: Error, Sendable, Equatable, CustomStringConvertible {
     package var text: String
 

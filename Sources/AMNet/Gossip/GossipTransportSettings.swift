@@ -2,18 +2,19 @@ package import AMGossip
 
 /// How to open a node's gossip sockets.
 package struct GossipTransportSettings: Sendable {
-    /// Where to listen: an IP address. Empty, unspecified or a name: all addresses of the machine.
+    /// The IP address to listen on. An empty string, an unspecified address or a host name means all
+    /// addresses.
     package var host: String
-    /// The port for packets and streams; 0: one that is free for both.
+    /// The port for packets and streams, or 0 for any port that is free for both.
     package var port: UInt16
     /// The cluster's label, with which streams of other nodes must begin.
     package var label: [UInt8] = []
-    /// How long an accepted stream may take to bring its message, and to take the reply.
+    /// The timeout for reading the message of an accepted stream, and for writing the reply.
     package var streamTimeout = Nanoseconds.seconds(10)
-    /// How long a message on a kept connection waits for its receipt. With a new connection after it, it
-    /// still arrives before the sender asks other nodes to relay it.
+    /// How long a message on a reused connection waits for its receipt. It is short enough that a retry on a
+    /// new connection arrives before the sender asks other nodes to relay the message.
     package var receiptTimeout = Nanoseconds.milliseconds(500)
-    /// Settings to send everything over TLS, without UDP; nil: plain.
+    /// The settings to send everything over TLS, without UDP, or nil for no encryption.
     package var tls: GossipTLS?
     package var limits = GossipTransportLimits()
     /// Called with what an operator may want to see, on any thread: it must return quickly.
@@ -32,9 +33,10 @@ package struct GossipTransportLimits: Sendable {
     package var waitingPacketBytes = 8 << 20
     /// Accepted connections; a new one replaces the one whose peer has been silent for longest.
     package var accepted = 512
-    /// Bytes that all streams together hold, from their arrival until they are answered or closed.
+    /// The bytes that all streams together may buffer, from their arrival until the response or the close.
     package var streamBytes = 256 << 20
-    /// Dialled streams in progress; more wait. Connections that are kept open use what these leave.
+    /// Dialled streams in progress; further ones wait. Idle connections are kept open only within the unused
+    /// part of this limit.
     package var dialled = 128
     /// Connections for packets that are kept open (TLS only), and packets that wait for one of them.
     package var pooled = 1024

@@ -5,8 +5,8 @@ import NIOCore
 /// Connections that have carried a user message of this node, and may carry the next one. Confined to their
 /// event loop.
 ///
-/// A peer that reads further messages says so with a receipt. Alertmanagers and older nodes close the
-/// connection instead.
+/// A peer that accepts further messages on a connection sends a receipt. Alertmanager and older AMServer
+/// nodes close the connection instead.
 final class KeptConnections {
     private struct Entry {
         let connection: StreamConnection
@@ -14,14 +14,14 @@ final class KeptConnections {
         var hasReceipt: Bool
     }
 
-    /// The one that was used last comes last.
+    /// Least recently used first.
     private var entries: [Entry] = []
 
     /// Keeps the connection of a message that is written.
     func keep(_ connection: StreamConnection, after dial: Dial, hasReceipt: Bool) {
         entries.append(Entry(connection: connection, peer: dial.to, hasReceipt: hasReceipt))
         connection.serve { [self] event in handle(event, of: connection) }
-        // The peer waits for a whole timeout.
+        // The peer closes an idle connection after the full timeout, so stop using it after half of that.
         connection.limit(.now() + .nanoseconds(dial.timeout.count / 2))
         connection.expectReceipts()
     }
@@ -31,7 +31,7 @@ final class KeptConnections {
         entries.lastIndex { $0.peer == peer && $0.hasReceipt }.map { entries.remove(at: $0).connection }
     }
 
-    /// Closes the connections that were unused for longest.
+    /// Closes the least recently used connections until at most `count` are left.
     func close(beyond count: Int) {
         while entries.count > count { entries.removeFirst().connection.close() }
     }

@@ -1,18 +1,19 @@
 import AMGossip
 import NIOCore
 
-/// A user message on a connection that was kept open. That connection may be dead without anybody knowing, so
-/// the message counts as written only with its receipt. Otherwise it leaves again on a new connection, and may
-/// arrive twice. Confined to its event loop.
+/// A user message on a reused connection. The connection may have died unnoticed, so the message counts as
+/// written only when its receipt arrives. Otherwise it is resent on a new connection, and may arrive twice.
+/// Confined to its event loop.
 final class KeptStream {
-    /// A longer message gets a new connection: on a slow network it would miss its receipt. Unit: bytes.
+    /// The maximum message size in bytes. A larger message gets a new connection, because on a slow network
+    /// its receipt would time out.
     private static let longest = 256 << 10
 
     private let dial: Dial
     private let streams: GossipStreams
     private let connection: StreamConnection
 
-    /// nil: the stream needs a connection of its own.
+    /// Fails if the stream needs a new connection.
     init?(_ dial: Dial, _ streams: GossipStreams) {
         guard case .user(let bytes) = dial.message, bytes.count <= Self.longest, !dial.awaitsAnswer,
             let connection = streams.kept.take(to: dial.to)

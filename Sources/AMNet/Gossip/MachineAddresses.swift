@@ -7,7 +7,7 @@ package struct MachineAddresses: Sendable, Equatable {
     package struct Entry: Sendable, Equatable {
         package var interface: String
         package var address: IPAddress
-        /// The length of the network's prefix. Unit: bits.
+        /// The length of the network's prefix, in bits.
         package var prefix: Int
         package var isUp: Bool
 
@@ -21,7 +21,7 @@ package struct MachineAddresses: Sendable, Equatable {
 
     /// In the system's order.
     package var entries: [Entry]
-    /// The interface of the default route; nil: there is none.
+    /// The interface of the default route, if any.
     package var defaultInterface: String?
 
     package init(entries: [Entry], defaultInterface: String?) {
@@ -71,7 +71,7 @@ extension MachineAddresses {
             guard let address = entry.pointee.ifa_addr, let found = SocketName(address)?.endpoint?.address,
                 let name = entry.pointee.ifa_name
             else { continue }
-            // The netmask may lack its family; it has that of the address.
+            // The netmask's own family may be unset, so use the family of the address.
             let mask = entry.pointee.ifa_netmask.map { mask in
                 let raw = UnsafeRawBufferPointer(start: mask, count: 24)
                 return found.isIPv4 ? raw[4..<8] : raw[8..<24]

@@ -5,9 +5,8 @@ import CCurl
 import Glibc
 import Synchronization
 
-/// The UDP socket, with a thread of its own that only reads. It is no NIO channel, because NIO closes a
-/// datagram socket for good after temporary errors, such as a network that is down for a moment or a firewall
-/// that refuses to send.
+/// The UDP socket, with its own reader thread. It is not a NIO channel, because NIO closes a datagram socket
+/// permanently after temporary errors, such as a brief network outage or a firewall that blocks a send.
 final class PacketSocket: Sendable {
     private let descriptor: CInt
     private let isV6: Bool
@@ -20,8 +19,7 @@ final class PacketSocket: Sendable {
 
     /// How many datagrams are read before the thread checks whether to end.
     private static let batch = 256
-    /// The requested size of the receive buffer. Unit: bytes. Source: memberlist net_transport.go
-    /// setUDPRecvBuf.
+    /// The requested size of the receive buffer, in bytes. Source: memberlist net_transport.go setUDPRecvBuf.
     private static let receiveBuffer: CInt = 2 << 20
 
     /// Takes ownership of a bound socket.
@@ -93,7 +91,7 @@ final class PacketSocket: Sendable {
         }
     }
 
-    /// Reads the datagrams that have arrived; false if the system reports an error that may pass.
+    /// Reads the datagrams that have arrived. Returns false after an error, which may be temporary.
     private func readBatch(_ buffer: UnsafeMutableRawBufferPointer) -> Bool {
         for _ in 0..<Self.batch {
             var sender = SocketName()
@@ -101,7 +99,7 @@ final class PacketSocket: Sendable {
             if count < 0 {
                 let code = errno
                 if code == EAGAIN || code == EWOULDBLOCK { return true }
-                // The response of a peer to an earlier datagram.
+                // ECONNREFUSED is only the ICMP error for an earlier datagram.
                 if code == EINTR || code == ECONNREFUSED { continue }
                 let text = SystemError.text(code)
                 shared.notice("receive \(code)", "cannot receive packets: recvfrom: \(text)")

@@ -18,9 +18,9 @@ package final class PeerResolver: Sendable {
         package var own: [Endpoint] = []
         /// Whether to look up again, after a pause, while no peer has an address.
         package var waitsIfEmpty = false
-        /// Gets the failures so far before each such pause.
+        /// Called with the failures so far before each such pause.
         package var beforePause: @Sendable (ResolvedPeers) -> Void = { _ in }
-        /// The longest time until the result.
+        /// The timeout for the whole request.
         package var limit = Nanoseconds.seconds(15)
 
         package init(peers: [String]) { self.peers = peers }
@@ -31,7 +31,7 @@ package final class PeerResolver: Sendable {
         package struct Failure: Sendable, Equatable {
             /// As given in the request.
             package var peer: String
-            /// The cause, as Go words it.
+            /// The cause, with Go's error message.
             package var text: String
 
             package var isTimeout: Bool { text.hasSuffix(PeerResolver.timeoutText) }
@@ -62,7 +62,7 @@ package final class PeerResolver: Sendable {
     private static let threads = 4
     static let timeoutText = "i/o timeout"
 
-    /// A resolver that uses the system's.
+    /// Creates a resolver that uses `getaddrinfo`.
     package convenience init() { self.init(pause: .seconds(2)) { Self.systemLookup($0) } }
 
     /// A resolver that uses `lookup`, with this pause before it looks up again.
@@ -76,7 +76,7 @@ package final class PeerResolver: Sendable {
     deinit { stop() }
 
     /// Checks that all peers have the form `HOST:PORT`.
-    /// Throws: `resolve peers: split host/port for peer bad: address bad: missing port in address`.
+    /// - Throws: `resolve peers: split host/port for peer bad: address bad: missing port in address`.
     package static func check(_ peers: [String]) throws(GossipTransportError) {
         for peer in peers {
             do throws(HTTPServerError) {
@@ -101,7 +101,7 @@ package final class PeerResolver: Sendable {
         }
     }
 
-    /// Cancels the lookups in progress. Not to be called on a thread of the resolver.
+    /// Cancels the lookups in progress. Must not be called on a thread of the resolver.
     package func stop() {
         let wasOpen = isOpen.withLock { isOpen in
             defer { isOpen = false }
@@ -120,8 +120,9 @@ package final class PeerResolver: Sendable {
         let status = getaddrinfo(host, nil, &hints, &list)
         let code = errno
         defer { if let list { freeaddrinfo(list) } }
-        // The status is the same whether a name server is silent or reports a failure, as that of Docker does for a
-        // container that has not started yet. The shortest timeout that resolv.conf can set is about a second.
+        // EAI_AGAIN means either a timeout or a server failure, which Docker's DNS reports for a container
+        // that has not started yet. The elapsed time separates the two: the shortest timeout in resolv.conf
+        // is about a second.
         if status == EAI_AGAIN, NIODeadline.now() > start + .milliseconds(900) {
             return .failure("lookup \(host): \(timeoutText)")
         }

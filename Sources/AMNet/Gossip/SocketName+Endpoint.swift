@@ -4,8 +4,8 @@ import CCurl
 import Glibc
 
 extension SocketName {
-    /// The address for a socket of one family; nil if such a socket cannot reach it. An IPv6 socket reaches
-    /// IPv4 addresses in their mapped form.
+    /// The address for a socket of one family, or nil if such a socket cannot reach it. An IPv6 socket
+    /// reaches IPv4 addresses in their mapped form.
     init?(_ endpoint: Endpoint, isV6: Bool) {
         self.init()
         let bytes = endpoint.address.bytes
@@ -42,7 +42,7 @@ extension SocketName {
         return IPAddress(bytes).map { Endpoint($0, port) }
     }
 
-    /// Sends a datagram to this address; false, with `errno` set, if the system refuses.
+    /// Sends a datagram to this address. Returns false and sets `errno` on failure.
     func send(_ bytes: [UInt8], over descriptor: CInt) -> Bool {
         withUnsafeBytes(of: storage) { name in
             name.withMemoryRebound(to: sockaddr.self) { name in
@@ -57,7 +57,7 @@ extension SocketName {
     }
 
     /// Receives a datagram without waiting and stores the sender's address in this value.
-    /// Returns: the result of `recvfrom`.
+    /// - Returns: The result of `recvfrom`.
     mutating func receive(from descriptor: CInt, into buffer: UnsafeMutableRawBufferPointer) -> Int {
         length = socklen_t(MemoryLayout<sockaddr_storage>.size)
         return withUnsafeMutableBytes(of: &storage) { name in

@@ -13,7 +13,7 @@ final class StreamConnection: ChannelInboundHandler {
         case secured
         case message(StreamMessage)
         case unreadable(WireError)
-        /// The system has taken all bytes.
+        /// All bytes have been written to the socket.
         case written
         /// The peer has read a user message, and waits for the next stream.
         case receipt
@@ -32,7 +32,7 @@ final class StreamConnection: ChannelInboundHandler {
     private var isReading = false
     /// Whether nothing but receipts may arrive.
     private var expectsReceipts = false
-    /// Why no more input arrives.
+    /// Why the input has ended, or nil while it is open.
     private var ending: String?
     private var outgoing: [UInt8] = []
     private var written = 0
@@ -68,17 +68,17 @@ final class StreamConnection: ChannelInboundHandler {
         context?.read()
     }
 
-    /// Reads receipts from now on. Any other input, and its end, makes the connection fail.
+    /// Reads receipts from now on. Any other input, or EOF, makes the connection fail.
     func expectReceipts() {
         expectsReceipts = true
         if let ending { return fail(ending) }
         context?.read()
     }
 
-    /// Prepares for the message of another stream. Returns: the intake of the last one.
+    /// Switches to the intake of the next stream, and returns the previous intake.
     func replaceIntake(_ next: StreamIntake) -> StreamIntake { exchange(&intake, with: next) }
 
-    /// Writes bytes; `written` follows when the system has taken all of them.
+    /// Writes bytes. The event `written` follows when all have been written to the socket.
     func write(_ bytes: [UInt8]) {
         outgoing = bytes
         written = 0
@@ -99,7 +99,7 @@ final class StreamConnection: ChannelInboundHandler {
         timer = context.eventLoop.scheduleTask(deadline: deadline) { bound.value.timeIsUp() }
     }
 
-    /// The time that this node needs to decode does not count.
+    /// Handles the deadline. If received bytes are still being decoded, the failure waits for the result.
     private func timeIsUp() {
         let text = "i/o timeout"
         if isReading, intake.isWorking { ending = ending ?? text } else { fail(text) }
@@ -195,8 +195,8 @@ final class StreamConnection: ChannelInboundHandler {
         context.close(promise: nil)
     }
 
-    /// No more input arrives; with `isWhole` nothing can be sent either. The bytes received before may still
-    /// be with a coder and complete the message.
+    /// Handles the end of the input. With `isWhole`, the output is closed too. Bytes that were received
+    /// before may still be on a coder thread, and may complete the message.
     private func inputEnded(_ text: String, isWhole: Bool) {
         if ending == nil { ending = text == "EOF" && intake.hasBegun ? "unexpected EOF" : text }
         guard let ending else { return }

@@ -44,7 +44,7 @@ final class StreamIntake {
     /// Whether any byte was received.
     private(set) var hasBegun = false
 
-    /// The approximate memory of one node in a message. Unit: bytes.
+    /// The approximate memory of one node in a message, in bytes.
     private static let nodeSize = 256
 
     init(_ shared: GossipShared, _ eventLoop: any EventLoop, _ reader: StreamReader) {
@@ -67,7 +67,7 @@ final class StreamIntake {
     /// Whether bytes wait for `work` or are being decoded.
     var isWorking: Bool { isBusy || !pending.isEmpty }
 
-    /// Adds received bytes; false if the memory budget is exhausted.
+    /// Adds received bytes. Returns false if the memory budget is exhausted.
     func add(_ buffer: ByteBuffer) -> Bool {
         guard !isOver, buffer.readableBytes > 0 else { return true }
         hasBegun = true

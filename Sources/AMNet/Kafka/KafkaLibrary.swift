@@ -8,8 +8,8 @@ package struct KafkaFailure: Error, Sendable, Equatable {
     package var kind = Kind.unknown
 }
 
-/// librdkafka, loaded when a Kafka output is configured, so that nobody else has to install it. It is never
-/// unloaded.
+/// librdkafka, loaded only when a Kafka output is configured, so that other users need not install it. It is
+/// never unloaded.
 struct KafkaLibrary {
     static let standardName = "librdkafka.so.1"
 

@@ -1,11 +1,11 @@
 package import AMBytes
 
-/// Sends messages to one topic. librdkafka connects and retries on threads of its own. It is used by one
-/// thread.
+/// Sends messages to one topic. librdkafka connects and retries on its own threads. Use an instance from one
+/// thread only.
 package final class KafkaProducer {
     /// What went wrong between two calls of `poll`.
     package struct News {
-        /// One failure for each message that was given up.
+        /// One failure for each message that could not be delivered.
         package var lost: [KafkaFailure]
         package var connectionErrors: [String]
         /// Why this producer will never send anything again.
@@ -30,15 +30,16 @@ package final class KafkaProducer {
     private let callbacks: CallbackState
     private var client: OpaquePointer?
     private var topic: OpaquePointer?
-    /// The messages that are neither delivered nor given up.
+    /// The number of messages that are neither delivered nor failed.
     package private(set) var pendingCount = 0
 
     private static let producerType: CInt = 0
     private static let partitionByKey: Int32 = -1
     private static let copyPayload: CInt = 2
 
-    /// - Parameter properties: settings of librdkafka, by name.
-    /// - Parameter environment: names the authorities to trust, as for `HTTPClient`.
+    /// Creates a producer.
+    /// - Parameter properties: Settings of librdkafka, by name.
+    /// - Parameter environment: Names the CAs to trust, as for `HTTPClient`.
     package init(
         topic name: String, properties: [String: String], tls: HTTPClientOptions.TLS?,
         environment: [String: String] = [:]
@@ -58,7 +59,8 @@ package final class KafkaProducer {
             CallbackState.of(context)?.connectionErrors.append(String(cString: text))
         }
         if callbacks.tls?.serverName != nil {
-            // This fails only in a library without TLS, which refuses the properties too.
+            // This fails only if the library was built without TLS, and then it rejects the TLS properties
+            // too.
             _ = kafka.confSetVerify(configuration) { _, _, _, code, depth, bytes, count, text, _, context in
                 let certificate = Array(UnsafeBufferPointer(start: bytes, count: count))
                 if depth == 0, CallbackState.of(context)?.tls?.isNamed(in: certificate) != true {
@@ -72,7 +74,7 @@ package final class KafkaProducer {
         let isAccepted = properties.sorted { $0.key < $1.key }.allSatisfy {
             kafka.confSet(configuration, $0.key, $0.value, &error, error.count) == 0
         }
-        // The client takes the configuration over.
+        // On success, the client takes ownership of the configuration.
         if isAccepted { client = kafka.new(Self.producerType, configuration, &error, error.count) }
         guard client != nil else {
             kafka.confDestroy(configuration)
@@ -90,7 +92,8 @@ package final class KafkaProducer {
     /// Whether a file of its TLS settings has changed. Only a new producer reads it.
     package var hasOldCertificates: Bool { callbacks.tls?.haveFilesChanged ?? false }
 
-    /// Why it will never send anything again, as after a broker has lost the sequence of its messages.
+    /// The error after which the producer can no longer send, for example when a broker has lost its message
+    /// sequence.
     package var fatalFailure: KafkaFailure? {
         var details = [CChar](repeating: 0, count: 512)
         let code = kafka.fatalCode(client, &details, details.count)

@@ -5,23 +5,25 @@ import CCurl
 import Glibc
 import NIOSSL
 
-/// TLS settings in librdkafka's terms. It has nothing for `maxVersion`.
+/// TLS settings as librdkafka properties. librdkafka has no equivalent of `maxVersion`.
 final class KafkaTLS {
     private(set) var properties = ["security.protocol": "ssl"]
-    /// What a certificate must be valid for, in place of the broker's own name; nil: librdkafka decides.
+    /// The name that a certificate must be valid for instead of the broker's name, or nil to leave the check
+    /// to librdkafka.
     let serverName: String?
     /// The files that the properties name, as they were before librdkafka read them.
     private var files: [(path: String, content: [UInt8]?)] = []
-    /// A file in memory with an inline certificate; negative: none.
+    /// The descriptor of an in-memory file with an inline certificate, or negative if there is none.
     private var certificateFile: Int32 = -1
 
-    /// `environment` names the places of the system's authorities; see `SystemRoots`.
+    /// `environment` may name the locations of the system's CAs; see `SystemRoots`.
     init(_ tls: HTTPClientOptions.TLS, environment: [String: String]) throws(KafkaFailure) {
         let verifies = !tls.insecureSkipVerify
         serverName = verifies && !tls.serverName.isEmpty ? tls.serverName : nil
         properties["enable.ssl.certificate.verification"] = String(verifies)
         properties["ssl.endpoint.identification.algorithm"] = verifies && serverName == nil ? "https" : "none"
-        // The list applies up to TLS 1.2, and a client without a pre-shared key offers none of these.
+        // This disables TLS 1.2 and older: the list applies only to those versions, and its suites need a
+        // pre-shared key, which the client does not have.
         if tls.minVersion == "TLS13" { properties["ssl.cipher.suites"] = "kPSK" }
         for (name, pem) in [("ca", tls.ca), ("certificate", tls.certificate), ("key", tls.key)] {
             switch pem {
@@ -49,10 +51,10 @@ final class KafkaTLS {
         return CertificateNames(parsed).cover(serverName)
     }
 
-    /// nil: it cannot be read, which librdkafka reports.
+    /// The content of a file, or nil if it cannot be read. librdkafka reports that error.
     private static func content(of path: String) -> [UInt8]? { try? SystemFile.read(path, limit: 4 << 20) }
 
-    /// librdkafka itself would look only into OpenSSL's folder, which a container may lack.
+    /// librdkafka itself would look only into OpenSSL's directory, which a container may lack.
     private static func systemAuthorities(_ environment: [String: String]) throws(KafkaFailure) -> String {
         let certificates = SystemRoots(environment: environment).certificates()
         guard !certificates.isEmpty else {
@@ -62,8 +64,8 @@ final class KafkaTLS {
         return String(decoding: PEMCertificates.text(certificates), as: UTF8.self)
     }
 
-    /// librdkafka 2.0 takes a chain from a file, but only the first certificate from a text. Without /proc
-    /// the text stays.
+    /// Passes an inline certificate as a file, because librdkafka 2.0 reads a whole chain from a file but
+    /// only the first certificate from a string. Without /proc, the string is used.
     private func passAsFile(certificate text: String) {
         certificateFile = am_memory_file("certificate")
         let path = "/proc/self/fd/\(certificateFile)"

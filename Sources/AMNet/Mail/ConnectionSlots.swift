@@ -8,17 +8,18 @@ final class ConnectionSlots: Sendable {
     /// The right to one connection.
     final class Slot: Sendable {
         fileprivate let granted = Promise<Void>()
-        /// Fulfilled when a newer mail has taken this slot. Its connection must then be closed.
+        /// Fulfilled when a newer email has evicted this slot's holder, which must then close its connection.
         let displaced = Promise<Void>()
     }
 
     private struct State {
         let queue: FairQueue<Slot>
         var tickets: [ObjectIdentifier: FairQueue<Slot>.Ticket] = [:]
-        /// When the queue admits a task, although none has entered or left; nil: never.
+        /// When the queue will admit a task even if no task enters or leaves, or nil if never.
         var dueAt: SteadyTime?
 
-        /// Lets the queue admit and displace. Returns: the promises to fulfil once the lock is released.
+        /// Starts and evicts tasks as the queue decides.
+        /// - Returns: The promises to fulfil once the lock is released.
         mutating func advance() -> [Promise<Void>] {
             let now = SystemClock.steady()
             var promises: [Promise<Void>] = []
@@ -31,8 +32,9 @@ final class ConnectionSlots: Sendable {
         }
     }
 
-    /// How long a mail waits for its server's share before it starts beyond it. This is longer than for HTTP,
-    /// because a mail takes several round trips, and mail servers limit the connections of a client.
+    /// How long an email waits for its share of a server's connections before it starts anyway. This is
+    /// longer than for HTTP, because an email takes several round trips, and mail servers limit the
+    /// connections per client.
     static let patience: GoDuration = .milliseconds(250)
 
     private let state: Mutex<State>
@@ -47,7 +49,7 @@ final class ConnectionSlots: Sendable {
     var open: Int { state.withLock { $0.queue.running } }
 
     /// Waits for a slot, which must be passed to `leave` when the connection is closed.
-    /// Returns: nil if `end` came first, or the task was cancelled.
+    /// - Returns: The slot, or nil if `end` was reached or the task was cancelled.
     func enter(owner: String, host: String, until end: SteadyTime) async -> Slot? {
         let slot = Slot()
         let promises = state.withLock { state in
@@ -55,7 +57,8 @@ final class ConnectionSlots: Sendable {
             return state.advance()
         }
         for promise in promises { promise.fulfil(()) }
-        // The queue has no timer. Each task looks again when it is overdue, and then whenever a probe may start.
+        // The queue has no timer, so each task polls: first after `patience`, then whenever a probe may
+        // start.
         var pause: GoDuration = Self.patience
         while await slot.granted.value(until: min(end, SystemClock.steady() + pause)) == nil {
             guard SystemClock.steady() < end, !Task.isCancelled else {
@@ -79,7 +82,7 @@ final class ConnectionSlots: Sendable {
         for promise in promises { promise.fulfil(()) }
     }
 
-    /// Thousands of tasks may wait, so most of them must not search the queue.
+    /// Advances the queue only if something is due, because thousands of tasks may be polling.
     private func advanceIfDue() {
         let promises = state.withLock { state -> [Promise<Void>] in
             guard let dueAt = state.dueAt, dueAt <= SystemClock.steady() else { return [] }

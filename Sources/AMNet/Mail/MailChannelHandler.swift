@@ -16,11 +16,11 @@ final class MailChannelHandler: ChannelInboundHandler {
     private(set) var failure: TransportFailure?
     private let deadline: NIODeadline
     private var timer: Scheduled<Void>?
-    /// The time limit for the first reply; nil: none. Unit: milliseconds.
+    /// The timeout for the server's greeting in milliseconds, or nil for none.
     private let greetingLimit: Int?
     private var greetingTimer: Scheduled<Void>?
 
-    /// The maximum number of replies that the server sends before they are expected.
+    /// The maximum number of unrequested replies that are buffered.
     private static let readyLimit = 64
 
     init(deadline: NIODeadline, greetingLimit: Int?) {

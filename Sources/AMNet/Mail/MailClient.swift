@@ -13,10 +13,11 @@ package final class MailClient: Sendable {
     let dialer: StreamDialer
     private let slots: ConnectionSlots
 
-    /// `connections` is the number of connections at a time; those who use one server divide a quarter.
-    /// One that has been open for `hungAfter` may have to give way to a newer mail.
-    /// `environment` has the process's variables: SSL_CERT_FILE and SSL_CERT_DIR name the authorities to
-    /// trust.
+    /// Creates a client.
+    /// - Parameters:
+    ///   - environment: SSL_CERT_FILE and SSL_CERT_DIR name the CAs to trust.
+    ///   - connections: The maximum number of open connections. The owners at one server share a quarter.
+    ///   - hungAfter: The age after which a connection may be evicted for a newer email.
     package init(
         environment: [String: String] = [:], connections: Int = 256,
         hungAfter: GoDuration = ClientLimits().hungAfter, files: SecretFiles = SecretFiles(),
@@ -32,14 +33,14 @@ package final class MailClient: Sendable {
         _ = try? dialer.loop()
     }
 
-    /// Reads the system's authorities in the background, so that the first mail need not wait for them.
+    /// Reads the system's CAs in the background, so that the first email need not wait for them.
     package func readSystemRoots() { dialer.readRoots() }
 
     /// Ends the thread and closes all connections.
     package func stop() { dialer.stop() }
 
     /// Connects to a server. Cancelling the task cancels the attempt.
-    /// Throws: the cause as Go words it, e.g. `dial tcp 127.0.0.1:25: connect: connection refused`.
+    /// - Throws: Go's error message, e.g. `dial tcp 127.0.0.1:25: connect: connection refused`.
     package func connect(_ server: MailServer) async throws(TransportFailure) -> any MailConnection {
         let deadline = NIODeadline.now() + .milliseconds(Int64(max(1, server.timeoutMilliseconds)))
         let time = SystemClock.steady() + .milliseconds(Int64(max(1, server.timeoutMilliseconds)))

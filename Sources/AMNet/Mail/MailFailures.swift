@@ -5,7 +5,7 @@ import NIOCore
 import NIOPosix
 import NIOSSL
 
-/// Error texts of connections with mail servers and other streams, as Go writes them.
+/// Error messages of connections with mail servers and other streams, as Go writes them.
 enum MailFailures {
     static let displaced = TransportFailure(
         .connection, "no answer yet, and a newer mail needs the connection")
@@ -50,8 +50,8 @@ enum MailFailures {
         }
     }
 
-    /// Plain words for the one check of certificates that Go does not make, and that BoringSSL cannot switch off.
-    /// nil: the library's error is another.
+    /// Explains a failed keyUsage check, which Go does not make and BoringSSL cannot disable. Returns nil for
+    /// other errors.
     static func keyUsage(in words: String) -> String? {
         guard words.contains("KEY_USAGE_BIT_INCORRECT") else { return nil }
         return "tls: the keyUsage of the peer's certificate does not allow this handshake, even with "
@@ -61,7 +61,7 @@ enum MailFailures {
     private static func handshake(_ words: String) -> String {
         if let text = keyUsage(in: words) { return text }
         if words.contains("CERTIFICATE_VERIFY_FAILED") {
-            // BoringSSL does not give the reason. An unknown authority is by far the most frequent one.
+            // BoringSSL does not give the reason. An unknown CA is by far the most frequent one.
             return "tls: failed to verify certificate: x509: certificate signed by unknown authority"
         }
         if words.contains("failedToValidateHostname") || words.contains("Couldn't find hostname") {

@@ -31,7 +31,7 @@ final class ClientCertificateCheck: ChannelInboundHandler {
         context.fireUserInboundEventTriggered(event)
     }
 
-    /// The TLS layer goes on decrypting while it closes the connection of a refused client.
+    /// The TLS layer goes on decrypting while it closes the connection of a rejected client.
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         if isAccepted { context.fireChannelRead(data) }
     }
@@ -51,11 +51,11 @@ final class ClientAdmission {
         self.settings = settings
     }
 
-    /// Why the client is no longer accepted; nil if it is, or if the current settings cannot be used.
+    /// Why the client is no longer accepted, or nil if it is, or if the current settings cannot be used.
     func problem() -> String? {
         guard let current = try? source.current(), current.context !== settings.context else { return nil }
         let problem = current.problem(withOpenConnectionOf: layer.peerCertificate)
-        // Further requests of a refused client may have arrived already.
+        // Keep the old settings after a rejection, so that the client's pipelined requests are rejected too.
         if problem == nil { settings = current }
         return problem
     }
@@ -94,7 +94,7 @@ extension ServerTLSContext {
     }
 }
 
-/// The subject alternative names of a certificate as texts.
+/// The subject alternative names of a certificate as strings.
 enum SubjectNames {
     /// DNS names, email addresses, IP addresses and URIs, in the certificate's order.
     static func of(_ certificate: NIOSSLCertificate) -> [String] {

@@ -24,7 +24,7 @@ final class ConnectionLimiter: ChannelDuplexHandler {
     private var fullNotice = RepeatedNotice()
     private var failureNotice = RepeatedNotice()
 
-    /// The pause after a failure; it doubles with each failure up to the longest.
+    /// The backoff after a failure. It doubles with each failure, up to `longestPause`.
     private static let shortestPause = TimeAmount.milliseconds(50)
     private static let longestPause = TimeAmount.seconds(1)
 
@@ -77,8 +77,8 @@ final class ConnectionLimiter: ChannelDuplexHandler {
         return poll(&wanted, 1, 0) == 1
     }
 
-    /// Closes the connection that has been idle for longest if a client waits. Without need none is closed,
-    /// because a request may be on its way.
+    /// Closes the connection that has been idle the longest, but only if a client waits to be accepted,
+    /// because a request may already be in transit on an idle connection.
     private func closeIdleIfNeeded() {
         guard hasWaitingClient else { return checkLater() }
         let limit = shared.configuration.limits.connections
@@ -91,8 +91,8 @@ final class ConnectionLimiter: ChannelDuplexHandler {
         }
     }
 
-    /// Asks one event loop after the other to close an idle connection; `goOn` follows when it is closed.
-    /// `otherwise` is called if there is none.
+    /// Asks the event loops in turn to close an idle connection, which leads to `resumeAccepting`. Calls
+    /// `otherwise` if there is none.
     private func closeLongestIdle(
         from index: Int = 0, otherwise: @escaping @Sendable (ConnectionLimiter) -> Void = { _ in }
     ) {

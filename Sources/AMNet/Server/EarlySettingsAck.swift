@@ -2,10 +2,11 @@ import NIOCore
 
 /// Moves the client's acknowledgement of the server's HTTP/2 settings before its first request.
 ///
-/// The library applies its own limit on header sections only when the client has acknowledged it, and until
-/// then ends the connection at 16 KiB. But clients send their first request without waiting for the settings,
-/// and cookies can be larger. So the library gets an acknowledgement right after the client's preface, and
-/// the real one is dropped. This is safe while no setting is stricter than the library's default.
+/// swift-nio-http2 applies the configured header size limit only once the client has acknowledged it, and
+/// until then closes the connection at 16 KiB. But clients send their first request without waiting for the
+/// settings, and cookies can be larger. So the library gets an acknowledgement right after the client's
+/// preface, and the real one is dropped. This is safe while no setting is stricter than the library's
+/// default.
 /// Source: RFC 9113 §3.4, §4.1, §6.5.
 final class EarlySettingsAck: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
@@ -14,7 +15,7 @@ final class EarlySettingsAck: ChannelInboundHandler {
     /// The whole frame: no payload, type SETTINGS, flag ACK, stream 0.
     private static let ack: [UInt8] = [0, 0, 0, 4, 1, 0, 0, 0, 0]
 
-    /// The bytes before the next frame header; at first those of `PRI * HTTP/2.0…`.
+    /// The bytes left until the next frame header. Initially the length of the preface `PRI * HTTP/2.0…`.
     private var skipped = 24
     private var header: [UInt8] = []
     private var frames = 0

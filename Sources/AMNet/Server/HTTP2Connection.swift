@@ -5,13 +5,13 @@ import NIOHTTP2
 import NIOSSL
 
 /// A connection on which the client has chosen HTTP/2. Each stream is served as a `ServerConnection` with one
-/// request, so that limits and timeouts are those of HTTP/1.1. This handler only decides when the connection
-/// ends. Confined to its event loop.
+/// request, so the limits and timeouts of HTTP/1.1 apply. This handler only decides when the connection
+/// closes. Confined to its event loop.
 final class HTTP2Connection: ChannelInboundHandler, OpenConnection, NIOHTTP2FrameDelegate {
     typealias InboundIn = HTTP2Frame
     typealias OutboundOut = HTTP2Frame
 
-    /// How much a client may send ahead. The protocol's 64 KiB would slow distant clients. Unit: bytes.
+    /// The flow-control window in bytes. The protocol's default of 64 KiB would slow distant clients.
     private static let window = 1 << 20
 
     private let loop: ServerLoop
@@ -67,7 +67,7 @@ final class HTTP2Connection: ChannelInboundHandler, OpenConnection, NIOHTTP2Fram
 
     // MARK: The server
 
-    /// Asks the client to open no further stream. Those that are on their way are still served.
+    /// Asks the client to open no further streams. Streams that are already in transit are still served.
     /// Source: RFC 9113 §6.8.
     func stop() {
         if openStreams == 0 { closeWhenSent() } else { _ = sendGoAway(after: .maxID) }
@@ -94,7 +94,7 @@ final class HTTP2Connection: ChannelInboundHandler, OpenConnection, NIOHTTP2Fram
 
     func channelInactive(context: ChannelHandlerContext) { forget() }
 
-    /// The library does not pass on the end of a connection that was closed before it began.
+    /// The library does not forward `channelInactive` for a connection that was closed before HTTP/2 began.
     func handlerRemoved(context: ChannelHandlerContext) { forget() }
 
     private func forget() {
@@ -105,7 +105,7 @@ final class HTTP2Connection: ChannelInboundHandler, OpenConnection, NIOHTTP2Fram
         loop.remove(self)
     }
 
-    /// Takes the frames that belong to no stream. The library has answered them.
+    /// Receives the frames that belong to no stream. The library has already responded to them.
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         if openStreams == 0, idleSince == nil { becomeIdle() }
     }
@@ -155,7 +155,7 @@ final class HTTP2Connection: ChannelInboundHandler, OpenConnection, NIOHTTP2Fram
         sendGoAway(after: lastStream)?.assumeIsolated().whenComplete { _ in self.close() }
     }
 
-    /// The client may send the requests of later streams again, on another connection.
+    /// Sends GOAWAY. The client may retry the requests of later streams on another connection.
     private func sendGoAway(after stream: HTTP2StreamID) -> EventLoopFuture<Void>? {
         let payload = HTTP2Frame.FramePayload.goAway(
             lastStreamID: stream, errorCode: .noError, opaqueData: nil)

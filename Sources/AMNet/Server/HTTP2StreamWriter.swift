@@ -9,7 +9,7 @@ final class HTTP2StreamWriter: ChannelOutboundHandler {
     typealias OutboundIn = ByteBuffer
     typealias OutboundOut = HTTPServerResponsePart
 
-    /// The largest frame that every peer takes. Source: RFC 9113 §4.2.
+    /// The largest frame that every peer accepts. Source: RFC 9113 §4.2.
     static let frameBytes = 16_384
 
     /// The bytes that wait for the client's flow-control window or for the socket.
@@ -31,7 +31,7 @@ final class HTTP2StreamWriter: ChannelOutboundHandler {
     func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
         var rest = unwrapOutboundIn(data)
         unsentBytes += rest.readableBytes
-        // Frame by frame, so that the progress of a slow client shows.
+        // Write frame by frame, so that `unsentBytes` reflects the progress of a slow client.
         while let frame = rest.readSlice(length: min(rest.readableBytes, Self.frameBytes)) {
             let written = context.write(wrapOutboundOut(.body(.byteBuffer(frame))))
             written.assumeIsolated().whenSuccess { [count = frame.readableBytes] in self.didSend(count) }
@@ -53,7 +53,8 @@ final class HTTP2StreamWriter: ChannelOutboundHandler {
         guard isComplete, unsentBytes == 0,
             let codec = try? pipeline.context(handlerType: HTTP2FramePayloadToHTTP1ServerCodec.self)
         else { return context.close(promise: promise) }
-        // The client still sends a request that was refused. With any other code it may discard the response.
+        // The client is still sending a rejected request. With any code but NO_ERROR it may discard the
+        // response.
         // Source: RFC 9113 §8.1.
         codec.writeAndFlush(NIOAny(HTTP2Frame.FramePayload.rstStream(.noError)), promise: promise)
     }

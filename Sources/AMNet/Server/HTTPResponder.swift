@@ -5,11 +5,11 @@ import Synchronization
 /// response, the client gets a 500, so that no connection hangs.
 package struct HTTPResponder: Sendable {
     private let pending: PendingResponse
-    /// Breaks off a response that is not complete, so that its client notices: the connection is closed,
-    /// or the stream of HTTP/2 reset.
+    /// Aborts an incomplete response so that the client notices: closes the connection, or resets the HTTP/2
+    /// stream.
     package let abort: @Sendable () -> Void
 
-    /// `deliver` takes the response. Tests can use it without a server.
+    /// `deliver` receives the response. Tests can use this without a server.
     package init(
         _ deliver: @escaping @Sendable (HTTPResponse) -> Void, abort: @escaping @Sendable () -> Void = {}
     ) {

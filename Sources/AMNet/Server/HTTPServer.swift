@@ -8,8 +8,8 @@ import Synchronization
 /// A server for HTTP/1.1, plain or over TLS, and for HTTP/2 over TLS. It passes each complete request to a
 /// closure, together with a responder.
 package final class HTTPServer: Sendable {
-    /// Takes one request. Called on a thread that serves many connections: it must not block. The responder
-    /// may be used later, from any thread.
+    /// Handles one request. It is called on a thread that serves many connections, so it must not block. The
+    /// responder may be used later, from any thread.
     package typealias Handler = @Sendable (HTTPRequest, HTTPResponder) -> Void
 
     private enum State {
@@ -39,8 +39,8 @@ package final class HTTPServer: Sendable {
     package var counts: HTTPServerCounts { shared.counters.current }
 
     /// Starts to listen.
-    /// Returns: the bound addresses as Go prints them, in the order of the configuration.
-    /// Throws: if one address cannot be used or the TLS settings are invalid. Then no socket stays open.
+    /// - Returns: The bound addresses as Go prints them, in the order of the configuration.
+    /// - Throws: If one address cannot be used or the TLS settings are invalid. Then no socket stays open.
     package func start() throws(HTTPServerError) -> [String] {
         guard state.withLock({ if case .new = $0 { true } else { false } }) else {
             throw HTTPServerError(.state, "the server was started before")
@@ -65,9 +65,9 @@ package final class HTTPServer: Sendable {
         return addresses
     }
 
-    /// Stops the server: it accepts no new connection, closes idle ones, lets requests in progress finish
-    /// until the deadline, and cuts the rest. Returns when all are closed. Not to be called on a thread of
-    /// the server.
+    /// Stops the server: accepts no new connections, closes idle ones, lets requests in progress finish until
+    /// the deadline, and then closes the rest. Returns when all are closed. Do not call it on a thread of the
+    /// server.
     package func stop(deadlineMilliseconds: Int) {
         let running: Running? = state.withLock { state in
             defer { state = .stopped }
@@ -131,8 +131,7 @@ package final class HTTPServer: Sendable {
             bootstrap =
                 bootstrap
                 .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-                // Idle connections have no time limit, so the kernel probes whether the client is still
-                // there.
+                // Idle connections have no timeout, so the kernel probes whether the client is still there.
                 // Source: Go net `KeepAliveConfig`, whose defaults these are.
                 .childChannelOption(.socketOption(.so_keepalive), value: 1)
                 .childChannelOption(.tcpOption(.init(rawValue: TCP_KEEPIDLE)), value: 15)

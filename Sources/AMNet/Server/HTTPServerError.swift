@@ -1,4 +1,4 @@
-/// Why the server cannot start or cannot use TLS. The texts are Go's.
+/// Why the server cannot start or cannot use TLS, with Go's error messages.
 package struct HTTPServerError: Error, Sendable, Equatable {
     package enum Kind: Sendable, Equatable {
         /// A listen address is invalid or cannot be resolved.
@@ -36,10 +36,10 @@ package enum HTTPServerNotice: Sendable, Equatable {
 /// The load of the server at one moment.
 package struct HTTPServerCounts: Sendable, Equatable {
     package var openConnections: Int
-    /// The connections that were accepted since the start.
+    /// The connections that were accepted since startup.
     package var acceptedConnections: Int
     /// The bytes of request bodies held now, from their arrival until the response is sent.
     package var heldBodyBytes: Int
-    /// The requests that the server itself refused since the start (malformed, too large, too slow).
+    /// The requests that the server itself rejected since startup (malformed, too large, too slow).
     package var refusedRequests: Int
 }

@@ -1,10 +1,11 @@
 import NIOCore
 
-/// Collects the header section of one request and writes it in the strict form that the parser takes.
+/// Collects the header section of one request and rewrites it in the strict form that the parser accepts.
 ///
-/// Go's server takes more, and clients rely on it: lines that end in LF alone, values that are folded over
-/// several lines, a repeated `Content-Length`, and non-ASCII bytes in the target. None of this may move the
-/// end of a request to where a proxy does not see it. Source: RFC 9112 §2.2, §5.2, §6.3, §11.2.
+/// Go's server is more lenient, and clients rely on it: lines that end in LF alone, values that are folded
+/// over several lines, a repeated `Content-Length`, and non-ASCII bytes in the target. None of this may allow
+/// request smuggling, where the server and a proxy disagree on the end of a request.
+/// Source: RFC 9112 §2.2, §5.2, §6.3, §11.2.
 struct HeadRewriter {
     private enum Line {
         case request
@@ -25,12 +26,14 @@ struct HeadRewriter {
     private var length: [UInt8]?
     private var hasCoding = false
 
-    /// Whether some lines end in CRLF and others in LF. A proxy may have taken the latter for a part of a
-    /// value, so what follows this request cannot be trusted. A folded value is one value either way.
+    /// Whether some lines end in CRLF and others in LF. A proxy may have treated a bare LF as part of a
+    /// value, so what follows this request cannot be trusted. An LF within a folded value does not count,
+    /// because both readings give one value.
     var isAmbiguous: Bool { hasBareEnd && hasFullEnd }
 
-    /// Takes bytes up to the end of the header section. Returns: the section, once it is complete.
-    /// - Parameter limit: The most bytes of the section.
+    /// Consumes bytes up to the end of the header section.
+    /// - Parameter limit: The maximum size of the section, in bytes.
+    /// - Returns: The section, or nil if it is incomplete.
     mutating func read(from bytes: inout ByteBuffer, limit: Int) throws(ServerErrorResponse) -> ByteBuffer? {
         while let first = bytes.readableBytesView.first {
             if size == 0 {
@@ -60,7 +63,7 @@ struct HeadRewriter {
         return nil
     }
 
-    /// Takes a line without its LF. Returns: whether it ends the section.
+    /// Consumes a line without its LF, and returns whether it ends the section.
     private mutating func take(_ sent: ByteBufferView) throws(ServerErrorResponse) -> Bool {
         let endsBare = sent.last != .carriageReturn
         let line = endsBare ? sent : sent[..<(sent.endIndex - 1)]
@@ -137,7 +140,7 @@ struct HeadRewriter {
         return text[start..<end]
     }
 
-    /// The rest of a line that begins with a name, in any case.
+    /// The rest of a line that begins with `name`, compared case-insensitively.
     private static func value(of name: String, in line: ByteBufferView) -> ByteBufferView? {
         let isNamed = line.starts(with: name.utf8) { sent, wanted in
             (sent >= 0x41 && sent <= 0x5A ? sent | 0x20 : sent) == wanted

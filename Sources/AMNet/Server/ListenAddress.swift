@@ -5,12 +5,13 @@ import AMBytes
 struct ListenAddress: Equatable {
     /// As it was given.
     var text: String
-    /// Without brackets; empty: all addresses of this machine.
+    /// The host without brackets, or empty for all addresses of this machine.
     var host: String
-    /// A number or the name of a service; empty: any port.
+    /// A number or a service name, or empty for any port.
     var port: String
 
-    /// Throws: Go's error text, for example `listen tcp: address bad: missing port in address`.
+    /// Parses an address.
+    /// - Throws: Go's error message, for example `listen tcp: address bad: missing port in address`.
     init(_ text: String) throws(HTTPServerError) {
         do {
             let parts = try HostPort(text)
@@ -21,7 +22,7 @@ struct ListenAddress: Equatable {
     }
 
     /// The port number, 0 if the port is empty, or nil if it is a name.
-    /// Throws: `listen tcp: address 99999: invalid port`.
+    /// - Throws: `listen tcp: address 99999: invalid port`.
     func number() throws(HTTPServerError) -> UInt16? {
         if port.isEmpty { return 0 }
         let digits = port.utf8.first == 0x2B || port.utf8.first == 0x2D ? port.dropFirst() : port[...]

@@ -1,4 +1,4 @@
-// Whichever C module is loaded first declares the sockets; libcurl does so too.
+// Swift attributes the socket declarations to the first C module that loads them, which may be CCurl.
 import AMSystem
 import CCurl
 import Glibc
@@ -12,8 +12,8 @@ struct ListeningSocket {
 
     /// Opens, binds and listens. For all addresses of the machine, `0.0.0.0` included, one socket serves both
     /// families if IPv6 works, otherwise IPv4 only.
-    /// Throws: Go's error text, for example `listen tcp 127.0.0.1:9093: bind: address already in use`.
     /// Source: Go net `favoriteAddrFamily`, `listenTCP`.
+    /// - Throws: Go's error message, for example `listen tcp 127.0.0.1:9093: bind: address already in use`.
     init(_ address: ListenAddress) throws(HTTPServerError) {
         let port = try Self.port(of: address)
         guard !["", "0.0.0.0", "::"].contains(address.host) else {
@@ -43,7 +43,7 @@ struct ListeningSocket {
     }
 
     /// Takes ownership of a socket from the service manager.
-    /// Throws: if it is not a listening socket.
+    /// - Throws: If it is not a listening socket.
     init(adopting descriptor: CInt) throws(HTTPServerError) {
         var listening: CInt = 0
         var size = socklen_t(MemoryLayout<CInt>.size)

@@ -1,9 +1,10 @@
 import Synchronization
 
-/// Makes the pieces of one streamed response on other threads, at most one more than was asked for. While a
-/// client keeps up, one thread makes pieces without a pause and the event loop sends them meanwhile.
+/// Produces the pieces of one streamed response on a thread pool, at most one piece ahead of the requests.
+/// While the client keeps up, one thread produces pieces continuously and the event loop sends them
+/// meanwhile.
 final class PieceProducer: Sendable {
-    /// Nil: the end of the response.
+    /// Nil marks the end of the response.
     typealias Piece = [UInt8]?
     typealias Job = @Sendable () -> Void
 
@@ -13,7 +14,7 @@ final class PieceProducer: Sendable {
         case ready(Piece)
     }
 
-    /// The limit on the pieces after which a thread goes on to other responses.
+    /// The number of pieces after which a job yields its thread to other responses.
     static let piecesPerJob = 8
 
     private let state = Mutex(State.idle)
@@ -21,6 +22,7 @@ final class PieceProducer: Sendable {
     private let submit: @Sendable (@escaping Job) -> Void
     private let deliver: @Sendable (Piece) -> Void
 
+    /// Creates a producer.
     /// - Parameter submit: Runs a job on another thread.
     init(
         next: @escaping @Sendable () -> Piece, submit: @escaping @Sendable (@escaping Job) -> Void,

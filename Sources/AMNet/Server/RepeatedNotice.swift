@@ -7,7 +7,8 @@ struct RepeatedNotice {
     private var unreported = 0
     private var nextAt: ContinuousClock.Instant?
 
-    /// Counts an event. Returns: the number of events since the last notice if one is due now.
+    /// Counts an event.
+    /// - Returns: The number of events since the last notice, or nil if no notice is due.
     mutating func happened(at now: ContinuousClock.Instant) -> Int? {
         unreported += 1
         if let nextAt, now < nextAt { return nil }

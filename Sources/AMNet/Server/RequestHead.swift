@@ -7,9 +7,9 @@ struct RequestHead {
     let target: String
     let fields: [HTTPFields.Field]
     let isHTTP10: Bool
-    /// Whether the connection can take another request afterwards.
+    /// Whether the connection can be reused after this request.
     let keepsAlive: Bool
-    /// The declared length of the body; nil if there is none.
+    /// The declared length of the body, or nil if there is none.
     private(set) var bodyLength: Int?
     private var expectation: String?
     private var coding: String?
@@ -47,7 +47,7 @@ struct RequestHead {
     /// Whether the client waits for a `100 Continue` before it sends the body.
     var expectsContinue: Bool { expectation?.equalsIgnoringASCIICase("100-continue") ?? false }
 
-    /// The response if the request must be refused before its body is read; nil if it can be served.
+    /// The response if the request must be rejected before its body is read, or nil if it can be served.
     /// Source: Go net/http server.go `readRequest`, transfer.go `parseTransferEncoding`.
     func problem(bodyLimit: Int) -> ServerErrorResponse? {
         if !isHTTP10, hosts == 0 {

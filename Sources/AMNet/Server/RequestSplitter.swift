@@ -3,8 +3,8 @@ import NIOCore
 /// Cuts the bytes of a connection into pieces that never reach beyond the end of a request, so that each
 /// header section passes a `HeadRewriter` and no body does.
 ///
-/// Only the parser decides where a request ends: it gets one piece after the other, and `headWasParsed` and
-/// `requestHasEnded` bring what it has found.
+/// Only the parser decides where a request ends: it gets one piece after the other, and its results are
+/// reported through `headWasParsed` and `requestHasEnded`.
 struct RequestSplitter {
     private enum Place {
         case head
@@ -13,7 +13,7 @@ struct RequestSplitter {
         /// In a body of which this many bytes are left.
         case body(Int)
         case chunks
-        /// After input that was refused.
+        /// After input that was rejected.
         case lost
     }
 
@@ -26,7 +26,7 @@ struct RequestSplitter {
     /// Whether the current request must be the last one of its connection.
     var isLastRequest: Bool { rewriter.isAmbiguous }
 
-    /// Takes the next piece for the parser. Returns: nil if more bytes are needed.
+    /// Consumes and returns the next piece for the parser, or nil if more bytes are needed.
     mutating func next(from bytes: inout ByteBuffer) throws(ServerErrorResponse) -> ByteBuffer? {
         guard bytes.readableBytes > 0 else { return nil }
         switch exchange(&place, with: .lost) {

@@ -59,10 +59,10 @@ struct ResponseHead {
         return bytes
     }
 
-    /// The fields for HTTP/2, which has none about the connection.
+    /// The fields for HTTP/2, which forbids connection-specific fields.
     func http2Fields(at now: Timestamp) -> [HTTPFields.Field] {
         var all = fields.all.filter { Self.isName($0.name) && !Self.isWrittenByServer($0.name) }.map {
-            // A value must not begin or end with white space. Source: RFC 9113 §8.2.1.
+            // A value must not begin or end with whitespace. Source: RFC 9113 §8.2.1.
             var value = $0.value.utf8.map(Self.printable).drop { $0 <= 0x20 }
             while let last = value.last, last <= 0x20 { value.removeLast() }
             return HTTPFields.Field($0.name, String(decoding: value, as: UTF8.self))
@@ -74,7 +74,7 @@ struct ResponseHead {
         return all
     }
 
-    /// A line break in a value could inject another field.
+    /// Replaces a control character by a space, because a line break in a value could inject another field.
     private static func printable(_ byte: UInt8) -> UInt8 { byte >= 0x20 || byte == 0x09 ? byte : 0x20 }
 
     /// Fields with an invalid name are left out. Source: Go net/http header.go `writeSubset`.

@@ -4,7 +4,7 @@ import AMText
 
 /// Receives requests.
 extension ServerConnection {
-    /// Whether the connection takes input now. If not, the channel should not read.
+    /// Whether the connection accepts input now. If not, the channel should not read.
     var takesInput: Bool {
         ignoresInput || (waitingInput.isEmpty && pending.count < limits.pipelined)
     }
@@ -32,7 +32,7 @@ extension ServerConnection {
         if takesInput { take(input) } else { waitingInput.append(input) }
     }
 
-    /// Takes the input that had to wait, as far as possible now. Returns: whether there was any.
+    /// Processes as much buffered input as possible, and returns whether any was processed.
     mutating func takeWaitingInput() -> Bool {
         var hasTaken = false
         while pending.count < limits.pipelined, let input = waitingInput.popFirst() {
@@ -104,7 +104,7 @@ extension ServerConnection {
         pending.append(request)
     }
 
-    /// Responds with an error after the earlier responses, and takes no further request.
+    /// Responds with an error after the earlier responses, and accepts no further requests.
     mutating func refuse(_ error: ServerErrorResponse) {
         counters.requestRefused()
         var request = PendingRequest()
@@ -121,7 +121,7 @@ extension ServerConnection {
 
     // MARK: The end
 
-    /// Takes no further request, but still notes when the client closes its side.
+    /// Accepts no further requests, but still records when the client closes its side.
     mutating func ignoreInput() {
         releaseIncomingRequest()
         if !ignoresInput { receiving = .ignored }

@@ -3,13 +3,14 @@ import AMText
 
 /// Writes responses.
 extension ServerConnection {
-    /// The next bytes are written only while the client has to take no more than this. It equals the upper
-    /// mark of a SwiftNIO channel, which reports when the client has taken enough of a larger number.
+    /// More is written only while at most this many bytes are unsent. It equals the high watermark of a
+    /// SwiftNIO channel, so above it the channel reports a writability change once the client has read
+    /// enough.
     static let mostUnsentBytes = 64 << 10
 
     private var hasRoom: Bool { unsentBytes <= Self.mostUnsentBytes }
 
-    /// Whether the connection must wait until the client has taken more bytes.
+    /// Whether the connection must wait until the client has read more bytes.
     var waitsForClient: Bool {
         switch output {
         case .nothing: pending.first?.response != nil
@@ -27,14 +28,14 @@ extension ServerConnection {
         }
     }
 
-    /// Takes the response to a request. Does nothing if there is one already.
+    /// Stores the response to a request. Does nothing if there is one already.
     mutating func take(_ response: HTTPResponse, to number: Int) {
         let index = number - firstNumber
         guard pending.indices.contains(index), pending[index].response == nil else { return }
         pending[index].response = response
     }
 
-    /// Writes as much as is available and the client takes.
+    /// Writes as much of the available responses as backpressure allows.
     mutating func write() {
         while true {
             switch output {
@@ -116,7 +117,8 @@ extension ServerConnection {
         finishResponse(isLast: stream.isLast)
     }
 
-    /// Takes a piece of the streamed response to the request with this number; nil: the end.
+    /// Writes a piece of the streamed response to the request with this number. A nil piece ends the
+    /// response.
     mutating func take(_ piece: [UInt8]?, of number: Int) {
         guard number == firstNumber, case .stream(var stream) = output, stream.isProducing else { return }
         stream.isProducing = false
@@ -129,7 +131,7 @@ extension ServerConnection {
         if stream.isChunked { send("\r\n") }
     }
 
-    /// The first response is completely written.
+    /// Finishes the first pending request, whose response is completely written.
     private mutating func finishResponse(isLast: Bool) {
         output = .nothing
         firstNumber += 1

@@ -1,10 +1,10 @@
 import AMText
 
-/// Time limits, and the order in which idle connections are closed.
+/// Timeouts, and the order in which idle connections are closed.
 extension ServerConnection {
-    /// What the connection waits for while the client sends. Each has its own time limit.
+    /// What the connection waits for while the client sends. Each has its own timeout.
     enum Awaited {
-        /// Nothing, or something without a time limit.
+        /// Nothing, or something without a timeout.
         case nothing
         /// The first byte of a request.
         case request
@@ -23,13 +23,13 @@ extension ServerConnection {
         var bytesBefore: Int
     }
 
-    /// When the event `timer` is due; nil: never.
+    /// When the event `timer` is due, or nil if there is no deadline.
     var wakeAt: SteadyTime? {
         let limits = [readWindow?.end, writeWindow?.end, pending.first { $0.response == nil }?.deadline]
         return limits.lazy.compactMap(\.self).min()
     }
 
-    /// Updates the time limits after an event.
+    /// Updates the timeouts after an event.
     mutating func updateWindows() {
         let current = currentlyAwaited
         if current != awaited {
@@ -40,7 +40,7 @@ extension ServerConnection {
         if !waitsForClient { writeWindow = nil }
     }
 
-    /// The time in which the client must take bytes begins when it is known how many it has taken.
+    /// Starts the write timeout. It is called once the number of unsent bytes is known.
     mutating func beginWriteWindow() {
         guard waitsForClient, writeWindow == nil else { return }
         writeWindow = window(limits.stallMilliseconds, writtenBytes - unsentBytes)
@@ -65,7 +65,7 @@ extension ServerConnection {
         }
     }
 
-    /// Unit: milliseconds. Nil: without limit.
+    /// The timeout in milliseconds, or nil if there is none.
     private func limit(for awaited: Awaited) -> Int? {
         switch awaited {
         case .nothing: nil
@@ -114,11 +114,10 @@ extension ServerConnection {
 
     // MARK: Idle connections
 
-    /// The place of an idle connection in the order in which they are closed when there are too many. The
-    /// lowest is closed first.
+    /// The eviction order of idle connections when there are too many. The lowest rank is closed first.
     struct IdleRank: Comparable {
-        /// 0: an old connection without any request; 1: one that has sent requests; 2: a new one, whose first
-        /// request may be on its way.
+        /// 0 for an old connection that has sent no request, 1 for a connection that has sent requests, and 2
+        /// for a new connection, whose first request may be in transit.
         var group: Int
         var since: SteadyTime
 

@@ -2,7 +2,7 @@ import AMBytes
 import AMSystem
 import AMText
 
-/// One client connection as a value: it takes events and returns actions, so that tests need no socket.
+/// One client connection as a state machine: it handles events and returns actions, so tests need no socket.
 /// `ServerConnectionHandler` passes the events of a channel and performs the actions.
 ///
 /// The client may send further requests before it has its responses. They are handled at the same time, and
@@ -10,7 +10,7 @@ import AMText
 ///
 /// A stream of HTTP/2 is such a connection too: it has one request, and closes after the response.
 ///
-/// Requests are in `ServerConnection+Input`, responses in `+Output`, time limits in `+Time`.
+/// Requests are in `ServerConnection+Input`, responses in `+Output`, timeouts in `+Time`.
 struct ServerConnection {
     enum Event {
         /// The TLS handshake is complete.
@@ -22,14 +22,14 @@ struct ServerConnection {
         case received(Input)
         /// The application's response to the request with this number.
         case response(HTTPResponse, to: Int)
-        /// A further piece of the streamed response to the request with this number; nil: it is complete.
+        /// A further piece of the streamed response to the request with this number, or nil at its end.
         case piece([UInt8]?, of: Int)
-        /// How many bytes the client has not taken yet. Expected after the actions while `waitsForClient` is
+        /// The number of bytes that are not sent yet. Expected after the actions while `waitsForClient` is
         /// true, and before `timer`, `stop` and the input `closed`.
         case unsent(Int)
         /// All bytes are sent, and the server's side is closed.
         case outputClosed
-        /// `wakeAt` has come.
+        /// The time `wakeAt` has been reached.
         case timer
         /// The server stops: the connection closes after the response to the last request.
         case stop
@@ -51,14 +51,14 @@ struct ServerConnection {
     }
 
     enum Action {
-        /// Pass a request to the application. The event `response` brings the response, with this number.
+        /// Pass a request to the application. Its response arrives as the event `response`, with this number.
         case handle(HTTPRequest, number: Int)
         case send(ArraySlice<UInt8>)
         /// Send a header section on a stream of HTTP/2.
         case sendHead(status: Int, [HTTPFields.Field])
-        /// Call the closure on another thread. The event `piece` brings the result, with this number.
+        /// Call the closure on another thread. The result arrives as the event `piece`, with this number.
         case produce(@Sendable () -> [UInt8]?, number: Int)
-        /// Ask a live body for its next piece. The event `piece` brings it, with this number.
+        /// Ask a live body for its next piece, which arrives as the event `piece`, with this number.
         case subscribe(@Sendable (@escaping HTTPBody.Deliver) -> Void, number: Int)
         /// Close the server's side when all bytes are sent. The event `outputClosed` follows.
         case closeOutput
@@ -76,7 +76,7 @@ struct ServerConnection {
         case head
         /// The rest of this request.
         case body(IncomingRequest)
-        /// Input that is ignored, because the connection takes no further request.
+        /// Input that is ignored, because the connection accepts no further requests.
         case ignored
         /// Nothing more: the client has closed its side.
         case ended
@@ -86,11 +86,11 @@ struct ServerConnection {
     struct IncomingRequest {
         var request: HTTPRequest
         var pending: PendingRequest
-        /// The declared length of the body; nil if there is none.
+        /// The declared length of the body, or nil if there is none.
         var declaredLength: Int?
         /// The client waits for a `100 Continue`. It is sent after the earlier responses.
         var expectsContinue: Bool
-        /// Unit: bytes.
+        /// The maximum size of the body, in bytes.
         var bodyLimit: Int
     }
 
@@ -104,7 +104,7 @@ struct ServerConnection {
         var isHTTP10 = false
         /// The bytes of the request's body as counted in `ServerCounters.bodyBytes`.
         var heldBytes = 0
-        /// When `lateAnswer` is sent instead; nil: never.
+        /// When `lateAnswer` is sent instead, or nil if there is no timeout.
         var deadline: SteadyTime?
         /// Nil until the application responds.
         var response: HTTPResponse?
@@ -120,8 +120,7 @@ struct ServerConnection {
         /// The last response is written, but not all of it is sent.
         case closing
         /// The server's side is closed. The client has a short time to close its own.
-        /// Reason: closing at once while the client still sends would reset the connection and lose the
-        /// response.
+        /// Closing at once while the client still sends would reset the connection and lose the response.
         case closed
         /// The connection is closed.
         case gone
@@ -129,7 +128,7 @@ struct ServerConnection {
 
     /// A streamed body.
     struct ResponseStream {
-        /// The action that brings the next piece.
+        /// The action that requests the next piece.
         var next: Action
         var isProducing = false
         var isChunked: Bool
@@ -156,7 +155,7 @@ struct ServerConnection {
     var output = Output.nothing
     var isStopping = false
 
-    /// The bytes written so far, and how many of them the client has not taken.
+    /// The bytes written so far, and how many of them are not sent yet.
     var writtenBytes = 0, unsentBytes = 0
     /// The bytes of request bodies received so far.
     var receivedBytes = 0
@@ -189,7 +188,7 @@ struct ServerConnection {
         updateWindows()
     }
 
-    /// Takes an event. The actions are to be performed in order.
+    /// Handles an event, and returns the actions to perform in order.
     mutating func handle(_ event: Event, at now: Now) -> [Action] {
         if case .gone = output { return [] }
         self.now = now
@@ -213,7 +212,7 @@ struct ServerConnection {
         return actions
     }
 
-    /// Writes what can be written, and takes the input that had to wait, until neither is possible.
+    /// Writes responses and processes buffered input until neither makes progress.
     private mutating func advance() {
         repeat { write() } while takeWaitingInput()
     }

@@ -16,7 +16,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
 
     let loop: ServerLoop
     private(set) var connection: ServerConnection
-    /// Checks whether the client is still accepted; nil: plain HTTP.
+    /// Checks whether the client's certificate is still accepted. Nil if clients are not checked.
     var admission: ClientAdmission?
     /// Set if the channel is a stream of HTTP/2.
     private let stream: HTTP2StreamWriter?
@@ -32,9 +32,10 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
     private var producer: PieceProducer?
     /// Between a read and its completion. The responses to the requests of one read are sent together.
     private var isReading = false
-    /// The channel wanted to read and has to wait.
+    /// Whether a `read` of the channel was deferred because of backpressure.
     private var readIsHeld = false
-    /// It is replaced only for an earlier time, because each event of a busy connection moves `wakeAt`.
+    /// The timer is rescheduled only for an earlier time, because each event of a busy connection moves
+    /// `wakeAt`.
     private var timer: (task: Scheduled<Void>, time: SteadyTime)?
 
     init(loop: ServerLoop, remote: String, stream: HTTP2StreamWriter? = nil) {
@@ -118,7 +119,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
         loop.remove(self)
     }
 
-    /// Takes bytes of requests, and passes them to `parse` in a form that the parser accepts.
+    /// Passes received bytes to `parse`, in a form that the parser accepts.
     func receive(_ bytes: ByteBuffer, parse: (ByteBuffer) -> Void) {
         isReading = true
         handle(.bytesArrived)
@@ -232,7 +233,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
             }
         case .closeOutput: closeOutput()
         case .close:
-            // It holds its request, and TLS may take a while to close.
+            // Release the producer now: it retains its request, and TLS may take a while to close.
             producer = nil
             flush()
             context?.close(promise: nil)
@@ -296,7 +297,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
         context?.writeAndFlush(wrapOutboundOut(bytes), promise: nil)
     }
 
-    /// The bytes that the kernel has not taken.
+    /// The bytes that are not written to the socket yet.
     private var unsentBytes: Int {
         if let stream { return output.readableBytes + stream.unsentBytes }
         // If the channel cannot report it, assume that nothing is buffered.

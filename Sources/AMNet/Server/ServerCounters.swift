@@ -23,10 +23,10 @@ final class ServerCounters: Sendable {
 
     func connectionClosed() { open.subtract(1, ordering: .relaxed) }
 
-    /// The server itself has refused a request.
+    /// The server itself has rejected a request.
     func requestRefused() { refused.add(1, ordering: .relaxed) }
 
-    /// Counts bytes of a request's body. Returns: the bytes of all bodies held now.
+    /// Counts bytes of a request body, and returns the total size of all bodies in memory.
     func holdBody(_ bytes: Int) -> Int { bodyBytes.add(bytes, ordering: .relaxed).newValue }
 
     func releaseBody(_ bytes: Int) { bodyBytes.subtract(bytes, ordering: .relaxed) }

@@ -16,9 +16,9 @@ protocol OpenConnection: AnyObject {
 }
 
 extension ChannelHandlerContext {
-    /// Calls `close`, and does not wait for the client's response to the closing alert of TLS.
+    /// Calls `close`, and does not wait for the client's response to the TLS close_notify.
     func closeWithoutWaiting(_ close: () -> Void) {
-        // A close that starts at the TLS handler bypasses it.
+        // A close on the TLS handler's own context skips that handler, and so its graceful shutdown.
         let layer = try? pipeline.syncOperations.context(handlerType: NIOSSLServerHandler.self)
         close()
         layer?.close(promise: nil)
@@ -29,7 +29,7 @@ extension ChannelHandlerContext {
 final class ServerLoop {
     let shared: ServerShared
     let eventLoop: any EventLoop
-    /// Nil: plain HTTP.
+    /// Nil for plain HTTP.
     let tls: ServerTLSSource?
     private(set) var isStopping = false
 
@@ -73,7 +73,7 @@ final class ServerLoop {
         return promise.futureResult
     }
 
-    /// Closes the connection that has been idle for longest. Returns: whether there was one.
+    /// Closes the connection that has been idle the longest, and returns whether there was one.
     func closeLongestIdle() -> Bool {
         let now = SystemClock.now().steady
         var longest: (handler: any OpenConnection, rank: ServerConnection.IdleRank)?

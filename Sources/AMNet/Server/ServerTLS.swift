@@ -8,14 +8,14 @@ package struct ServerTLS: Sendable, Equatable {
         case requestClientCert
         /// A certificate is required, but not verified.
         case requireAnyClientCert
-        /// A certificate is optional; if there is one, a trusted authority must have issued it.
+        /// A certificate is optional; if there is one, a trusted CA must have issued it.
         case verifyClientCertIfGiven
-        /// A certificate from a trusted authority is required.
+        /// A certificate from a trusted CA is required.
         case requireAndVerifyClientCert
 
         /// Reads a `client_auth_type`.
-        /// Throws: `invalid ClientAuth: X`.
         /// Source: exporter-toolkit web/tls_config.go `ConfigToTLSConfig`.
+        /// - Throws: `invalid ClientAuth: X`.
         package init(name: String) throws(HTTPServerError) {
             switch name {
             case "", "NoClientCert": self = .noClientCert
@@ -33,24 +33,23 @@ package struct ServerTLS: Sendable, Equatable {
     /// In PEM format.
     package var key: [UInt8]
     package var clientAuth = ClientAuth.noClientCert
-    /// The authorities that may issue client certificates; nil: those of the system. In PEM format.
+    /// The CAs that may issue client certificates, in PEM format, or nil for the system's CAs.
     package var clientCA: [UInt8]?
-    /// The process's variables: SSL_CERT_FILE and SSL_CERT_DIR name the authorities of the system.
+    /// The environment variables: SSL_CERT_FILE and SSL_CERT_DIR name the CAs of the system.
     package var environment: [String: String] = [:]
-    /// Names (DNS, email, IP address, URI) of which a client certificate must have one; nil: any name is
-    /// allowed.
+    /// A client certificate must have one of these names (DNS, email, IP address, URI). Nil allows any name.
     package var allowedSANs: [String]?
-    /// The lowest version, `TLS10` … `TLS13`; empty: `TLS12`.
+    /// The minimum version, `TLS10` … `TLS13`. Empty means `TLS12`.
     package var minVersion = ""
-    /// The highest version; empty: `TLS13`.
+    /// The maximum version. Empty means `TLS13`.
     package var maxVersion = ""
-    /// Cipher suites up to TLS 1.2 by Go's names; empty: the library's choice.
+    /// Cipher suites up to TLS 1.2 by Go's names, or empty for the library's defaults.
     package var cipherSuites: [String] = []
-    /// Curves by Go's names, in order of preference; empty: the library's choice.
+    /// Curves by Go's names, in order of preference, or empty for the library's defaults.
     package var curves: [String] = []
     package var allowsHTTP2 = false
 
-    /// Whether clients may choose HTTP/2. They would refuse it with old versions and ciphers.
+    /// Whether clients may choose HTTP/2. They would reject it with old versions and ciphers.
     /// Source: RFC 9113 §9.2.
     package var offersHTTP2: Bool {
         allowsHTTP2 && !["TLS10", "TLS11"].contains(maxVersion)
@@ -63,6 +62,6 @@ package struct ServerTLS: Sendable, Equatable {
     }
 
     /// Checks the settings.
-    /// Throws: Alertmanager's text, for example `failed to load X509KeyPair: …`.
+    /// - Throws: Alertmanager's error message, for example `failed to load X509KeyPair: …`.
     package func check() throws(HTTPServerError) { _ = try ServerTLSContext(self) }
 }

@@ -6,20 +6,21 @@ import NIOSSL
 /// TLS settings, prepared for handshakes.
 struct ServerTLSContext {
     let context: NIOSSLContext
-    /// Names of which a client certificate must have one; nil: any name is allowed.
+    /// A client certificate must have one of these names. Nil allows any name.
     let allowedSANs: [String]?
     /// Whether a client must have a certificate.
     let requiresCertificate: Bool
-    /// Verifies client certificates; nil: they are accepted without verification.
+    /// Verifies client certificates. Nil if they are accepted without verification.
     let verification: PeerVerification?
 
-    /// Whether a trusted authority must have issued client certificates.
+    /// Whether a trusted CA must have issued client certificates.
     var verifiesClients: Bool { verification != nil }
     /// Whether clients must be checked after each handshake.
     var checksClients: Bool { verifiesClients || allowedSANs != nil }
 
-    /// Throws: with Alertmanager's texts.
+    /// Validates the settings and builds the context.
     /// Source: exporter-toolkit web/tls_config.go `ConfigToTLSConfig`.
+    /// - Throws: Alertmanager's error messages.
     init(_ settings: ServerTLS) throws(HTTPServerError) {
         let chain = try PEMPair.certificates(settings.certificate)
         let key = try PEMPair.key(settings.key)
@@ -137,10 +138,10 @@ struct ServerTLSContext {
     }
 }
 
-/// Reads a certificate and its key from PEM texts, with Go's error texts.
+/// Reads a certificate and its key from PEM data, with Go's error messages.
 /// Source: Go crypto/tls `X509KeyPair`.
 enum PEMPair {
-    /// At least one certificate.
+    /// Parses the certificates. The result has at least one.
     static func certificates(_ text: [UInt8]) throws(HTTPServerError) -> [NIOSSLCertificate] {
         let kinds = blockKinds(text)
         guard !kinds.isEmpty else { throw unusable("tls: failed to find any PEM data in certificate input") }
@@ -183,7 +184,7 @@ enum PEMPair {
         HTTPServerError(.tls, "failed to load X509KeyPair: \(what)")
     }
 
-    /// The types of the PEM blocks of a text, in order.
+    /// The types of the PEM blocks, in order.
     private static func blockKinds(_ text: [UInt8]) -> [String] {
         let dashes = Array("-----".utf8)
         let begin = Array("-----BEGIN ".utf8)

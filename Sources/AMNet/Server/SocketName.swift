@@ -1,4 +1,4 @@
-// Whichever C module is loaded first declares the sockets; libcurl does so too.
+// Swift attributes the socket declarations to the first C module that loads them, which may be CCurl.
 import CCurl
 import Glibc
 
@@ -10,8 +10,8 @@ struct SocketName {
     /// An empty address, to be filled by a system call.
     init() {}
 
-    /// The address of an IP address or a name; like Go, it prefers the first IPv4 address.
-    /// Throws: `listen tcp: lookup NAME: no such host`.
+    /// Resolves an IP address or a host name. Like Go, it prefers the first IPv4 address.
+    /// - Throws: `listen tcp: lookup NAME: no such host`.
     static func resolve(_ host: String, port: UInt16) throws(HTTPServerError) -> SocketName {
         var hints = addrinfo()
         hints.ai_socktype = CInt(SOCK_STREAM.rawValue)
@@ -39,12 +39,13 @@ struct SocketName {
         guard let port = text.split(separator: ":").last.flatMap({ UInt32($0) }) else {
             throw HTTPServerError(.address, "listen vsock: address \(text): invalid port")
         }
-        // Source: vsock(7), `struct sockaddr_vm`. The greatest context id and port mean any.
+        // Source: vsock(7), `struct sockaddr_vm`. The maximum value is the wildcard for both context ID and
+        // port.
         let address = (sa_family_t(AF_VSOCK), UInt16(0), port == 0 ? .max : port, UInt32.max, UInt32(0))
         self = withUnsafePointer(to: address) { SocketName(raw: $0, length: 16) }
     }
 
-    /// Copies an address from a list of the system; nil for other families than IPv4 and IPv6.
+    /// Copies a socket address. Fails for families other than IPv4 and IPv6.
     init?(_ address: UnsafeMutablePointer<sockaddr>) {
         // Which C module declares the member `sa_family` depends on the order of loading.
         switch CInt(UnsafeRawPointer(address).loadUnaligned(as: sa_family_t.self)) {
@@ -73,7 +74,7 @@ struct SocketName {
     /// Whether this means all addresses of both families.
     var isAnyV6: Bool { family == AF_INET6 && hostText == "::" }
 
-    /// Binds a socket to this address; false, with `errno` set, if the system refuses.
+    /// Binds a socket to this address. Returns false and sets `errno` on failure.
     func bind(_ descriptor: CInt) -> Bool {
         withUnsafeBytes(of: storage) { bytes in
             bytes.withMemoryRebound(to: sockaddr.self) { Glibc.bind(descriptor, $0.baseAddress, length) == 0 }

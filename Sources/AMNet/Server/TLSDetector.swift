@@ -3,7 +3,7 @@ import NIOSSL
 import NIOTLS
 
 /// Checks the first bytes of a connection to the TLS port. For a handshake it adds TLS with the current
-/// settings; for a plain HTTP request it responds with an error text.
+/// settings; for a plain HTTP request it responds with an error message.
 final class TLSDetector: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer

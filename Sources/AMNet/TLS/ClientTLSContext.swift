@@ -9,7 +9,7 @@ struct ClientTLSContext: Sendable {
     private enum Trust {
         case anyCertificate
         case named(CertificateAuthorities)
-        /// They are read only for a handshake, since a mail may need none.
+        /// The system's CAs are read only for a handshake, because an email may be sent without TLS.
         case system(SystemRoots)
     }
 
@@ -18,8 +18,8 @@ struct ClientTLSContext: Sendable {
 
     var needsSystemRoots: Bool { if case .system = trust { true } else { false } }
 
-    /// `roots` are trusted if the settings name no authorities.
-    /// Throws: settings that cannot be used, in Alertmanager's words.
+    /// `roots` are trusted if the settings name no CAs.
+    /// - Throws: Alertmanager's error message if the settings cannot be used.
     init(
         _ tls: HTTPClientOptions.TLS, material: TLSMaterial, roots: SystemRoots
     ) throws(TransportFailure) {
@@ -82,8 +82,7 @@ final class ClientTLSSource {
     private let roots: SystemRoots
     private var ready: (material: TLSMaterial, context: ClientTLSContext)?
 
-    /// `environment` has the process's variables: SSL_CERT_FILE and SSL_CERT_DIR name the authorities to
-    /// trust.
+    /// `environment` has the environment variables: SSL_CERT_FILE and SSL_CERT_DIR name the CAs to trust.
     init(_ tls: HTTPClientOptions.TLS, environment: [String: String]) {
         self.tls = tls
         roots = SystemRoots(environment: environment)

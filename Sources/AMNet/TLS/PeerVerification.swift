@@ -6,13 +6,13 @@ import NIOSSL
 /// Verifies the peer's certificate during a TLS handshake.
 /// Source: Go crypto/x509 Certificate.Verify, VerifyHostname.
 struct PeerVerification: Sendable {
-    /// The authorities that may have issued it.
+    /// The CAs that may have issued it.
     let authorities: CertificateAuthorities
     /// Whether it identifies a server or a client.
     let role: CertificateAuthorities.Role
 
     /// The callback for the TLS library.
-    /// - Parameter name: The name or address that the certificate must have; nil: any.
+    /// - Parameter name: The name or address that the certificate must have, or nil for any.
     func callback(on channel: any Channel, expecting name: String?) -> NIOSSLCustomVerificationCallback {
         { chain, promise in
             guard let problem = problem(with: chain, expecting: name) else {

@@ -2,7 +2,7 @@ import AMBytes
 import NIOCore
 import NIOWebSocket
 
-/// An open WebSocket. It answers pings by itself.
+/// An open WebSocket. It responds to pings automatically.
 package struct WebSocket: Sendable {
     package enum Event: Sendable, Equatable {
         /// A whole message.
@@ -21,7 +21,7 @@ package struct WebSocket: Sendable {
 
     package func ping() { send(.ping, ByteBuffer()) }
 
-    /// Says goodbye, and waits for no answer.
+    /// Sends a close frame and closes the connection, without waiting for a response.
     package func close() {
         guard channel.isActive else { return }
         var code = ByteBuffer()
@@ -33,7 +33,7 @@ package struct WebSocket: Sendable {
     /// A failure to write closes the connection, which is reported as an event.
     func send(_ opcode: WebSocketOpcode, _ data: ByteBuffer) {
         guard channel.isActive else { return }
-        // What a server does not read must not pile up.
+        // Close the connection if the server does not read, so that the write buffer stays bounded.
         guard channel.isWritable else { return channel.close(promise: nil) }
         let mask = WebSocketMaskingKey(SecureRandom.bytes(4))
         channel.writeAndFlush(
@@ -45,7 +45,7 @@ package struct WebSocket: Sendable {
 final class WebSocketReader: ChannelInboundHandler {
     typealias InboundIn = WebSocketFrame
 
-    /// nil: the socket has ended.
+    /// Nil once the socket has closed.
     private var report: (@Sendable (WebSocket.Event) -> Void)?
 
     init(_ report: @escaping @Sendable (WebSocket.Event) -> Void) { self.report = report }

@@ -6,17 +6,17 @@ import NIOCore
 import NIOPosix
 import NIOWebSocket
 
-/// Opens WebSockets, on the thread of a mail client and until that stops.
+/// Opens WebSockets. It shares the thread of a `MailClient`, and works until that client is stopped.
 package struct WebSocketClient: Sendable {
-    /// The maximum size of a message, and the maximum number of frames that it may come in. Unit: bytes,
-    /// frames.
+    /// The maximum size of a message in bytes, and the maximum number of frames that it may come in.
     package static let longestMessage = 1 << 20
     private static let mostFragments = 1_024
 
     private let dialer: StreamDialer
     private let environment: [String: String]
 
-    /// - Parameter environment: The process's variables, for `proxy_from_environment`.
+    /// Creates a client.
+    /// - Parameter environment: The environment variables, for `proxy_from_environment`.
     package init(beside mail: MailClient, environment: [String: String] = [:]) {
         dialer = mail.dialer
         self.environment = environment
@@ -24,9 +24,9 @@ package struct WebSocketClient: Sendable {
 
     /// Returns when the socket is open. Cancelling the task ends the attempt.
     /// - Parameters:
-    ///   - options: Their TLS settings and their proxy apply.
-    ///   - report: Is called on the client's thread, perhaps before this function returns.
-    /// Throws: the cause, without the path of the URL.
+    ///   - options: Only the TLS and proxy settings are used.
+    ///   - report: Called on the client's thread, perhaps before this function returns.
+    /// - Throws: The cause, without the path of the URL.
     package func connect(
         to url: String, _ options: HTTPClientOptions, report: @escaping @Sendable (WebSocket.Event) -> Void
     ) async throws(TransportFailure) -> WebSocket {

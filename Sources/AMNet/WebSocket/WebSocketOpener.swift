@@ -16,9 +16,9 @@ final class WebSocketOpener: ChannelInboundHandler {
     private var phase = Phase.opening
     private var handshake: WebSocketHandshake
     private let tls: ClientTLSContext?
-    /// The name that the server's certificate must have; empty: that of its host.
+    /// The name that the server's certificate must have. If empty, the host name is expected.
     private let serverName: String
-    /// Gets nil when the socket is open.
+    /// Fulfilled with nil when the socket is open, or with the failure.
     private let opened: Promise<TransportFailure?>
 
     init(
