@@ -4,7 +4,7 @@ internal import AMText
 
 /// Passes inputs to the cluster and performs its actions.
 extension Alertmanager {
-    /// Whether the node has got the state of its cluster since its start, or has none to wait for.
+    /// Whether the node has received the cluster's state since startup, or has none to wait for.
     package var hasClusterState: Bool { cluster?.readiness.hasState ?? true }
 
     /// Passes an input to the cluster, if the node does not run alone.

@@ -94,13 +94,14 @@ extension Alertmanager {
         }
     }
 
-    /// Tells the cluster that a silence has expired which a peer takes for active. Only its id is known here.
+    /// Publishes an expired version of a silence that a peer still considers active. This node only remembers
+    /// the id and when the silence expired, so the rest comes from the peer's record.
     private mutating func answer(outdated record: SilenceRecord, expiredAt: Timestamp) {
         guard record.updatedAt < expiredAt, record.endsAt > now.wall else { return }
         var silence = record.silence()
         silence.startsAt = min(silence.startsAt, expiredAt)
         (silence.endsAt, silence.updatedAt) = (expiredAt, expiredAt)
-        // No node takes a record that is past its expiry.
+        // Nodes reject a record whose `expiresAt` has passed.
         silence.expiresAt = now.wall + options.limits.owedEntryLife
         publishWhenWritten(.silence(silence))
     }
@@ -136,7 +137,8 @@ extension Alertmanager {
         }
     }
 
-    /// Completes an entry of another node, and puts it into the log if it is new. Returns: whether it was.
+    /// Completes an entry of another node, and stores it in the log if it is new.
+    /// - Returns: Whether the entry was stored.
     mutating func adopt(_ entry: inout LogEntry) -> Bool {
         guard LogMerge.isNews(entry, known: tables.notificationLog[entry.key], now: now.wall) else {
             return false

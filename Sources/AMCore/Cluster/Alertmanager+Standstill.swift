@@ -18,7 +18,7 @@ extension Alertmanager {
     /// Whether the node stood still at some time after `moment`.
     func stoodStill(since moment: SteadyTime) -> Bool { standstill.resumedAt.map { $0 > moment } ?? false }
 
-    /// Whether a flush had no time, because the node stood still, or was catching up, until its deadline.
+    /// Whether a standstill, or the catch-up after it, lasted until the deadline of a flush.
     func hadNoTime(_ flush: borrowing Flush) -> Bool {
         guard let wentOnAt = standstill.resumedAt, wentOnAt > flush.startedAt.steady else { return false }
         return flush.deadline <= wentOnAt + options.limits.catchUp

@@ -6,23 +6,23 @@ import AMText
 /// knows.
 struct CatchUp: Sendable {
     enum Progress: Sendable, Equatable {
-        /// Some of the nodes that must answer have not answered yet.
+        /// Some of the required nodes have not responded yet.
         case isWaiting
-        /// All nodes that can answer have answered.
+        /// All reachable nodes have responded.
         case hasAnswers
-        /// No node answers.
+        /// No node responds.
         case isAlone
     }
 
-    /// The catch-up ends at this time at the latest, whether or not the others answered.
+    /// The deadline: the catch-up ends at this time even if the other nodes have not responded.
     let until: SteadyTime
-    /// How many catch-ups began in a row, this one included, before one ended.
+    /// How many times the catch-up has been started without ending, including this time.
     let round: Int
-    /// When the catch-up ends, if the others answered; nil: they have not.
+    /// When the catch-up ends, or nil if the other nodes have not responded yet.
     var endsAt: SteadyTime?
-    /// When the nodes are asked again, because no node answered; nil: they are being asked.
+    /// When to retry because no node responded, or nil while requests are in flight.
     var asksAt: SteadyTime?
-    /// Exchanges under way, and whether they are with a live node or with a peer that had failed before.
+    /// The state exchanges in flight. `isLive` is false for a peer that had failed before.
     private var asked: [Endpoint: (exchanges: Int, isLive: Bool)] = [:]
     private var hasAnswer = false
 
@@ -31,10 +31,10 @@ struct CatchUp: Sendable {
         self.round = round
     }
 
-    /// When something is to be done next.
+    /// When the next timer of the catch-up is due.
     var checkAt: SteadyTime { min(until, endsAt ?? until, asksAt ?? until) }
 
-    /// Records that a node is asked, with so many exchanges under way now.
+    /// Records that a node was asked for its state, and how many exchanges with it must end.
     mutating func ask(_ endpoint: Endpoint, isLive: Bool, exchanges: Int) {
         asked[endpoint] = (exchanges, isLive)
     }
@@ -46,7 +46,7 @@ struct CatchUp: Sendable {
         asked[endpoint] = exchanges > 1 ? (exchanges - 1, isLive) : nil
     }
 
-    /// The progress so far. Peers that had failed before only count while no live node has answered.
+    /// The progress so far. Peers that had failed before are only awaited while no node has responded.
     var progress: Progress {
         if asked.values.contains(where: \.isLive) { return .isWaiting }
         if hasAnswer { return .hasAnswers }

@@ -3,7 +3,8 @@ internal import AMText
 
 /// Sends the contents of the outboxes in batches, and relays the batches of other nodes.
 extension Cluster {
-    /// Gives each of the other live nodes its outboxes. One that comes back exchanges the whole state.
+    /// Keeps outboxes for exactly these nodes. Updates for a node that left can be dropped, because it
+    /// exchanges the whole state when it rejoins.
     mutating func keepOutboxes(for nodes: [NodeName]) {
         let known = Dictionary(grouping: outboxes, by: \.node)
         outboxes = nodes.flatMap { node in

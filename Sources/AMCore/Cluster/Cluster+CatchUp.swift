@@ -2,11 +2,11 @@ import AMBytes
 internal import AMGossip
 internal import AMText
 
-/// After a standstill, a node asks the others what happened before it notifies again: they continued, perhaps
-/// in its place.
+/// After a standstill, a node fetches the state of its peers before it notifies again, because they may have
+/// sent its notifications in the meantime.
 extension Cluster {
-    /// A node that is late by no more than this is only busy, and no other node has acted in its place: the
-    /// others need longer to declare it dead, and longer still to take its position.
+    /// The maximum delay that counts as being busy rather than as a standstill. Within it no peer has taken
+    /// over: peers need longer to declare this node dead, and longer still to take its position.
     var standstillTolerance: GoDuration {
         let soonest = min(GoDuration(settings.gossip.probeInterval) * 3, settings.peerTimeout)
         return max(limits.standstill, soonest)
@@ -33,16 +33,16 @@ extension Cluster {
         catchUp = pause
     }
 
-    /// Others declared this node dead and acted without it. A node that stood still knows that by itself,
-    /// unless its clocks stood still too.
+    /// Starts a catch-up because peers declared this node dead and acted without it. A node normally detects
+    /// its own standstill, but cannot if its clocks were paused too.
     mutating func wasDeclaredDead() {
         guard catchUp == nil else { return }
         if let caughtUpAt, now.steady - caughtUpAt < limits.catchUpSpacing { return }
         beginCatchUp()
     }
 
-    /// Asks all nodes for their state. Another standstill begins this anew, but only so many times: a
-    /// machine that is too busy must notify all the same.
+    /// Asks all nodes for their state. Another standstill restarts the catch-up, up to `Limits.catchUpRounds`
+    /// rounds, so that an overloaded machine still notifies.
     private mutating func beginCatchUp() {
         let round = (catchUp?.round ?? 0) + 1
         guard !isLeaving, settling.since != nil, round <= limits.catchUpRounds else { return }
@@ -60,14 +60,14 @@ extension Cluster {
     }
 
     private mutating func ask(_ endpoint: Endpoint, isLive: Bool) {
-        // An exchange that is already under way may bring an old state, so one more is needed.
+        // An exchange that is already in flight may return an old state, so one more is needed.
         let isUnderWay = joins[endpoint] != nil
         if !isUnderWay { joins[endpoint] = .catchUp }
         catchUp?.ask(endpoint, isLive: isLive, exchanges: isUnderWay ? 2 : 1)
         events.append(.join([endpoint]))
     }
 
-    /// Checks whether the others answered and their states are merged.
+    /// Checks whether the peers have responded and their states are merged.
     mutating func checkCaughtUp() {
         guard let state = catchUp, state.endsAt == nil, state.asksAt == nil, undecoded == 0 else { return }
         let rest = max(limits.catchUpRest, GoDuration(settings.gossip.gossipInterval) * 5)

@@ -55,7 +55,7 @@ extension Cluster {
         }
     }
 
-    /// Begins to join an address. Returns false if that is under way already.
+    /// Starts joining an address. Returns false if a join is already in flight.
     private mutating func join(_ endpoint: Endpoint, _ purpose: JoinPurpose) -> Bool {
         guard joins[endpoint] == nil else { return false }
         joins[endpoint] = purpose
@@ -63,14 +63,13 @@ extension Cluster {
         return true
     }
 
-    /// Exchanges the whole state with a node that is no shadow.
+    /// Exchanges the whole state with a random node that is not a shadow.
     mutating func exchangeStates(using random: inout SeededRandom) {
         let nodes = peers.filter { !$0.name.hasPrefix(ShadowOptions.namePrefix) }
         guard !isLeaving, let node = nodes.randomElement(using: &random) else { return }
         _ = join(node.endpoint, .catchUp)
     }
 
-    /// A join ended.
     mutating func joinEnded(_ endpoint: Endpoint, _ failure: String?) {
         catchUp?.ended(endpoint, isFailure: failure != nil)
         checkCaughtUp()
@@ -99,11 +98,14 @@ extension Cluster {
         log(level, what, [result, LogField("addr", address)] + (failure.map { [LogField("err", $0)] } ?? []))
     }
 
-    /// A node whose name server is silent cannot tell that it is alone.
+    /// Whether peers may exist although none is known, because the DNS lookup timed out.
     private var mayHaveUnseenPeers: Bool { firstJoin.hasTimedOut && peers.count <= 1 }
 
-    /// If an empty node went on without its peers, it would page for all that they have silenced or sent. One with a
-    /// journal knows most of that, and must not page later than Alertmanager.
+    /// Retries the first join after a DNS timeout if the node started without a journal, and otherwise ends
+    /// it.
+    ///
+    /// Without its peers, an empty node would page for everything that they have silenced or already sent. A
+    /// node with a journal knows most of that, and must not page later than Alertmanager would.
     private mutating func endOrRepeatFirstJoin() {
         guard mayHaveUnseenPeers, firstJoin.isEmpty, !readiness.hasState else { return firstJoinEnded() }
         log(
@@ -159,7 +161,6 @@ extension Cluster {
         actions.append(.log(LogLine(.warn, "unable to join gossip mesh", [LogField("err", text)])))
     }
 
-    /// Handles a timer.
     mutating func fireTimer(_ timer: Timer) {
         switch timer {
         case .giveUpFirstJoin:

@@ -2,7 +2,7 @@ import AMBytes
 internal import AMGossip
 internal import AMText
 
-/// Handles what the membership reports.
+/// Handles the actions and notices that `Membership` returns.
 extension Cluster {
     mutating func applyGossipAction(_ action: GossipAction) {
         switch action {
@@ -46,7 +46,7 @@ extension Cluster {
         membersChanged()
         guard member.name != membership.settings.name else { return }
         counters.pings[member.name] = nil
-        // Otherwise a node with the same address and another name has taken its place.
+        // Do not reconnect if a node with another name now has the same address.
         if !peers.contains(where: { $0.endpoint == member.endpoint }) {
             failed.add(member.endpoint, at: now.steady, most: limits.failedPeers)
         }
@@ -85,8 +85,8 @@ extension Cluster {
 
     // MARK: Readers
 
-    /// The cluster as readers see it.
-    /// - Parameter others: further warnings.
+    /// Returns a read-only view of the cluster.
+    /// - Parameter others: Additional warnings to include.
     func view(at now: Now, warnings others: [String]) -> ClusterView {
         ClusterView(
             name: membership.settings.name.description, isReady: settling.isReady, peers: peers,
@@ -110,7 +110,6 @@ extension Cluster {
 }
 
 extension ClusterCounters {
-    /// Buckets of the histogram of ping times.
-    /// Unit: seconds.
+    /// Buckets of the histogram of ping times, in seconds.
     static let pingBounds = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5]
 }

@@ -31,7 +31,7 @@ extension Cluster {
         }
     }
 
-    /// Sends a message to AMServer nodes. The next comparisons find what does not arrive.
+    /// Sends a message to AMServer nodes. If it is lost, a later comparison of alerts finds the difference.
     mutating func share(_ data: [UInt8], alerts: Int, to names: [NodeName], isCompact: Bool) {
         guard !names.isEmpty else { return }
         let part = ClusterCodec.encodePart(key: PeerMessage.key, data: data)
@@ -40,7 +40,7 @@ extension Cluster {
         counters.sharedSent.bytes += UInt64(data.count * names.count)
     }
 
-    /// A message on streams was sent to so many nodes, and failed for some of them.
+    /// Records that a stream message was sent to `attempts` nodes and failed for `failures` of them.
     mutating func sendEnded(_ tag: UInt64, attempts: Int, failures: Int) {
         switch sends.removeValue(forKey: tag) {
         case .updates(let kind, let since):

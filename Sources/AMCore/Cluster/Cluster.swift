@@ -2,9 +2,10 @@ import AMBytes
 internal import AMGossip
 internal import AMText
 
-/// The cluster as a value, on top of `Membership`: it finds and joins the peers, waits until the cluster has
-/// settled, catches up after a standstill, and sends changes of silences and of the notification log to all
-/// nodes. It takes input and returns actions, and knows no alerts, silences or groups.
+/// The cluster state machine, on top of `Membership`. It finds and joins the peers, waits until the cluster
+/// has settled, catches up after a standstill (see `StandstillWatch`), and sends changes of silences and of
+/// the notification log to all nodes. It handles inputs and returns actions, and has no access to alerts,
+/// silences or groups.
 struct Cluster: Sendable {
     let settings: ClusterSettings
     let limits: Limits
@@ -24,7 +25,7 @@ struct Cluster: Sendable {
 
     var settling = Settling()
     var readiness: Readiness
-    /// The catch-up after a standstill; nil: the node knows what the others know.
+    /// The catch-up in progress after a standstill, or nil if the node is up to date.
     var catchUp: CatchUp?
     /// When the last catch-up ended.
     var caughtUpAt: SteadyTime?
@@ -35,14 +36,14 @@ struct Cluster: Sendable {
     var firstJoin = FirstJoin()
     /// Whether the names of peers are being resolved.
     var isLookingUp = false
-    /// Whether the result is only used to join new addresses, because the known ones were tried just now.
+    /// Whether the lookup result is only used to join new addresses, because the known ones were just tried.
     var wantsOnlyNew = false
     /// Updates that are sent on streams.
     /// Sorted by the names of their nodes.
     var outboxes: [Outbox] = []
-    /// When a batch of an outbox may leave, or becomes overdue.
+    /// When the next batch of an outbox may be sent, or a batch in flight becomes overdue.
     var batchesDueAt: SteadyTime?
-    /// Messages on streams that are under way, by tag.
+    /// Stream messages that are in flight, by tag.
     var sends: [UInt64: ReliableSend] = [:]
     private var nextTag: UInt64 = 1
     /// Warnings for operators.
@@ -53,13 +54,13 @@ struct Cluster: Sendable {
     private(set) var now: Now
     /// Events that the membership has not handled yet.
     var events: [GossipEvent] = []
-    /// What `handle` returns so far.
+    /// The actions collected so far, which `handle` will return.
     var actions: [ClusterAction] = []
 
     enum Timer: Sendable, CaseIterable {
         /// Stop waiting for lookups that time out.
         case giveUpFirstJoin
-        /// Begin the first join anew, after lookups have timed out.
+        /// Retry the first join after lookups have timed out.
         case repeatFirstJoin
         /// Check whether the cluster has settled.
         case settle
@@ -99,8 +100,7 @@ struct Cluster: Sendable {
         var hasTimedOut = false
         /// Whether no peer's name exists, as at the first pod of a new cluster. The resolver goes on trying.
         var findsNoName = false
-        /// Error texts of the peers that were not reached.
-        /// In order.
+        /// Error messages for the peers that were not reached, in order.
         var failures: [String] = []
     }
 
@@ -209,12 +209,12 @@ struct Cluster: Sendable {
         actions.append(.membersChanged)
     }
 
-    /// Whether this node and all of these nodes know offers.
+    /// Whether this node and all of the named nodes support offers (see `PeerMetadata.knowsOffers`).
     func knowOffers(_ names: [NodeName]) -> Bool {
         settings.knowsOffers && metadata.allSatisfy { $0.card.knowsOffers || !names.contains($0.name) }
     }
 
-    /// Registers a message on streams and returns its tag.
+    /// Registers an outgoing stream message and returns its tag.
     mutating func tag(_ send: ReliableSend) -> UInt64 {
         defer { nextTag += 1 }
         sends[nextTag] = send
@@ -227,7 +227,7 @@ struct Cluster: Sendable {
 }
 
 extension Nanoseconds {
-    /// A time of the steady clock as the membership counts it.
+    /// Converts a steady clock time to the time type of `Membership`.
     init(_ ticks: SteadyTime) { self.init(ticks.nanoseconds) }
 }
 
@@ -235,7 +235,7 @@ extension GoDuration {
     init(_ span: Nanoseconds) { self.init(nanoseconds: span.count) }
 }
 
-/// The earlier of two moments; nil: never.
+/// Returns the earlier of two times. Nil means never.
 func earliest(_ a: SteadyTime?, _ b: SteadyTime?) -> SteadyTime? {
     guard let a else { return b }
     return b.map { min(a, $0) } ?? a

@@ -10,7 +10,7 @@ extension ClusterSnapshot {
 
 extension PeerState {
     /// Decodes the whole state of another node. Slow, so it runs outside the engine. If a part cannot be
-    /// read, `failure` says why; the parts before it are there, those after it are not.
+    /// decoded, `failure` says why; earlier parts are kept and later parts are skipped.
     /// Source: cluster/delegate.go MergeRemoteState.
     package init(decoding bytes: [UInt8]) {
         self.init()

@@ -2,9 +2,9 @@ import AMBytes
 import AMText
 
 extension ClusterCodec {
-    /// The size of a silence as `--silences.max-silence-size-bytes` counts it: its record without the legacy
-    /// copy of the first matcher set and without the length prefix.
-    /// Unit: bytes. Source: silence/silence.go checkSizeLimits.
+    /// The size of a silence in bytes, as `--silences.max-silence-size-bytes` counts it: its record without
+    /// the legacy copy of the first matcher set and without the length prefix.
+    /// Source: silence/silence.go checkSizeLimits.
     package static func size(of silence: Silence) -> Int {
         var out = ProtobufWriter()
         write(SilenceRecord(silence), withLegacyMatchers: false, to: &out)

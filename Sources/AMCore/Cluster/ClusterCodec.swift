@@ -30,15 +30,15 @@ package enum ClusterCodec {
     }
 
     /// Decodes a state of silences. Patterns are not compiled yet.
-    /// If several records have the same id, only the last one, in order of first appearance.
-    /// Throws: `ClusterCodecError` if any record is malformed or has no silence.
+    /// - Returns: The last record for each id, in the order in which the ids first appear.
+    /// - Throws: `ClusterCodecError` if any record is malformed or has no silence.
     package static func decodeSilences(_ bytes: [UInt8]) throws(ClusterCodecError) -> [SilenceRecord] {
         try records(bytes, decode: silence(_:), key: { Array($0.id.utf8) })
     }
 
     /// Decodes a state of the notification log.
-    /// If several records have the same key, only the last one, in order of first appearance.
-    /// Throws: `ClusterCodecError` if any record is malformed or has no receiver.
+    /// - Returns: The last record for each key, in the order in which the keys first appear.
+    /// - Throws: `ClusterCodecError` if any record is malformed or has no receiver.
     package static func decodeLogEntries(_ bytes: [UInt8]) throws(ClusterCodecError) -> [LogEntry] {
         try records(bytes, decode: logEntry(_:), key: { $0.key })
     }

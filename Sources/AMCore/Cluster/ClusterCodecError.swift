@@ -2,7 +2,7 @@ package import AMBytes
 
 /// Why bytes from a peer or a file are not a state of silences or of the notification log.
 package enum ClusterCodecError: Error, Sendable, Equatable, CustomStringConvertible {
-    /// They are not valid protobuf.
+    /// The bytes are not valid protobuf.
     case malformed(ProtobufError)
     /// A record has no silence.
     case noSilence

@@ -11,12 +11,13 @@ enum ClusterInput: Sendable {
     case lookedUp(PeerAddresses)
     /// Send a change of this node, which is on disk, to all nodes.
     case publish(ClusterUpdate)
-    /// Pass on the records that a message brought, because some were new. `subject`: nil for several records.
+    /// Forward the records of a received message, because some were new. `subject` is nil if there are
+    /// several records.
     case forward([UInt8], kind: ClusterUpdate.Kind, subject: String?)
     /// Pass records on to the node with this name, which their sender cannot reach.
     case relay([UInt8], kind: ClusterUpdate.Kind, to: String)
-    /// Send a message with so many alerts to AMServer nodes, each on its own stream. `isCompact`: it contains
-    /// little but hashes and differences, so compressing it would not pay.
+    /// Send a message with `alerts` alerts to AMServer nodes, each on its own stream. `isCompact` means that
+    /// it is mostly hashes and deltas, so it is not worth compressing.
     case share([UInt8], alerts: Int, to: [NodeName], isCompact: Bool)
     /// Exchange the whole state with one node.
     case exchangeStates
@@ -26,7 +27,7 @@ enum ClusterInput: Sendable {
     case comparedAlerts
     /// The newest timestamp in the records of another node.
     case newest(Timestamp)
-    /// The node stood still.
+    /// The process was paused or delayed.
     case standstill(StandstillWatch.Standstill)
     /// `wakeAt` has come.
     case wake
@@ -35,13 +36,13 @@ enum ClusterInput: Sendable {
 
 /// What the caller of `Cluster.handle` must do, in order.
 enum ClusterAction: Sendable {
-    /// Send a packet, open a stream, answer on one or close it.
+    /// Send a packet, or open, respond on or close a stream.
     case transport(GossipAction)
-    /// Resolve the names of peers. Answered by `lookedUp`.
+    /// Resolve the names of peers. The result arrives as `lookedUp`.
     case lookUp(PeerLookup)
-    /// Encode the silences and the notification log. Answered by `gossip(.localState(_))`.
+    /// Encode the silences and the notification log. The result arrives as `gossip(.localState(_))`.
     case encodeState
-    /// Decode the state of another node and merge it. Answered by `merged`.
+    /// Decode the state of another node and merge it. Completion is reported as `merged`.
     case decodeState([UInt8], isJoin: Bool)
     /// Merge a message of another node.
     case merge([UInt8])
@@ -49,9 +50,9 @@ enum ClusterAction: Sendable {
     case membersChanged
     /// The node may have missed changes of alerts.
     case missedAlerts
-    /// The node may notify now: the cluster has settled, and nothing has to be caught up with.
+    /// The node may notify now: the cluster has settled, and no catch-up is in progress.
     case resume
     case log(LogLine)
-    /// The node has left the cluster, or waited long enough for that.
+    /// The node has left the cluster, or leaving timed out.
     case left
 }

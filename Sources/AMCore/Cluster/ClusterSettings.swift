@@ -7,9 +7,9 @@ package struct ClusterSettings: Sendable {
     package var gossip: GossipSettings
     /// The configured peers as given, `HOST:PORT` each.
     package var peers: [String]
-    /// How long this node waits for each node before it to notify first.
+    /// How long this node delays a notification for each node with a lower position.
     package var peerTimeout: GoDuration = .seconds(15)
-    /// The longest time to wait for the cluster to settle; zero: do not wait.
+    /// The maximum time to wait for the cluster to settle. Zero means no wait.
     package var settleTimeout: GoDuration = .seconds(60)
     /// How often peers that failed are tried again.
     package var reconnectInterval: GoDuration = .seconds(10)
@@ -17,7 +17,7 @@ package struct ClusterSettings: Sendable {
     package var reconnectTimeout: GoDuration = .hours(6)
     /// Whether alerts are shared with other AMServer nodes.
     package var sharesAlerts = true
-    /// No flag sets it. The simulation uses false for nodes of versions without offers.
+    /// No flag sets this. The simulation sets it to false to model versions that do not support offers.
     package var knowsOffers = true
 
     package init(gossip: GossipSettings, peers: [String] = []) {

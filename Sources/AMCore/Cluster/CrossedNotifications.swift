@@ -27,8 +27,8 @@ struct RecentNotifications: Sendable {
     /// Whether a log entry belongs to one of these notifications.
     func contains(_ entry: LogEntry) -> Bool { latest[entry.key]?.timestamp == entry.timestamp }
 
-    /// Removes and returns the notification that crossed the one of another node's log entry: both were sent
-    /// within `span`.
+    /// Removes and returns this node's notification that crossed a peer's: it has the same key as `other`,
+    /// and was sent within `span` of it.
     mutating func removeEntry(crossing other: LogEntry, within span: GoDuration) -> Entry? {
         guard let own = latest[other.key], own.timestamp != other.timestamp,
             own.timestamp < other.timestamp + span, other.timestamp < own.timestamp + span
@@ -38,12 +38,12 @@ struct RecentNotifications: Sendable {
     }
 }
 
-/// Two nodes may send the same notification at the same time, if their timers for the group differ by
-/// exactly the time that the later one waits for its position. Timers keep their distance, so this would
-/// happen with every notification of the group. Therefore all nodes but the first move their timers.
+/// Two nodes may send the same notification at the same time, if their timers for the group differ by exactly
+/// the position wait of the later node. The offset between the timers is constant, so this would repeat with
+/// every notification of the group. Therefore all nodes but the first move their timers.
 extension Alertmanager {
     /// Remembers a notification that was just written to the log.
-    /// - Parameter replaced: the previous log entry.
+    /// - Parameter replaced: The previous log entry.
     mutating func addRecentNotification(_ entry: LogEntry, _ flush: borrowing Flush, replaced: LogEntry?) {
         guard let position, position > 0 else { return }
         let isOwn = replaced.map { recentNotifications.contains($0) } ?? true

@@ -1,20 +1,20 @@
 internal import AMGossip
 internal import AMText
 
-/// The updates of one kind that go to one node on streams. Each node has outboxes of its own, so one that
-/// does not answer delays no other. While its streams fail or hang, it also gets a copy through other
-/// nodes.
+/// The updates of one kind that go to one node on streams. Each node has its own outboxes, so an unresponsive
+/// node does not delay the others. While streams to a node fail or hang, its updates are also relayed through
+/// other nodes.
 struct Outbox: Sendable {
     enum Path: Sendable, CaseIterable { case direct, relayed }
 
-    /// The records that take one path, in batches of which one is under way at a time.
+    /// The records for one path. They are sent in batches, with at most one batch in flight.
     struct Channel: Sendable {
         var queue = StreamUpdateQueue()
         var underWay: (tag: UInt64, records: [StreamUpdateQueue.Record])?
-        /// When the last batch left.
+        /// When the last batch was sent.
         var sentAt: SteadyTime?
 
-        /// When the next batch may leave; nil: there is none, or the last one has not arrived.
+        /// When the next batch may be sent, or nil if the queue is empty or a batch is in flight.
         func dueAt(pause: GoDuration, now: SteadyTime) -> SteadyTime? {
             underWay == nil && !queue.isEmpty ? sentAt.map { $0 + pause } ?? now : nil
         }
@@ -39,7 +39,7 @@ struct Outbox: Sendable {
         if isUnreachable { relayed.queue.add(record) }
     }
 
-    /// When the direct batch that is under way becomes overdue; nil: there is none, or it is relayed already.
+    /// When the direct batch in flight becomes overdue, or nil if there is none or relaying has started.
     func overdueAt(_ limits: Limits) -> SteadyTime? {
         direct.underWay == nil || isUnreachable ? nil : direct.sentAt.map { $0 + limits.relayAfter }
     }
@@ -51,8 +51,8 @@ struct Outbox: Sendable {
         for record in (direct.underWay?.records ?? []) + direct.queue.all { relayed.queue.add(record) }
     }
 
-    /// Ends the batch with a tag, if it is one of this outbox. A failed batch is not sent again on its path:
-    /// the next exchange of states brings what is still missing.
+    /// Completes the batch with this tag, if it belongs to this outbox. A failed batch is not retried on the
+    /// same path: the next full state exchange delivers what is still missing.
     mutating func sendEnded(_ tag: UInt64, hasFailed: Bool) {
         if relayed.underWay?.tag == tag { relayed.underWay = nil }
         guard direct.underWay?.tag == tag else { return }

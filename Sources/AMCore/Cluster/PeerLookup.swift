@@ -1,7 +1,7 @@
 package import AMBytes
 import AMGossip
 
-/// A request to resolve the names of peers. The answer is one `Input.lookedUp`, after any preliminary ones.
+/// A request to resolve the names of peers. The result is one `Input.lookedUp`, after any preliminary ones.
 package struct PeerLookup: Sendable, Hashable {
     package enum Purpose: Sendable, Hashable {
         /// To join for the first time. If no address is found, the lookup is repeated for
@@ -28,7 +28,7 @@ package struct PeerAddresses: Sendable, Hashable {
         package var peer: String
         /// The resolver's error text.
         package var text: String
-        /// Whether no name server answered, so that the peer may well exist.
+        /// Whether no name server responded, in which case the peer may still exist.
         package var isTimeout: Bool
 
         package init(peer: String, text: String, isTimeout: Bool = false) {

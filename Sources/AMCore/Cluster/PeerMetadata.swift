@@ -4,9 +4,9 @@
 package struct PeerMetadata: Sendable, Hashable {
     /// Whether the node takes part in sharing alerts.
     package var sharesAlerts: Bool
-    /// Whether it reads offers of details, and bodies that are written as differences.
+    /// Whether the node understands offers of alert details, and delta-encoded alert bodies.
     package var knowsOffers: Bool
-    /// `Settings.contentHash` at its start; 0: it shares with every node.
+    /// The node's `Settings.contentHash` at startup, or 0 if it shares alerts with every node.
     var configuration: UInt64 = 0
 
     package init(sharesAlerts: Bool, knowsOffers: Bool = true) {
@@ -25,7 +25,7 @@ package struct PeerMetadata: Sendable, Hashable {
         return Self.mark + words + Array(hash.utf8)
     }
 
-    /// Decodes metadata; nil: the node is not an AMServer node. Later versions may add words.
+    /// Decodes metadata, or returns nil if the node is not an AMServer node. Later versions may add words.
     package init?(_ metadata: [UInt8]) {
         guard metadata.starts(with: Self.mark) else { return nil }
         let rest = metadata.dropFirst(Self.mark.count)

@@ -2,7 +2,7 @@ import AMBytes
 import AMText
 
 extension ProtobufReader {
-    /// The next field; nil at the end.
+    /// Reads the next field, or returns nil at the end.
     mutating func field() throws(ClusterCodecError) -> Field? {
         do throws(ProtobufError) {
             return try next()
@@ -11,7 +11,7 @@ extension ProtobufReader {
         }
     }
 
-    /// The next field, without a reference to its bytes; nil at the end.
+    /// Reads the next field without retaining its bytes, or returns nil at the end.
     mutating func place() throws(ClusterCodecError) -> (number: Int, value: Place)? {
         do throws(ProtobufError) {
             return try nextPlace()
@@ -20,7 +20,7 @@ extension ProtobufReader {
         }
     }
 
-    /// The `Timestamp` at a place, limited to the years 1 … 9999.
+    /// Decodes the `Timestamp` in a byte range, clamped to the years 1 … 9999.
     mutating func timestamp(in range: Range<Int>) throws(ClusterCodecError) -> Timestamp {
         let rest = enter(range)
         defer { leave(rest) }
@@ -57,8 +57,8 @@ extension ProtobufReader {
 }
 
 extension ProtobufReader.Field {
-    /// The value as text. Invalid UTF-8 is repaired, so that one odd comment does not make the whole state
-    /// unreadable.
+    /// The value as a string. Invalid UTF-8 is repaired, so that one malformed comment does not make the
+    /// whole state unreadable.
     var repaired: String? {
         guard case .bytes(let bytes) = value else { return nil }
         return bytes.withUnsafeBufferPointer { GoUTF8.string($0) }

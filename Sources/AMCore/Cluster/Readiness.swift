@@ -1,33 +1,35 @@
 internal import AMText
 
-/// Decides when a node that has started has the cluster's state, which `/-/ready` reports.
+/// Decides when a newly started node has received the cluster's state, which `/-/ready` reports.
 ///
 /// Kubernetes stops the next pod as soon as this one is ready. If pods without volumes were ready at once, a
 /// rollout could replace them all before any had the silences. `ReadinessTests` has the cases.
 struct Readiness: Sendable {
-    /// How far the first join is.
+    /// The progress of the first join.
     enum Join: Sendable {
         case lookingUp
-        /// A peer is being called, or its state is being decoded. `--cluster.tcp-timeout` bounds the call.
+        /// An exchange with a peer is in flight (limited by `--cluster.tcp-timeout`), or its state is being
+        /// decoded.
         case exchanging
         case ended
     }
 
-    /// Alerts come after the silences, by a comparison with a peer that has no last message. Its steps are a
-    /// quarter of a second apart, so it counts as over after this long without one.
+    /// Alerts arrive after the silences, through a comparison with a peer. A comparison has no final message,
+    /// but its steps are a quarter of a second apart, so it counts as finished after this long without a
+    /// step.
     private static let quietPeriod = GoDuration.seconds(1)
 
     /// Once true it stays true, so that a node that loses its peers still gets alerts from a load balancer.
     private(set) var hasState: Bool
     /// When `update` must be called again.
     private(set) var wakeAt: SteadyTime?
-    /// The end of all waiting for lookups and alerts.
+    /// When to stop waiting for lookups and alerts.
     let deadline: SteadyTime
     private var lastStepAt: SteadyTime?
 
     init(_ settings: ClusterSettings, at now: SteadyTime) {
         hasState = settings.peers.isEmpty
-        // Even with a timeout of zero, a name server that works gets the time to answer.
+        // Even with a timeout of zero, a working name server gets time to respond.
         deadline = now + max(settings.settleTimeout, Self.quietPeriod)
     }
 

@@ -17,8 +17,7 @@ struct RecentWarnings: Sendable {
         return true
     }
 
-    /// The warnings whose cause was seen since a time.
-    /// Sorted.
+    /// Returns the warnings whose cause was seen since `moment`, sorted.
     func all(since moment: SteadyTime) -> [String] {
         seen.filter { $0.value >= moment }.map(\.key).sorted()
     }

@@ -6,25 +6,25 @@ internal import AMText
 struct Settling: Sendable {
     /// The result of one check.
     enum Decision: Sendable, Equatable {
-        /// The same number as before; check again.
+        /// The number of nodes is unchanged; check again.
         case same
-        /// Another number than before; check again.
+        /// The number of nodes has changed; check again.
         case other(before: Int)
         /// The cluster has settled.
         case settled
     }
 
-    /// When the wait began; nil: not yet.
+    /// When the wait began, or nil if it has not begun.
     var since: SteadyTime?
     /// Whether the wait is over. It never begins again.
     var isReady = false
-    /// The checks that did not end the wait.
+    /// The number of checks that did not end the wait.
     private(set) var polls = 0
     private var before = 0
     private var same = 0
     private static let enough = 3
 
-    /// Checks once.
+    /// Runs one check with the current number of nodes.
     mutating func look(nodes: Int) -> Decision {
         if same >= Self.enough { return .settled }
         polls += 1

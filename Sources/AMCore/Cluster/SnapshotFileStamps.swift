@@ -1,10 +1,10 @@
 package import AMText
 
-/// How the two snapshot files of Alertmanager in the storage folder, `silences` and `nflog`, looked when they
-/// were last read or written. If a file looks different at a start, another program has written it since.
+/// Identifies the contents of Alertmanager's snapshot files in the storage directory, `silences` and `nflog`,
+/// when they were last read or written. If a file differs at startup, another program has written it since.
 package struct SnapshotFileStamps: Sendable, Hashable {
     package struct Mark: Sendable, Hashable {
-        /// Unit: bytes.
+        /// The file size in bytes.
         package var size: Int
         package var modifiedAt: Timestamp
         /// The SHA-256 digest of its content.
@@ -16,9 +16,9 @@ package struct SnapshotFileStamps: Sendable, Hashable {
             self.digest = digest
         }
     }
-    /// The file `silences`; nil: there was none.
+    /// The file `silences`, or nil if there was none.
     package var silences: Mark?
-    /// The file `nflog`; nil: there was none.
+    /// The file `nflog`, or nil if there was none.
     package var entries: Mark?
 
     package init(silences: Mark? = nil, entries: Mark? = nil) {

@@ -1,26 +1,27 @@
 internal import AMText
 
-/// Detects that this process or its machine stood still: a container was paused, a virtual machine was
-/// migrated, or a computer slept.
+/// Detects a standstill: a period in which this process did not run, because a container was paused, a
+/// virtual machine was migrated, or a computer slept.
 struct StandstillWatch: Sendable {
     /// What the clocks show at the beginning of a turn.
     enum Standstill: Sendable, Equatable {
         case none
         /// A timer was due, and there was no turn for this long.
         case stoodStill(GoDuration)
-        /// The machine was busy, or stood still for a moment: messages from others may be waiting to be read.
+        /// The machine was busy or briefly paused, so messages from peers may be waiting to be read.
         case wasLate
-        /// The wall clock was set forward. This happens when a machine stood still together with its steady
-        /// clock, so that no timer seemed late.
+        /// The wall clock jumped forward. This happens when the steady clock was paused together with the
+        /// machine, so that no timer seemed late.
         case wasSetForward
     }
 
-    /// When the last standstill ended; nil: there was none.
+    /// When the last standstill ended, or nil if there was none.
     private(set) var resumedAt: SteadyTime?
-    /// The time by the wall clock since the turn before, if posts may have been missed in it.
+    /// The wall clock time since the previous turn, if alert updates may have been missed during it.
     private(set) var gapLength: GoDuration?
-    /// Until when the timers wait for the posts that came during a short standstill; nil: they do not. An alert may
-    /// have run out, or a heartbeat, while the post that extends it lay in the socket.
+    /// Until when timers are delayed after a short standstill, or nil if they are not. This gives time to
+    /// read pending requests: an alert or a heartbeat may have timed out while the update that extends it was
+    /// waiting in the socket.
     private(set) var readsUntil: SteadyTime?
     private var last: Now?
     /// When the next turn was due.
@@ -36,7 +37,7 @@ struct StandstillWatch: Sendable {
         let (isLate, jump) = (delay > tolerance, (moment.wall - last.wall) - span)
         let lost = max(delay, jump)
         if let end = readsUntil {
-            // A machine that stands still again and again must notify all the same.
+            // The delay is never extended, so a machine that pauses repeatedly still notifies.
             if end <= moment.steady { readsUntil = nil }
         } else if limits.standstill < lost, lost < limits.shortestGap {
             readsUntil = moment.steady + limits.readingPause
@@ -48,6 +49,6 @@ struct StandstillWatch: Sendable {
         return .stoodStill(span)
     }
 
-    /// Call after each turn with the time of the next one; nil: when there is input.
+    /// Call after each turn with the time of the next turn, or with nil if only an input will start it.
     mutating func end(wakeAt: SteadyTime?) { expected = wakeAt ?? SteadyTime(nanoseconds: .max) }
 }

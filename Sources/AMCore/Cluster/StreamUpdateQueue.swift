@@ -1,5 +1,5 @@
-/// Encoded records that wait for a stream. A newer version of a record takes the place of an older one, so a
-/// queue is never larger than the state.
+/// Encoded records that wait for a stream. A newer version of a record replaces the older one, so a queue is
+/// never larger than the state.
 struct StreamUpdateQueue: Sendable {
     struct Record: Sendable {
         let subject: String
@@ -20,7 +20,7 @@ struct StreamUpdateQueue: Sendable {
         if waiting.updateValue(record, forKey: record.subject) == nil { order.append(record.subject) }
     }
 
-    /// Removes and returns the oldest records, about as many bytes as given.
+    /// Removes and returns the oldest records until their total size reaches `limit` bytes.
     mutating func next(bytes limit: Int) -> [Record] {
         var batch: [Record] = []
         var bytes = 0

@@ -3,9 +3,9 @@ package import AMText
 /// Which events the engine reports.
 package enum EventScope: Sendable {
     case off
-    /// Those that the history keeps.
+    /// The events that the history keeps.
     case changes
-    /// Also those that recur with every post of an alert and every flush, for the event recorder.
+    /// Also the events that recur with every alert update and every flush, for the event recorder.
     case all
 }
 
@@ -23,10 +23,10 @@ package struct EventBatch: Sendable {
     }
 }
 
-/// Something that happened. Events share memory with what the engine had at hand; their consumers encode
-/// them.
+/// Something that happened in the engine. Events share memory with the engine's values; their consumers
+/// encode them.
 package enum Event: Sendable {
-    /// An alert that was not known was stored. It may have ended already.
+    /// A new alert was stored. It may already be resolved.
     case alertCreated(EventAlert)
     case alertEnded(EventAlert)
     case alertFiredAgain(EventAlert)
@@ -35,7 +35,8 @@ package enum Event: Sendable {
     /// With the user who asked for the reload, if one is known.
     case configuration(ConfigurationEvent, user: String? = nil)
     case node(NodeEvent)
-    /// A flush left out a firing alert for another cause than the flush before it, or no longer did (nil).
+    /// The cause that mutes a firing alert has changed since the previous flush. It is nil if the alert is no
+    /// longer muted.
     indirect case muteChanged(EventAlert, receiver: String, MuteCause?)
     indirect case shift(ShiftRecord)
 
@@ -81,9 +82,9 @@ package struct NotificationAttempt: Sendable, Equatable {
     /// The text of a `NotifyReason`.
     package var reason: String
     package var seconds: Double
-    /// Why it failed; nil: the notification was delivered.
+    /// Why it failed, or nil if the notification was delivered.
     package var failure: String?
-    /// Whom a delivered notification did not reach, and why; nil: it reached everybody.
+    /// Whom a delivered notification did not reach, and why. Nil if it reached everybody.
     package var unreached: String?
 
     package init(number: Int, reason: String, seconds: Double, failure: String? = nil) {
@@ -107,7 +108,7 @@ package struct NotificationEvent: Sendable {
         package var groupNumber: UInt64
         /// Counts the flushes of the group since the start of the process, from 1.
         package var number: UInt64
-        /// Those of the group's route.
+        /// The matchers of the group's route.
         package var matchers: [Matcher]
         package var repeatInterval: GoDuration
         /// Hashes (`AlertHash`) of the group's alerts.
@@ -143,7 +144,7 @@ package struct NotificationEvent: Sendable {
 package struct SilenceEvent: Sendable, Equatable {
     package enum Action: String, Sendable {
         case created, updated
-        /// It was ended before its time.
+        /// The silence was expired before its `endsAt`.
         case expired
     }
 
@@ -152,7 +153,7 @@ package struct SilenceEvent: Sendable, Equatable {
         /// A request without a user, or a peer.
         case unknown
         case user(String)
-        /// The silence ended, changed or came back by its own rules.
+        /// The server ended, changed or restored the silence automatically, following the silence's rules.
         case server
 
         package init(user: String?) { self = user.map { .user($0) } ?? .unknown }
@@ -175,7 +176,7 @@ package enum ConfigurationEvent: String, Sendable {
     /// The server started.
     case loaded
     case reloaded
-    /// A reload was refused.
+    /// A reload was rejected.
     case failed
 }
 

@@ -2,7 +2,7 @@ internal import AMBytes
 internal import AMGossip
 internal import AMText
 
-/// Finds groups by the hashes of their keys, as entries of the notification log name them.
+/// Finds groups by the hash of the group key, which is how entries of the notification log refer to them.
 struct GroupKeyIndex: Sendable {
     /// May name groups that are gone.
     var groups: [UInt64: (index: GroupIndex, number: UInt64)] = [:]

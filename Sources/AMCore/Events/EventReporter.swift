@@ -1,28 +1,28 @@
 internal import AMText
 
-/// Makes events of what the engine does. It reads the tables, and no decision about a notification reads
-/// it.
+/// Turns what the engine does into events. It only reads the tables, and never affects a decision about a
+/// notification.
 struct EventReporter: Sendable {
-    /// Whether it also reports what recurs with every post and every flush.
+    /// Whether to also report the events that recur with every alert update and every flush.
     private let reportsAll: Bool
-    /// The attempts of a shadow are only pretended, and are not reported.
+    /// A shadow only simulates its attempts, so they are not reported.
     private let isShadow: Bool
     /// The events of this turn.
     private var latest: [Event] = []
-    /// By slot: the end that was reported for an alert that timed out and is still in a group.
+    /// The `endsAt` that was reported for each alert that timed out and is still in a group.
     private var reportedEnds: [AlertSlot: Timestamp] = [:]
     /// By index of a group: its number, and how often it was flushed.
     private var flushCounts: [GroupIndex: (group: UInt64, count: UInt64)] = [:]
     private var mutes = MuteReporter()
     private var shifts: ShiftReporter
-    /// `IntegrationRef.medium` of the integrations that have one; nil: the configuration has changed.
+    /// `IntegrationRef.medium` of the integrations that have one, or nil after a configuration change.
     private var media: [IntegrationID: String]?
     /// The other nodes of the cluster.
     var nodes: [ClusterView.Peer] = []
     /// Built when a peer first reports a notification.
     var groupsByKey: GroupKeyIndex?
 
-    /// nil: events are off.
+    /// Returns nil if events are off.
     init?(_ scope: EventScope, _ limits: Limits, isShadow: Bool = false) {
         guard scope != .off else { return nil }
         self.isShadow = isShadow
@@ -40,7 +40,7 @@ struct EventReporter: Sendable {
         latest.append(.notification(sent))
     }
 
-    /// Removes and returns the events since the last call; nil: there are none.
+    /// Removes and returns the events since the last call, or nil if there are none.
     mutating func takeLatest() -> [Event]? {
         defer { latest = [] }
         return latest.isEmpty ? nil : latest
@@ -74,7 +74,7 @@ struct EventReporter: Sendable {
         for group in tables.alerts[slot].groups { add(.alertGrouped(alert, tables.eventGroup(group))) }
     }
 
-    /// Call before an alert gets new times, if it is resolved by the old or by the new ones.
+    /// Call before an alert's times change, if it is resolved according to the old or the new times.
     mutating func alertWillChange(
         _ slot: AlertSlot, to times: AlertTimes, _ tables: Tables, at now: Timestamp
     ) {
@@ -88,8 +88,9 @@ struct EventReporter: Sendable {
         }
     }
 
-    /// A post changes the times first. A new incident has its own texts, and a resolving post says who or
-    /// what has caused it.
+    /// Updates the event just reported for an alert with its new details, which an update stores after the
+    /// times. A new incident has its own annotations, and those of a resolving update say who or what
+    /// resolved the alert.
     mutating func detailsChanged(_ slot: AlertSlot, _ tables: Tables) {
         switch latest.last {
         case .alertFiredAgain(let alert) where alert.fingerprint == tables.alerts[slot].fingerprint:
@@ -111,7 +112,7 @@ struct EventReporter: Sendable {
         if reportsAll { add(.alertReleased(tables.eventAlert(slot, times), tables.eventGroup(group))) }
     }
 
-    /// Reports the end of an alert, once.
+    /// Reports the resolution of an alert, once.
     private mutating func reportEnd(
         _ slot: AlertSlot, _ times: AlertTimes, _ tables: Tables, at now: Timestamp
     ) {
@@ -119,8 +120,8 @@ struct EventReporter: Sendable {
         if !times.isEndedBySender { reportedEnds[slot] = times.endsAt }
     }
 
-    /// An end that a sender posts is reported at once, a timeout by the next flush. So the answer mostly
-    /// follows from what the journal contains, and is the same after a restart.
+    /// A resolution from the sender is reported at once, and a timeout by the next flush. So the result
+    /// mostly follows from what the journal contains, and is the same after a restart.
     private func isEndReported(_ slot: AlertSlot, _ tables: Tables, at now: Timestamp) -> Bool {
         let times = tables.alerts[slot].times
         return times.isResolved(at: now)
@@ -141,7 +142,7 @@ struct EventReporter: Sendable {
         flushCounts[flush.group] = (flush.groupNumber, (before ?? 0) + 1)
     }
 
-    /// Reports the silences and the alerts that mute those which a stage is about to remove.
+    /// Reports which silence or inhibiting alert mutes each alert that a stage is about to remove.
     mutating func alertsMuted(_ flush: Flush, kept: [Int], _ why: Counters.Suppression, _ tables: Tables) {
         guard reportsAll, why == .silence || why == .inhibition else { return }
         for i in Set(flush.remaining).subtracting(kept).sorted() {
@@ -169,7 +170,7 @@ struct EventReporter: Sendable {
             integration: (id.kind, id.index), alerts: attempt.alerts, origin: .own(own))
         if reportsAll, own.failure == nil {
             let muted = Set(flush.snapshot.indices).subtracting(flush.remaining).sorted()
-            // The alerts of an earlier flush may have left their slots.
+            // The slots of an earlier flush may no longer hold its alerts.
             let reported = flush.deliveries[i].isOutdated ? [] : flush.positions(of: i)
             let unsent = Set(reported).subtracting(flush.sentPositions(of: i)).sorted()
             event.flush = NotificationEvent.FlushDetails(

@@ -1,6 +1,7 @@
 package import AMText
 
-/// The place of a record in the history: by time, then by the order of writing. Its text is the API's cursor.
+/// The position of a record in the history: by time, then by write order. Its description is the API's
+/// cursor.
 package struct HistoryPosition: Sendable, Comparable, LosslessStringConvertible {
     /// Since 1970.
     package var milliseconds: Int64
@@ -53,18 +54,18 @@ package struct HistoryQuery: Sendable {
     package var isDelivered: Bool?
     /// Selects the delivered notifications that did not reach everybody.
     package var isPartial = false
-    /// Concerns only the records of alerts.
+    /// Applies only to alert records.
     package var isResolved: Bool?
-    /// Concerns only the records of shifts: whether those that are no handover are selected too.
+    /// Whether to also select shift records that are not handovers.
     package var includesRenewals = false
-    /// The most records of a page.
+    /// The maximum number of records per page.
     package var limit = 100
-    /// The most alerts that a notification lists.
+    /// The maximum number of alerts listed per notification.
     package var maxAlerts = HistoryRecord.Notification.mostAlerts
 
     package init() {}
 
-    /// The wanted kinds whose records have what the conditions ask about.
+    /// The requested kinds whose records have the fields that the conditions test.
     package var possibleKinds: [HistoryKind] {
         if receiver != nil || groupKey != nil || isDelivered != nil || isPartial {
             return kinds.filter { $0 == .notification }
@@ -73,7 +74,8 @@ package struct HistoryQuery: Sendable {
         return matchers.isEmpty ? kinds : kinds.filter { ![.config, .node, .shift].contains($0) }
     }
 
-    /// Whether a silence mutes the alert that the matchers spell out, or spells out one that they select.
+    /// Whether a silence is relevant to the query: it matches the labels in the query's `=` matchers, or the
+    /// query's matchers select the label values in one of its matcher sets.
     package func concerns(_ silence: Silence) -> Bool {
         silence.matches(LabelSet(matchers.filter { $0.op == .equal }.map { Label($0.name, $0.value) }))
             || silence.matcherSets.contains { set in matchers.allSatisfy { Self.selects($0, set) } }
@@ -93,9 +95,9 @@ package struct HistoryQuery: Sendable {
 package struct HistoryPage: Sendable {
     /// The newest comes first.
     package var records: [HistoryRecord] = []
-    /// The `end` of the query for the next page; nil: this is the last one.
+    /// The `end` of the query for the next page, or nil if this is the last one.
     package var next: HistoryPosition?
-    /// Between these times damage may have cost records that the query selects; nil: none is missing.
+    /// The period in which matching records may have been lost to file damage, or nil if none are missing.
     package private(set) var missing: ClosedRange<Timestamp>?
 
     package init() {}

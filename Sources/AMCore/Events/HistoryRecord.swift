@@ -13,7 +13,7 @@ package struct HistoryRecord: Sendable, Equatable {
         package var fingerprint: Fingerprint
         package var labels: LabelSet
         package var isResolved: Bool
-        /// Those that say what it is about; only in the records of its start and its end.
+        /// The annotations that describe the alert. Only set in the records of its firing and its resolution.
         package var annotations: LabelSet = [:]
 
         package init(fingerprint: Fingerprint, labels: LabelSet, isResolved: Bool) {
@@ -24,7 +24,7 @@ package struct HistoryRecord: Sendable, Equatable {
     }
 
     package struct Notification: Sendable, Equatable {
-        /// The limit on the alerts of one notification that are kept with their labels.
+        /// The maximum number of alerts per notification that are stored with their labels.
         package static let mostAlerts = 100
 
         package var group: EventGroup
@@ -32,9 +32,9 @@ package struct HistoryRecord: Sendable, Equatable {
         package var integration: String
         /// `IntegrationRef.medium`.
         package var medium = ""
-        /// nil: a peer delivered it.
+        /// Nil if a peer delivered the notification.
         package var attempt: NotificationAttempt?
-        /// Why a peer sent it; empty: it is not known.
+        /// Why a peer sent the notification, or empty if unknown.
         package var peerReason = ""
         /// The numbers of all its alerts, listed or not.
         package var firing = 0
@@ -49,18 +49,19 @@ package struct HistoryRecord: Sendable, Equatable {
 
     package enum Content: Sendable, Equatable {
         case notification(Notification)
-        /// The end is nil while it fires.
+        /// `endsAt` is nil while the alert fires.
         case alert(Alert, startsAt: Timestamp, endsAt: Timestamp?)
         case silence(SilenceEvent)
         case config(ConfigurationEvent, user: String? = nil)
         case node(NodeEvent)
-        /// The cause is nil when it is no longer muted.
+        /// The cause is nil when the alert is no longer muted.
         case mute(Alert, receiver: String, MuteCause?)
         case shift(ShiftRecord)
     }
 
     package var time: Timestamp
-    /// The name of the node in its cluster at that time; empty: it ran alone, or the record is of a peer.
+    /// The node's name in its cluster at that time. Empty if it ran alone, or if the record is about a peer's
+    /// action.
     package var node: String
     package var content: Content
 

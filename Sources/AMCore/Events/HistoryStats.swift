@@ -2,7 +2,7 @@ package import AMText
 
 /// The records that have a quota of their own when the history is full.
 package enum HistoryShare: String, Sendable, CaseIterable {
-    /// The starts and ends of alerts, and of their mutes.
+    /// Alerts that fired, resolved, or were muted or unmuted.
     case alerts
     /// Failed attempts to notify.
     case failures
@@ -15,16 +15,16 @@ package enum HistoryShare: String, Sendable, CaseIterable {
 /// The state of the history, for the metrics and the status.
 package struct HistoryStats: Sendable {
     package var retention = GoDuration.zero
-    /// Why the latest records could not be written; nil: they were.
+    /// Why the latest records could not be written, or nil if the write succeeded.
     package var failure: HistoryFailure?
     package var bytes = 0
-    /// Records that found no room in the queue or could not be written.
+    /// Records that were dropped because the queue was full or the write failed.
     package var dropped: UInt64 = 0
-    /// The damaged blocks and files that were found since the start.
+    /// The damaged blocks and files that were found since startup.
     package var damaged = 0
     /// The time of the oldest record of each share that has any.
     package var oldestRecords: [HistoryShare: Timestamp] = [:]
-    /// What was deleted before its time to make room. Unit: bytes.
+    /// The bytes that were deleted before their retention ended, to free space.
     package var evictedBytes: [HistoryShare: UInt64] = [:]
 
     package init() {}

@@ -8,13 +8,13 @@ package enum MuteCause: Sendable, Equatable {
     case timeIntervals([String])
 }
 
-/// Reports when flushes begin and cease to mute an alert. It keeps nothing on disk, so the first flush after
-/// a start reports each muted alert again.
+/// Reports when flushes start and stop muting an alert. It keeps nothing on disk, so the first flush after a
+/// restart reports each muted alert again.
 struct MuteReporter: Sendable {
-    /// Stands for the start of an alert and the cause that was reported for it.
+    /// A hash of an alert's start time and the mute cause that was reported for it.
     private typealias Mark = UInt64
 
-    /// By index of a group with muted alerts: its number, and the marks by the hashes of these alerts.
+    /// For each group with muted alerts: the group's number, and the mark of each muted alert by its hash.
     private var reported: [GroupIndex: (group: UInt64, byAlert: [UInt64: Mark])] = [:]
 
     /// Call when a flush has passed the stages that remove alerts.
@@ -41,7 +41,7 @@ struct MuteReporter: Sendable {
         return events
     }
 
-    /// A cause whose texts have not been copied.
+    /// A `MuteCause` whose strings have not been copied yet.
     private enum Found {
         case inhibition(rule: UInt32, slot: AlertSlot, Fingerprint)
         case timeIntervals([String])

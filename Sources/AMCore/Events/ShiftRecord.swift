@@ -1,12 +1,12 @@
 package import AMText
 
-/// Who is on call from some time on. It applies until its end or the next record of its receiver, whichever
-/// comes first, so a time in which the node did not run is not known.
+/// Who is on call from `startsAt`. A record applies until `endsAt` or the next record of its receiver,
+/// whichever comes first, so periods in which the node did not run have no record.
 package struct ShiftRecord: Sendable, Equatable {
-    /// What is kept of the override that decides.
+    /// The stored details of the override that applies.
     package struct Cover: Sendable, Equatable {
         package var id: String
-        /// Whom the file names.
+        /// The participant who would be on call according to the configuration.
         package var replaces: String
         package var createdBy: String
         package var comment: String
@@ -26,9 +26,9 @@ package struct ShiftRecord: Sendable, Equatable {
         }
     }
 
-    /// How often a shift that goes on is recorded again.
+    /// How often an ongoing shift is recorded again.
     package static let renewal = GoDuration.hours(1)
-    /// The longest time for which one record is valid.
+    /// The maximum time for which one record is valid.
     package static let longest = GoDuration.minutes(75)
     /// The history keeps shifts at least this long, since people are paid and taxed by the year.
     package static let retention = GoDuration.hours(400 * 24)
@@ -39,7 +39,7 @@ package struct ShiftRecord: Sendable, Equatable {
     package var cover: Cover?
     package var startsAt: Timestamp
     package var endsAt: Timestamp
-    /// Whether the node has seen another participant on call before.
+    /// Whether the previous record of this node had a different participant.
     package var isHandover = false
 
     package init(

@@ -1,11 +1,11 @@
 internal import AMText
 
-/// Reports who is on call: at the start, at each change, and again after `ShiftRecord.renewal`.
+/// Reports who is on call: at startup, at each change, and again after `ShiftRecord.renewal`.
 struct ShiftReporter: Sendable {
     private let longestPause: GoDuration
     /// The last record of each on-call receiver. In the order of the configuration.
     private var latest: [ShiftRecord] = []
-    /// When to call `review`; nil: only after a change of the configuration.
+    /// When to call `review`, or nil if only a configuration change requires it.
     var wakeAt: SteadyTime? = SteadyTime(nanoseconds: .min)
 
     init(_ limits: Limits) { longestPause = limits.longestReviewPause }
@@ -33,7 +33,7 @@ struct ShiftReporter: Sendable {
             records.append(record)
             return record
         }
-        // A record without a length ends the shift of a receiver that is gone.
+        // A zero-length record ends the shift of a receiver that was removed.
         for last in old where known[ByteKey(last.receiver)] != nil {
             records.append(
                 ShiftRecord(

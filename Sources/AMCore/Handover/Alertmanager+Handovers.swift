@@ -1,6 +1,7 @@
 internal import AMText
 
-/// Performs the actions of `Handovers`. A notice passes no stage, and is then delivered like any notification.
+/// Performs the actions of `Handovers`. A notice skips the pipeline stages, but is delivered like any
+/// notification.
 extension Alertmanager {
     mutating func reviewHandovers() {
         let mayNotify = now.steady >= options.dispatchAt && cluster?.isDelayingNotifications != true
@@ -21,7 +22,9 @@ extension Alertmanager {
         }
     }
 
-    /// Begins an attempt, or lets the notice wait in its queue. Returns: what to send.
+    /// Begins an attempt to send a notice.
+    /// - Returns: The notification to send, or nil if the notice must wait in its queue or is no longer
+    ///   pending.
     mutating func beginNotice(_ id: QueueItem.ID, isCalled: Bool) -> Notification? {
         guard var owed = handovers[id], let schedule = tables.settings.schedule(named: owed.notice.onCall)
         else { return nil }
@@ -66,7 +69,8 @@ extension Alertmanager {
         if owed.notice.isReminder, owed.delivery.attempts >= options.limits.quickReminderAttempts {
             return owed.dueAt = now.steady + options.limits.handoverNotice
         }
-        // After a refusal a group would wait for its next flush.
+        // After a non-retryable failure a group waits for its next flush. Notices have no flush, so use a
+        // fixed delay.
         let asked = Backoff.asked(in: outcome, options.limits)
         let wait = max(mayRetry ? .zero : options.limits.refusedHandoverRetry, asked)
         let (id, firing) = (owed.id, [owed.notice.alertHash])

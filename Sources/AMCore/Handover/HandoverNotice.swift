@@ -1,6 +1,6 @@
 internal import AMText
 
-/// The news that a participant has taken over an on-call receiver, or the reminder that they will.
+/// A notice that a participant has taken over an on-call receiver, or a reminder that they will.
 struct HandoverNotice: Sendable, Equatable {
     var onCall: String
     var participant: String
@@ -9,7 +9,7 @@ struct HandoverNotice: Sendable, Equatable {
     var since: Timestamp
     var isReminder = false
 
-    /// Several coming shifts may be owed a reminder at once, so each has a key of its own.
+    /// Reminders for several upcoming shifts may be pending at once, so each has its own key.
     var groupKey: String {
         LogKey.groupKey(ofHandover: onCall) + (isReminder ? "/" + since.rfc3339Nano() : "")
     }
@@ -20,8 +20,8 @@ struct HandoverNotice: Sendable, Equatable {
         LabelSet(groupLabels.labels + [Label("member", participant), Label("previous", previous)])
     }
 
-    /// Its one alert, which spans the shift.
-    /// - Parameter end: nil: no handover follows within `Schedule.horizon`, or it is not known.
+    /// The notice's only alert, which spans the shift.
+    /// - Parameter end: The end of the shift, or nil if it is unknown or beyond `Schedule.horizon`.
     func alert(annotations: LabelSet = LabelSet(), until end: Timestamp? = nil) -> NotifiedAlert {
         var alert = NotifiedAlert(
             fingerprint: Fingerprint(of: labels), labels: labels, annotations: annotations, generatorURL: "",
@@ -32,7 +32,7 @@ struct HandoverNotice: Sendable, Equatable {
 
     var alertHash: UInt64 { AlertHash.hash(of: labels) }
 
-    /// Whether an integration has got it, or the notice of a later shift, from any node.
+    /// Whether any node has delivered this notice, or one for a later shift, to an integration.
     func hasReached(_ id: IntegrationID, _ log: NotificationLog) -> Bool {
         if case .handover(let sent, _) = log.record(LogKey(groupKey, id)) {
             since <= sent.since

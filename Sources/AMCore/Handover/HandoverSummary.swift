@@ -1,11 +1,11 @@
 internal import AMText
 
-/// What the notice of a handover tells people: who takes over until when, and what awaits them.
+/// The summary in a handover notice: who takes over until when, and how many alerts are firing.
 struct HandoverSummary {
-    /// The end of the shift; nil: no handover follows within `Schedule.horizon`.
+    /// The end of the shift, or nil if no handover follows within `Schedule.horizon`.
     let end: Timestamp?
     private let notice: HandoverNotice
-    /// That of the rotation in which the shift begins.
+    /// The time zone of the rotation in which the shift begins.
     private let zone: Zone
     private let counts: (firing: Int, acknowledged: Int)
 
@@ -38,7 +38,8 @@ struct HandoverSummary {
         }
     }
 
-    /// The alerts that fire and are not muted, on the routes that name a receiver as their own or in a step.
+    /// Counts the firing, unmuted alerts on the routes that have `name` as their receiver or in an escalation
+    /// step.
     private static func countAlerts(for name: String, _ tables: Tables, at now: Timestamp) -> (
         firing: Int, acknowledged: Int
     ) {

@@ -1,11 +1,11 @@
 internal import AMText
 
-/// The notice of a handover that one integration has yet to get.
+/// A handover notice that has not been delivered to one integration yet.
 struct OwedNotice: Sendable {
     let notice: HandoverNotice
     let id: QueueItem.ID
     var delivery: Delivery
-    /// When this node makes its next attempt; nil: it has not begun to wait for the nodes before it.
+    /// When this node makes its next attempt, or nil if its position wait has not begun.
     var dueAt: SteadyTime?
 
     init(_ notice: HandoverNotice, to integration: IntegrationRef, of receiver: Receiver, at now: Now) {
@@ -20,28 +20,29 @@ struct OwedNotice: Sendable {
 /// What the notices of handovers ask the engine to do, in order.
 enum HandoverAction {
     case send(QueueItem.ID)
-    /// A notice that waits in its queue is no longer owed.
+    /// Remove a notice that is no longer needed from its queue.
     case withdraw(QueueItem.ID)
-    /// Cancel an attempt that has had its time, and pass this outcome on.
+    /// Cancel an attempt that has timed out, and report this outcome for it.
     case cancel(DeliveryOutcome)
-    /// All attempts of this node have failed, no peer has delivered, and none follows.
+    /// All attempts of this node have failed, no peer has delivered the notice, and there will be no retry.
     case giveUp(OwedNotice)
 }
 
-/// Says which notices of handovers and reminders are owed. That follows from the schedules and the notification log, so it
-/// keeps only their deliveries, and nothing on disk. Without `notify_handover` it never wakes.
+/// Tracks the handover notices and reminders that must still be sent. They are derived from the schedules and
+/// the notification log, so only their delivery state is kept, in memory. Without `notify_handover` it sets
+/// no timer.
 struct Handovers: Sendable {
     private let limits: Limits
     /// Each id once, in the order of the configuration.
     private var owed: [OwedNotice] = []
-    /// When to call `review`; nil: only after `reviewSoon`.
+    /// When to call `review`, or nil if not before `reviewSoon`.
     private(set) var wakeAt: SteadyTime?
 
     init(_ limits: Limits, at now: Now) { (self.limits, wakeAt) = (limits, now.steady) }
 
     subscript(id: QueueItem.ID) -> OwedNotice? { owed.first { $0.id == id } }
 
-    /// What an attempt under way is for.
+    /// Returns the notice that an attempt in flight is sending.
     func owed(by attempt: DeliveryID) -> OwedNotice? {
         owed.first { $0.delivery.state == .delivering(attempt) }
     }
@@ -49,8 +50,9 @@ struct Handovers: Sendable {
     /// The configuration or an override has changed.
     mutating func reviewSoon(at now: Now) { wakeAt = now.steady }
 
-    /// - Parameter positionWait: How long this node waits for the nodes before it; nil: it must not notify
-    ///   yet.
+    /// Updates the pending notices and returns the actions that are due.
+    /// - Parameter positionWait: How long this node waits for the nodes before it, or nil if it must not
+    ///   notify yet.
     mutating func review(_ tables: Tables, at now: Now, positionWait: GoDuration?) -> [HandoverAction] {
         let told = tables.settings.receivers.filter { !$0.handoverIntegrations.isEmpty }
         let schedules = told.isEmpty ? [] : tables.settings.schedules
@@ -75,21 +77,21 @@ struct Handovers: Sendable {
         return actions
     }
 
-    /// Stores a notice whose delivery has gone on.
+    /// Stores a notice whose delivery state has changed, and schedules a review no later than `time`.
     mutating func update(_ one: OwedNotice, reviewBy time: SteadyTime) {
         if let i = owed.firstIndex(where: { $0.id == one.id }) { owed[i] = one }
         wakeAt = min(wakeAt ?? time, time)
     }
 
-    /// A notice has entered or left its queue. The attempt for which it has left may have begun.
+    /// Records that a notice entered or left its queue. Does nothing if its attempt has already begun.
     mutating func setQueued(_ isQueued: Bool, _ id: QueueItem.ID, at now: Now) {
         guard var one = self[id], !one.delivery.isDelivering else { return }
         one.delivery.state = isQueued ? .queued : .waiting
         update(one, reviewBy: now.steady)
     }
 
-    /// The notices that have not arrived: those of the present shift, if it began within `Limits.handoverNotice`,
-    /// and the reminders of the shifts that begin within `remind_before`.
+    /// The undelivered notices: for the current shift, if it began within `Limits.handoverNotice`, and the
+    /// reminders for the shifts that begin within `remind_before`.
     private func notices(of schedule: Schedule, to told: [Receiver], _ tables: Tables, _ now: Now)
         -> [OwedNotice]
     {
@@ -109,8 +111,8 @@ struct Handovers: Sendable {
         }
     }
 
-    /// Keeps the progress of the notices that are still owed. An attempt under way ends before the notice of
-    /// a later shift follows it, so that they arrive in order.
+    /// Replaces the pending notices, keeping the delivery state of those that remain. An attempt in flight
+    /// ends before the notice of a later shift replaces it, so that they arrive in order.
     private mutating func replaceOwed(by current: [OwedNotice], _ tables: Tables) -> [HandoverAction] {
         let old = owed
         var known = Dictionary(uniqueKeysWithValues: old.map { ($0.id, $0) })

@@ -7,7 +7,7 @@ struct InhibitionBucket: Sendable {
     struct Kind: Sendable {
         /// The source side that they match.
         var side: UInt32
-        /// The rules whose target side they match: a number of the table's target sets.
+        /// The target sides that they match, as an index into `InhibitionTable.targetSets`.
         var targets: UInt32
         var sources = SourceList()
 
@@ -39,7 +39,7 @@ struct InhibitionBucket: Sendable {
         return low
     }
 
-    /// Adds a source. Returns: its position in the list of its kind.
+    /// Adds a source. Returns its position in the list of its kind.
     mutating func add(_ slot: AlertSlot, side: UInt32, targets: UInt32, endsAt: Timestamp) -> UInt32 {
         let kind = place(side: side, targets: targets)
         if kind == kinds.count || kinds[kind].side != side || kinds[kind].targets != targets {
@@ -56,16 +56,16 @@ struct InhibitionBucket: Sendable {
     }
 }
 
-/// Alerts with their ends. Finds the first firing alert without a walk through the resolved ones.
+/// Alerts with their end times. Finds the first firing alert without scanning the resolved ones.
 struct SourceList: Sendable {
     private struct Node: Sendable {
-        /// The latest end below this node.
+        /// The latest end time below this node.
         var end: Timestamp
-        /// Of a leaf: the alert.
+        /// The alert, if this node is a leaf.
         var slot: AlertSlot
     }
     private static let free = Node(end: Timestamp(seconds: .min), slot: .vacant)
-    /// The end of an alert that has none.
+    /// Stands for a missing end time.
     private static let never = Timestamp(seconds: .max)
 
     /// A binary tree, root at 1, the children of i at 2i and 2i + 1; the second half are the leaves.
@@ -77,7 +77,7 @@ struct SourceList: Sendable {
 
     var count: Int { used - gaps.count }
 
-    /// Adds an alert. Returns: its position, which does not change.
+    /// Adds an alert. Returns its position, which does not change.
     mutating func add(_ slot: AlertSlot, endsAt: Timestamp) -> UInt32 {
         let position: UInt32
         if let gap = gaps.popLast() {
@@ -92,7 +92,7 @@ struct SourceList: Sendable {
         return position
     }
 
-    /// Sets the end of an alert.
+    /// Updates the end time of an alert.
     mutating func set(_ position: UInt32, endsAt: Timestamp) {
         put(position, endsAt.isZero ? Self.never : endsAt)
     }

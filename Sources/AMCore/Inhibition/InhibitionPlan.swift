@@ -1,8 +1,8 @@
 /// The inhibition rules with each source side and target side stored once, even if several rules share it.
 /// Never changes.
 struct InhibitionPlan: Sendable {
-    /// By rule: its source side, which is a list of matchers together with the `equal` names; `.max`: the
-    /// rule cannot inhibit any alert.
+    /// By rule: its source side, which is a list of matchers together with the `equal` names, or `.max` if
+    /// the rule cannot inhibit any alert.
     private(set) var sideOfRule: [UInt32] = []
     /// By source side: its rules. In ascending order.
     private(set) var rulesOfSide: [ContiguousArray<UInt32>] = []
@@ -12,7 +12,7 @@ struct InhibitionPlan: Sendable {
     private(set) var rulesOfTarget: [ContiguousArray<UInt32>] = []
     /// Lists of `equal` names. Sorted by name.
     private(set) var equalNames: [[UInt32]] = []
-    /// The names that were pinned, each as often as it was.
+    /// The names pinned in the label table, with one element for each call of `pin`.
     private(set) var pinned: [UInt32] = []
 
     /// The matchers of the source sides and of the target sides.

@@ -23,7 +23,7 @@ struct InhibitionRules {
     /// How many sides of rules were matched with alerts so far.
     var triedSides: Int { sources.tried + targets.tried }
 
-    /// Matches a new alert, and adds it to the table where it is a source.
+    /// Matches a new alert, and adds it to the table for each source side that it matches.
     mutating func add(
         _ alert: inout Alert, slot: AlertSlot, _ probe: borrowing LabelProbe, _ labels: borrowing LabelTable
     ) {
@@ -41,14 +41,13 @@ struct InhibitionRules {
         }
     }
 
-    /// Updates the end of an alert that is a source.
+    /// Updates the end time of an alert that is a source.
     mutating func refresh(_ alert: borrowing Alert) {
         for i in alert.inhibits.indices where alert.inhibits[i].isActive {
             table.set(alert.inhibits[i], targets: alert.inhibitedAs, endsAt: alert.times.endsAt)
         }
     }
 
-    /// Removes an alert.
     mutating func remove(_ alert: borrowing Alert) {
         for i in alert.inhibits.indices where alert.inhibits[i].isActive {
             table.remove(alert.inhibits[i], targets: alert.inhibitedAs)

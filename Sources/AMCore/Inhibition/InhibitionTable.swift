@@ -17,7 +17,7 @@ package struct InhibitionTable: Sendable {
         /// How many alerts refer to it; at 0 its number is reused.
         var users = 0
 
-        /// Whether a rule is among them.
+        /// Whether `rule` is one of the rules of this set.
         func has(_ rule: UInt32, equal: UInt32) -> Bool {
             parts.contains { $0.equal == equal && $0.rules.hasSorted(rule) }
         }
@@ -82,7 +82,7 @@ package struct InhibitionTable: Sendable {
         freeTargets.append(number)
     }
 
-    /// Adds an alert that matches a source side. Returns: its position.
+    /// Adds an alert that matches a source side. Returns its position.
     mutating func add(
         _ slot: AlertSlot, side: UInt32, targets: UInt32, _ run: LabelRun, endsAt: Timestamp
     ) -> InhibitionPlace {
@@ -92,7 +92,7 @@ package struct InhibitionTable: Sendable {
         return InhibitionPlace(side: side, bucket: bucket, position: position)
     }
 
-    /// Sets the end of a source.
+    /// Updates the end time of a source.
     mutating func set(_ place: InhibitionPlace, targets: UInt32, endsAt: Timestamp) {
         let index = buckets[Int(place.bucket)].place(side: place.side, targets: targets)
         buckets[Int(place.bucket)].kinds[index].sources.set(place.position, endsAt: endsAt)
@@ -107,8 +107,9 @@ package struct InhibitionTable: Sendable {
 
 // Finds the source that inhibits an alert.
 extension InhibitionTable {
-    /// The first source, in the order of the rules, that fires and inhibits an alert, and its rule. An alert
-    /// that matches both sides of a rule is not inhibited by another that does, and so not by itself.
+    /// Returns the first firing source that inhibits an alert, in rule order, together with its rule. An
+    /// alert that matches both sides of a rule is not inhibited by an alert that also matches both, including
+    /// itself.
     func cause(of alert: borrowing Alert, at moment: Timestamp) -> (rule: UInt32, slot: AlertSlot)? {
         guard alert.inhibitedAs != 0 else { return nil }
         var best: (rule: UInt32, slot: AlertSlot)?
@@ -120,8 +121,8 @@ extension InhibitionTable {
         return best
     }
 
-    /// The first rule of a part that has a firing source in a bucket. It walks through the shorter of the two
-    /// lists.
+    /// The first rule of a part that has a firing source in a bucket. Iterates over the part's rules or the
+    /// bucket's kinds, whichever list is shorter.
     private func first(
         of part: TargetSet.Part, in bucket: InhibitionBucket, before limit: UInt32,
         _ own: ContiguousArray<InhibitionPlace>, _ moment: Timestamp

@@ -5,7 +5,7 @@ extension AlertHash {
         return hash(of: run, texts, scratch: &scratch)
     }
 
-    /// The same for one of many alerts.
+    /// Like `hash(of:_:)`, but reuses a scratch buffer, for hashing many alerts.
     static func hash(of run: LabelRun, _ texts: LabelTexts, scratch bytes: inout ByteBuilder) -> UInt64 {
         bytes.removeAll()
         run.forEachElement { element in

@@ -1,6 +1,6 @@
 /// The labels of one alert laid out by name number, so that a matcher finds its label in one step.
 struct LabelProbe {
-    /// By name. A label counts if it has the current stamp.
+    /// Indexed by name number. An entry is valid only if it has the current stamp.
     private var labels: ContiguousArray<(label: LabelID, stamp: UInt32)> = []
     private var stamp: UInt32 = 0
     /// The labels that were loaded last.

@@ -1,7 +1,8 @@
 /// A label set in memory. It contains `nameID << 32 | labelID` for each label, sorted by the bytes of the name.
 package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLiteral {
-    /// For each label its number in four bytes, then that of its name: in one byte, or in four if one of the
-    /// run's names needs more. An `AlertContent` keeps further bytes behind them.
+    /// For each label, its number in four bytes and then its name's number. Name numbers use one byte, or
+    /// four if any name in the run needs more than one. An `AlertContent` stores further bytes after the
+    /// labels.
     var bytes: PackedBytes
     /// Twice the number of labels, plus 1 if names take four bytes.
     private let shape: UInt32
@@ -14,7 +15,7 @@ package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLit
     ) {
         let width = elements.contains { $0 >> 40 != 0 } ? 8 : 5
         shape = UInt32(2 * elements.count + (width == 8 ? 1 : 0))
-        // Each label is stored as a whole word, of which the next one may overwrite three bytes.
+        // Each label is written as 8 bytes. With a width of 5, the next label overwrites the 3 extra bytes.
         let capacity = width * elements.count + Swift.max(rest.count, 3)
         // Filling an uninitialised array would look up its type at run time, which costs more than a copy.
         bytes = withUnsafeTemporaryAllocation(of: UInt8.self, capacity: capacity) { buffer in
@@ -32,7 +33,7 @@ package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLit
     package var startIndex: Int { 0 }
     package var endIndex: Int { Int(shape >> 1) }
 
-    /// The labels, valid as long as the run lives. A loop over them counts no references.
+    /// The labels, valid as long as the run lives. Iterating over them causes no reference counting.
     var unretained: Elements {
         @inline(always) get {
             Elements(bytes: bytes.unretained, endIndex: endIndex, isWide: shape & 1 == 1)
@@ -64,7 +65,7 @@ package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLit
         @inline(always) get { withExtendedLifetime(self) { unretained[index] } }
     }
 
-    /// Calls `body` with each label. Unlike an iterator, it counts no reference to the bytes.
+    /// Calls `body` with each label. Unlike an iterator, it does not retain the bytes.
     @inline(always)
     func forEachElement(_ body: (UInt64) -> Void) {
         for element in unretained { body(element) }

@@ -14,7 +14,7 @@ package struct LabelTable: Sendable {
 
     private var nameIndex = TextIndex()
     private var freeNames: [UInt32] = []
-    /// By position in the last body: its name, which the next body is likely to have there too.
+    /// The name at each position of the last alert body. The next body probably has the same names.
     private var recentNames = ContiguousArray<UInt32>(repeating: .max, count: 64)
     private var index = TextIndex()
     private var packer = Packer<Int, LabelEntry>()
@@ -24,7 +24,7 @@ package struct LabelTable: Sendable {
 
     package init(deadBeforeReuse: Int) { self.deadBeforeReuse = deadBeforeReuse }
 
-    /// A table that only reads the texts of a view. It finds and adds no label.
+    /// Creates a read-only table over the labels of a view. It cannot look up or add labels.
     init(reading texts: LabelTexts) { (self.texts, deadBeforeReuse) = (texts, .max) }
 
     /// All label numbers are below this.
@@ -67,7 +67,7 @@ package struct LabelTable: Sendable {
         return id
     }
 
-    /// The number of a name given as text.
+    /// The number of a name given as a string; adds the name if it is missing.
     package mutating func internName(_ name: String) -> UInt32 {
         name.withBytes { internName($0) }
     }
@@ -93,7 +93,7 @@ package struct LabelTable: Sendable {
         freeNames.append(id)
     }
 
-    /// The element of a label, if it is in use.
+    /// The `LabelRun` element of a label, if it is in use.
     package func find(name: UInt32, value: String) -> UInt64? {
         value.withBytes { raw in
             lookUp(name, raw, hash: Self.hash(name, raw)).map { UInt64(name) << 32 | UInt64($0) }
@@ -188,8 +188,8 @@ package struct LabelTable: Sendable {
         }
     }
 
-    /// Frees the numbers of unused labels once there are many. Returns: true if `generation` changed, so that
-    /// match results stored by number are void.
+    /// Frees the numbers of unused labels once there are many.
+    /// - Returns: Whether `generation` changed, which invalidates match results cached by number.
     package mutating func recycle() -> Bool {
         guard dead.count >= deadBeforeReuse else { return false }
         var names = Set<UInt32>()

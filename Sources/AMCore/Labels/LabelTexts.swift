@@ -28,7 +28,7 @@ package struct LabelEntry: Sendable, Packable {
 /// One label name that is in use.
 package struct NameEntry: Sendable {
     package let name: String
-    /// The same text, for code that compares or copies bytes.
+    /// The bytes of `name`, for code that compares or copies bytes.
     let bytes: PackedBytes
     /// Its labels, one for each value. In no particular order.
     package var labels: ContiguousArray<LabelID> = []
@@ -82,7 +82,7 @@ package struct LabelTexts: Sendable {
     /// Calls `body` with the bytes of a label's value. Unlike `value`, it makes no string.
     @inline(always)
     func withValue<Result>(_ label: LabelID, _ body: (UnsafeRawBufferPointer) -> Result) -> Result {
-        // The table retains the block. Counting one more reference would cost more than most uses of a value.
+        // The table keeps the block alive. A retain and release would cost more than most uses of a value.
         withExtendedLifetime(self) { body(entries[Int(label)].packed.unretained) }
     }
 

@@ -1,7 +1,8 @@
-/// An open-addressed hash table of numbers. The caller compares the texts that they stand for.
+/// An open-addressed hash table of ids. The caller compares the strings that the ids stand for.
 package struct TextIndex: Sendable {
     private struct Entry {
-        /// 32 bits of the hash. They also give the entry its place, so the table grows without the texts.
+        /// 32 bits of the hash. They also determine the entry's position, so the table can grow without
+        /// rehashing the strings.
         var tag: UInt32 = 0
         var id = UInt32.max
 
@@ -31,7 +32,7 @@ package struct TextIndex: Sendable {
         place(Entry(tag: Self.tag(hash), id: id))
     }
 
-    /// Removes a number, and closes the gap with the entries that had to pass it.
+    /// Removes an id, and shifts later entries of the probe sequence back into the gap.
     package mutating func remove(_ id: UInt32, hash: UInt64) {
         guard var gap = position(hash: hash, { $0 == id }) else { return }
         var index = next(gap)

@@ -6,13 +6,14 @@ internal import AMText
 struct CompiledMatcher {
     private let matcher: Matcher
     let name: UInt32
-    /// The labels whose values it lists. In ascending order; nil: only the regular expression can decide.
+    /// The labels whose values the matcher lists, in ascending order, or nil if the regular expression must
+    /// be evaluated.
     private let listed: ContiguousArray<LabelID>?
-    /// The first of them; `.max`: there is none.
+    /// The first element of `listed`, or `.max` if there is none.
     private let first: LabelID
     private let isNegative: Bool
     private let matchesMissing: Bool
-    /// The cached results. A label's number chooses the place, which contains `number << 1
+    /// A cache of results, indexed by the low bits of a label's number. An entry is `number << 1 | result`.
     private var results: ContiguousArray<UInt64>
     private var generation: Int
 
@@ -41,21 +42,24 @@ struct CompiledMatcher {
         }
     }
 
-    /// Gives back what it retains of the table.
+    /// Releases the name and the labels that the matcher retains in the table.
     func release(_ table: inout LabelTable) {
         for label in listed ?? [] { table.release(UInt64(name) << 32 | UInt64(label)) }
         table.unpin(name)
     }
 
-    /// The only labels that it accepts, if it lists them; nil: it also accepts others, or a missing label.
+    /// The labels that the matcher accepts, or nil if they cannot be listed or it also accepts a missing
+    /// label.
+    /// label.
     var onlyLabels: ContiguousArray<LabelID>? { isNegative || matchesMissing ? nil : listed }
 
-    /// The texts that the value must have; empty: the label may be missing.
+    /// The substrings that the value must contain. Empty if the label may be missing.
     var requiredTexts: [RequiredText] {
         matchesMissing ? [] : matcher.op == .regexp ? matcher.requiredTexts : [.nothing]
     }
 
-    /// Whether the probed labels satisfy the matcher; nil: `evaluate` must decide by its regular expression.
+    /// Whether the probed labels satisfy the matcher, or nil if `evaluate` must decide by its regular
+    /// expression.
     @inline(always)
     func matches(_ probe: borrowing LabelProbe) -> Bool? {
         guard let label = probe[name] else { return matchesMissing }
@@ -94,7 +98,7 @@ extension [CompiledMatcher] {
         return true
     }
 
-    /// Gives back what they retain of the table.
+    /// Releases the names and the labels that the matchers retain in the table.
     func release(_ table: inout LabelTable) {
         for matcher in self { matcher.release(&table) }
     }
@@ -119,14 +123,15 @@ extension ContiguousArray where Element: Comparable {
 }
 
 extension LabelTexts {
-    /// Whether the value of a label has all of these texts. That excludes most values for less than a pattern costs.
+    /// Whether the value of a label contains all of these substrings. This rejects most values faster than a
+    /// regular expression.
     func value(of label: LabelID, has required: [RequiredText]) -> Bool {
         withValue(label) { value in required.allSatisfy { $0.isFound(in: value) } }
     }
 }
 
 extension Matcher {
-    /// Whether a label of the table satisfies the matcher; nil: the label is missing.
+    /// Whether a label of the table satisfies the matcher. Pass nil for a missing label.
     func matches(_ label: LabelID?, in texts: LabelTexts) -> Bool {
         guard let label else { return matches("") }
         return texts.withValue(label) { matches(bytes: $0) }

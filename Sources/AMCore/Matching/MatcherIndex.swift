@@ -2,9 +2,9 @@ internal import AMText
 
 /// Finds the lists of matchers that can match an alert, without trying all lists.
 ///
-/// Each list is indexed by one of its matchers that requires a label: the one that the fewest other lists
-/// have, too. An equality, or an alternation of literals, is indexed by its labels; any other pattern by its
-/// name and a text that a value must have. Lists without such a matcher are always tried.
+/// Each list is indexed by one of its matchers that requires a label: the one shared by the fewest other
+/// lists. An equality, or an alternation of literals, is indexed by its labels; any other pattern by its name
+/// and a substring that a value must contain. Lists without such a matcher are always tried.
 struct MatcherIndex {
     private struct Pattern: Hashable {
         var name: UInt32

@@ -1,21 +1,21 @@
 internal import AMText
 private import CXXHash
 
-/// Patterns, filed under a text that all their matches have. It finds those that may match a value, with one lookup
-/// for each length in use and each place where such a text may begin. Texts are known by their hashes, so the caller
-/// must check what is found.
+/// Indexes patterns by a substring that all their matches contain. Finds the patterns that may match a value,
+/// with one lookup for each substring length in use and each possible start offset. Only hashes of the
+/// substrings are stored, so the caller must verify the candidates.
 struct PatternTable<Entry: Sendable>: Sendable {
-    /// The texts of one length and kind.
+    /// The substrings with the same length and the same `isPrefix`.
     private struct Level: Sendable {
         let length: Int
         let isPrefix: Bool
-        /// By byte: whether a text has ever begun with it.
+        /// By byte value: whether any substring ever added begins with that byte.
         var firstBytes = ContiguousArray(repeating: false, count: 256)
         /// No list is empty.
         var entries: [UInt64: [Entry]] = [:]
     }
 
-    /// None of them is empty.
+    /// No level is empty.
     private var levels: [Level] = []
 
     var isEmpty: Bool { levels.isEmpty }
@@ -39,7 +39,7 @@ struct PatternTable<Entry: Sendable>: Sendable {
         if levels[index].entries.isEmpty { levels.remove(at: index) }
     }
 
-    /// Calls `body` once with each entry whose text is in the value.
+    /// Calls `body` once with each entry whose substring occurs in the value.
     func visit(candidatesFor value: UnsafeRawBufferPointer, _ body: (Entry) -> Void) {
         for level in levels where level.length <= value.count {
             var visited: Set<UInt64> = []

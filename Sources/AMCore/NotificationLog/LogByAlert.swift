@@ -1,9 +1,9 @@
 internal import AMText
 
-/// Finds the log entries that list an alert as firing, whatever their group. A changed route gives an alert another
-/// group key, under which the log does not show that it has paged.
+/// Finds the log entries that list an alert as firing, in any group. After a route change an alert has a new
+/// group key, and the log has no entry under that key to show that the alert was notified.
 ///
-/// The index is made at the first question, because thousands of groups may ask. The engine replaces this value
+/// The index is built on first use, because thousands of groups may query it. The engine replaces this value
 /// after each gap and each change of routes.
 struct LogByAlert: Sendable {
     private var entries: [(key: LogKey, timestamp: Timestamp)] = []

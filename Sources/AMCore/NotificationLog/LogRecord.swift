@@ -1,26 +1,29 @@
 internal import AMText
 
-/// What the notification log contains beside the notifications of groups. As entries of the log these records are
-/// stored, reach the peers and pass through an Alertmanager. This file alone knows their keys and values.
+/// What the notification log contains besides the notifications of groups. Because these records are log
+/// entries, they are persisted and replicated, even through Alertmanager nodes. Only this file knows their
+/// keys and values.
 enum LogRecord: Sendable, Equatable {
     /// The timestamp of its entry is the last beat.
     case beat(heartbeat: String)
-    /// Since when the first beat has been awaited. Of two entries the later one wins, but of two starts the
-    /// earlier one must, so this is a value.
+    /// Since when the first beat has been awaited. The time is stored as a value and not as the entry's
+    /// timestamp, because the earliest time must win, whereas a merge keeps the entry with the latest
+    /// timestamp.
     case awaited(heartbeat: String, since: Timestamp)
-    /// It says which shift it is about. The timestamp would not do: the next one may begin while a notice is
-    /// under way.
+    /// A delivered handover notice. It names its shift, because the entry's timestamp is not enough: the next
+    /// shift may begin while a notice is in flight.
     case handover(HandoverNotice, to: IntegrationID)
     case status(LoggedStatus, groupKey: String, IntegrationID)
     case bundle(Bundle)
-    /// The steps of a group that people have brought forward. `route` is `RouteTable.Entry.escalationNumber`.
+    /// The escalation steps of a group that users triggered early. `route` is
+    /// `RouteTable.Entry.escalationNumber`.
     case advances([Escalation.Advance], groupKey: String, route: Int)
     /// Hashes of the silenced alerts in the last notice of a silence.
     case silenced([UInt64], groupKey: String, IntegrationID)
-    /// Whether a node has given up fetching the presses of an integration's buttons.
+    /// Whether a node has given up fetching the button presses of an integration.
     case fetching(hasFailed: Bool, source: String, node: String)
     case inboundAlert(Fingerprint, InboundOrigin)
-    /// The timestamp of its entry is the time of the post.
+    /// The timestamp of its entry is the time of the webhook request.
     case inboundState(InboundState)
 }
 
@@ -33,7 +36,7 @@ private enum Name {
     static let inbound = "inbound/"
     static let silenced = "silenced/"
     static let statusSuffix = "_status"
-    /// By the suffix, version 0.3.0 knows that it is no notification.
+    /// The suffix keeps version 0.3.0 from treating this record as a notification.
     static let advances = "steps" + statusSuffix
 }
 
@@ -52,7 +55,7 @@ private enum Value {
 }
 
 extension LogKey {
-    /// The receiver of all records `fetching`.
+    /// The receiver name in the keys of all `fetching` records.
     static let fetchingReceiver = "presses"
 
     static func groupKey(ofHeartbeat name: String) -> String { Name.heartbeat + name }
@@ -79,7 +82,7 @@ extension LogKey {
 
     var isInbound: Bool { groupKey.utf8.starts(with: Name.inbound.utf8) }
 
-    /// The alert whose origin its entry has.
+    /// The alert's fingerprint, if this is the key of an `inboundAlert` record.
     var inboundAlert: Fingerprint? { rest(after: Name.inbound).flatMap(Fingerprint.init(hex:)) }
 
     static func advances(_ groupKey: String, route: Int) -> LogKey {
@@ -93,7 +96,7 @@ extension LogKey {
     /// The name of the heartbeat that its entry belongs to.
     var heartbeat: String? { rest(after: Name.heartbeat) }
 
-    /// Whether its entry is the last notification about a group, and no `LogRecord`.
+    /// Whether this is the key of a group's last notification, rather than of a `LogRecord`.
     var isOfGroup: Bool {
         !integration.hasSuffix(Name.statusSuffix)
             && ![Name.heartbeat, Name.handover, Name.bundle, Name.fetching, Name.inbound, Name.silenced]
@@ -131,7 +134,7 @@ extension LogRecord {
         }
     }
 
-    /// nil: it is the notification of a group, or cannot be read.
+    /// Returns nil if the entry is the notification of a group, or cannot be decoded.
     init?(_ entry: LogEntry) {
         let key = entry.key
         if let name = key.heartbeat {
@@ -181,14 +184,14 @@ extension LogRecord {
         }
     }
 
-    /// Only notices list alerts, so no node takes another record for a notification.
+    /// Fills in the entry. Only notices list alerts, so no node mistakes another record for a notification.
     fileprivate func write(into entry: inout LogEntry) {
         switch self {
         case .beat: break
         case .awaited(_, let since):
             entry.receiverValues = [.init(key: Value.since, value: .int((since - .epoch).nanoseconds))]
         case .handover(let notice, _):
-            // What the integration would keep is left out, so that no later notice updates this message.
+            // The integration's own values are not stored, so that no later notice edits this message.
             (entry.firing, entry.reason) = ([notice.alertHash], .handover)
             for (key, text) in zip(
                 Value.handover, [notice.participant, notice.previous, notice.since.rfc3339Nano()])
@@ -254,7 +257,8 @@ extension LogEntry {
         return InboundState(origin: origin, identity: LabelSet(labels), firing: firing ?? [])
     }
 
-    /// Nodes that replace the same entry from the future give theirs one timestamp. Then the earlier start wins.
+    /// Breaks a tie between two `awaited` records: the earlier time wins. Ties occur when several nodes
+    /// replace the same entry dated in the future, because each adds one nanosecond to its timestamp.
     func winsTie(with other: LogEntry) -> Bool {
         guard key.heartbeat != nil, case .awaited(_, let since) = LogRecord(self),
             case .awaited(_, let otherSince) = LogRecord(other)
@@ -266,7 +270,8 @@ extension LogEntry {
 extension NotificationLog {
     func record(_ key: LogKey) -> LogRecord? { self[key].flatMap(LogRecord.init) }
 
-    /// The entry of a record. It replaces the known one, even if a wrong clock has dated that in the future.
+    /// Creates the entry for a record. Its timestamp is later than the stored entry's, even if a wrong clock
+    /// dated the stored entry in the future.
     func entry(for record: LogRecord, at moment: Timestamp, life: GoDuration) -> LogEntry {
         let key = record.key
         let next = self[key].map { $0.timestamp + GoDuration(nanoseconds: 1) }

@@ -3,10 +3,10 @@ internal import CXXHash
 
 /// The notification log: the last notification of each integration about each group.
 package struct NotificationLog: Sendable {
-    /// In the order in which they were added; nil: a free place.
+    /// The entries in insertion order. Nil marks a free slot.
     private(set) var slots: Chunked<Int, LogEntry?> = Chunked()
     private var free: [Int] = []
-    /// Where the entry of a key is.
+    /// Maps a key to its index in `slots`.
     private var index = TextIndex()
     /// The names of the receivers that have entries.
     private(set) var receivers: Set<ByteKey> = []
@@ -30,7 +30,7 @@ package struct NotificationLog: Sendable {
         index.find(hash: hash) { slots[taken: Int($0)].key == key }.map { Int($0) }
     }
 
-    /// Stores an entry unless a newer one is known. Returns: whether it was stored.
+    /// Stores an entry unless a newer one is known. Returns whether it was stored.
     package mutating func put(_ entry: LogEntry) -> Bool {
         let hash = entry.key.digest
         if let place = place(of: entry.key, hash: hash) {
@@ -46,10 +46,11 @@ package struct NotificationLog: Sendable {
         return true
     }
 
-    /// Removes expired entries. Returns: their keys, sorted by text.
-    /// - Parameter living: hashes of the keys of existing groups. Their entries stay: a receiver that got a
+    /// Removes expired entries.
+    /// - Parameter living: Hashes of the keys of existing groups. Their entries stay: a receiver that got a
     ///   notification about a firing group must also get a resolved notification, however long it was
     ///   unreachable.
+    /// - Returns: The keys of the removed entries, sorted by text.
     package mutating func collect(
         now: Timestamp, except living: Set<UInt64>, keeping isKept: (LogEntry) -> Bool = { _ in false }
     ) -> [LogKey] {

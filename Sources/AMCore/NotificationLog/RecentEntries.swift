@@ -1,10 +1,10 @@
 internal import AMText
 
-/// Keeps the log entries of groups for an hour, for the sake of peers that are away.
+/// Keeps the log entries of groups for an hour, for peers that are down.
 ///
-/// A peer stops just before the first flush of an alert. This node pages, and later sends the resolved
-/// notification. If the peer returns within an hour, it takes the page for owed unless it gets this node's
-/// entry. But entries expire after two repeat intervals, which may be sooner.
+/// Example: a peer stops just before the first flush of an alert. This node pages, and later sends the
+/// resolved notification. If the peer returns within an hour and does not get this node's entry, it assumes
+/// that the page is still due. But entries normally expire after two repeat intervals, which may be sooner.
 struct RecentEntries {
     private let keptFor: GoDuration
     private let now: Timestamp
@@ -29,7 +29,7 @@ struct RecentEntries {
 }
 
 extension Alertmanager {
-    /// nil: no peer relies on this node's log, so entries expire as in Alertmanager.
+    /// Nil if no peer relies on this node's log, so entries expire as in Alertmanager.
     /// Scene: `a single node forgets a log entry after two repeat intervals`
     var recentEntries: RecentEntries? {
         cluster == nil || shadow != nil ? nil : RecentEntries(options, at: now.wall)

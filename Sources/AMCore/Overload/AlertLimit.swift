@@ -2,30 +2,31 @@ internal import AMText
 
 /// The limit on all alerts, which keeps a storm from using up the memory.
 ///
-/// Below the limit every alert is taken. Above it lies a reserve of a quarter, from which a name gets more
-/// only while it has less than a quarter of what is left. So the names that have most are refused first.
-/// Many storms in turn would still use it up, so its last quarter is for names that have no alert yet.
+/// Below the limit every alert is accepted. Above it there is a reserve of a quarter of the limit. An
+/// alertname may use the reserve only while its alerts number less than a quarter of what is left, so the
+/// names with the most alerts are rejected first. Several storms in a row would still use up the reserve, so
+/// its last quarter is kept for names that have no alert yet.
 struct AlertLimit: Sendable {
-    /// An alert counts once more for each of these. Unit: bytes of labels, annotations and URL.
+    /// An alert's weight is 1, plus 1 for every this many bytes of labels, annotations and URL.
     static let largeAlert = 2048
-    /// The most names that the log and the status list.
+    /// The maximum number of names that the log and the status list.
     private static let listedNames = 5
 
-    /// The value of the flag, or what follows from the memory limit; 0: no limit.
+    /// The limit from the flag, or derived from the memory limit. 0 means no limit.
     private var configured: Int
     private let limits: OverloadLimits
-    /// The lower limit that follows a safe start; nil: there is none now.
+    /// The lower limit that follows a safe start, or nil if there is none now.
     private var lowered: Int?
-    /// When that ends, and the status no longer mentions the safe start.
+    /// When the lower limit ends, and the status no longer mentions the safe start.
     private var safeUntil: SteadyTime?
 
     private var total = 0
-    /// By the hash of the name.
+    /// The total weight of each alertname, by the hash of the name.
     private var weights: [UInt64: Int] = [:]
     /// The weights above 1, by slot.
     private var large: [AlertSlot: Int] = [:]
 
-    /// The alerts that have given way, and only wait for their resolved notification.
+    /// The alerts that were resolved early to free capacity, and only wait for their resolved notification.
     private var leaving = SlotSet()
     private var leavingWeight = 0
 
@@ -33,11 +34,11 @@ struct AlertLimit: Sendable {
     private var refusedAt: SteadyTime?
     private var refusedNames: [(hash: UInt64, text: String)] = []
     private var logged: (refused: UInt64, next: SteadyTime) = (0, SteadyTime(nanoseconds: 0))
-    /// When `review` is due; nil: it is not.
+    /// When `review` is due, or nil if no review is needed.
     private(set) var wakeAt: SteadyTime?
-    /// From when a new alert may again have the table searched for resolved ones.
+    /// The earliest time at which a new alert may start another search for resolved alerts.
     var nextSearch = SteadyTime(nanoseconds: 0)
-    /// The same for unconfirmed ones.
+    /// Like `nextSearch`, for the search for unconfirmed alerts.
     var nextSearchForUnconfirmed = SteadyTime(nanoseconds: 0)
 
     init(_ limit: Int, _ limits: OverloadLimits) {
@@ -45,19 +46,20 @@ struct AlertLimit: Sendable {
         self.limits = limits
     }
 
-    /// The limit in force; 0: none.
+    /// The current limit, or 0 for no limit.
     private var limit: Int { lowered.map { configured > 0 ? min(configured, $0) : $0 } ?? configured }
 
-    /// Whether new alerts may be refused now.
+    /// Whether new alerts may be rejected now.
     var isReached: Bool { limit > 0 && total >= limit }
 
-    /// Whether the limit is reached even without the alerts that have given way.
+    /// Whether the limit is reached even without the alerts in `leaving`.
     var isFull: Bool { limit > 0 && used >= limit }
 
-    /// How many unconfirmed alerts give way at once, so that searches are rare.
+    /// How many unconfirmed alerts are resolved at once, so that searches are rare.
     var yieldingCount: Int { (limit - 1) / 10 + 1 }
 
-    /// A receiver that is down keeps the leaving alerts in memory, so no more than the limit of them are left out.
+    /// The total weight without the alerts in `leaving`. At most `limit` is subtracted, because those alerts
+    /// stay in memory for as long as their receiver is down.
     private var used: Int { total - min(leavingWeight, limit) }
 
     /// Frees the capacity of a resolved alert before it is removed, or uses it again for one that fires again.
@@ -69,9 +71,9 @@ struct AlertLimit: Sendable {
 
     static func weight(of body: AlertBody) -> Int { 1 + body.bytes.count / largeAlert }
 
-    /// Whether an alert that is not in the table may be stored. A refusal is counted.
-    /// - Parameter isFromPeer: After a safe start the peers still have the storm, so only names with few
-    ///   alerts are taken from them.
+    /// Whether an alert that is not in the table may be stored. Counts the rejection if not.
+    /// - Parameter isFromPeer: Whether a peer sent the alert. After a safe start the peers still have the
+    ///   storm, so only names with few alerts are accepted from them.
     mutating func admits(_ body: AlertBody, isFromPeer: Bool = false, at now: SteadyTime) -> Bool {
         let used = isFromPeer && lowered != nil ? max(used, limit) : used
         guard limit > 0, used >= limit else { return true }
@@ -110,14 +112,15 @@ struct AlertLimit: Sendable {
         weights[hash] = left > 0 ? left : nil
     }
 
-    /// The table must be empty.
-    /// - Parameter limit: A lower limit for a while; nil: the usual one.
+    /// - Parameter limit: A temporary lower limit, or nil to keep the normal one.
+    /// - Precondition: The alert table is empty.
     mutating func beginSafeStart(limit: Int?, at now: SteadyTime) {
         (lowered, safeUntil) = (limit, now + limits.safeTime)
         wakeAt = safeUntil
     }
 
-    /// Takes the limit for another amount of memory. More of it ends a lower limit. Stored alerts stay.
+    /// Sets a new limit after the available memory has changed. Raising the limit also ends the lower limit
+    /// of a safe start. Stored alerts stay.
     mutating func change(to new: Int, _ tables: borrowing Tables) {
         guard new != configured else { return }
         if new == 0 || (1..<new).contains(configured) { lowered = nil }
@@ -129,7 +132,7 @@ struct AlertLimit: Sendable {
         if !isReached { refusedNames = [] }
     }
 
-    /// Call at `wakeAt`. Returns: what to log.
+    /// Call at `wakeAt`. Returns the lines to log.
     mutating func review(at now: SteadyTime) -> [LogLine] {
         var lines: [LogLine] = []
         if refused > logged.refused, now >= logged.next {

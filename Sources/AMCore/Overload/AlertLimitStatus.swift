@@ -2,13 +2,13 @@ internal import AMText
 
 /// The limit on all alerts, for the metrics and the status.
 package struct AlertLimitStatus: Sendable, Equatable {
-    /// The limit in force; 0: none.
+    /// The current limit, or 0 for no limit.
     package var limit = 0
-    /// What the stored alerts count for; 0 without a limit.
+    /// The total weight of the stored alerts, or 0 if there is no limit.
     package var used = 0
-    /// Refusals since the start. An alert counts each time that it comes.
+    /// Rejections since startup. An alert counts each time that it is received.
     package var refused: UInt64 = 0
-    /// The first names of which alerts were refused, until the refusals have ended.
+    /// The first few alertnames that were rejected. Cleared when the rejections have stopped.
     package var refusedNames: [String] = []
     /// Whether a safe start is recent, and whether it has lowered the limit.
     package var isAfterSafeStart = false

@@ -1,17 +1,19 @@
 internal import AMText
 
 extension Alertmanager {
-    /// Reports refusals. While they go on, resolved alerts do not keep their room until the next collection.
+    /// Logs rejections. While the limit is reached, also removes resolved alerts without waiting for the next
+    /// garbage collection.
     mutating func reviewAlertLimit() {
         for line in alertLimit.review(at: now.steady) { log(line) }
         if alertLimit.isReached { _ = collectSlice() }
     }
 
-    /// At the limit, removes resolved alerts and ends the resolve grace of others, before a new alert is refused
-    /// for their sake.
+    /// At the limit, frees capacity before a new alert is rejected: removes resolved alerts, and ends the
+    /// resolve grace of others.
     mutating func makeRoomForAlert() {
         if alertLimit.isReached, now.steady >= alertLimit.nextSearch {
-            // A search that is under way has passed alerts that may have ended since.
+            // Finish the search in progress first, then start anew: alerts that it has passed may have
+            // resolved since.
             if collectFrom > .lowest { _ = collectSlice() }
             if alertLimit.isReached, collectSlice() {
                 alertLimit.nextSearch = now.steady + options.limits.overload.searchPause

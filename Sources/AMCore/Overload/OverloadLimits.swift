@@ -1,21 +1,23 @@
 package import AMText
 
-/// The numbers of the limit on all alerts and of the safe start.
+/// The parameters of the limit on all alerts (`AlertLimit`) and of `SafeStart`.
 package struct OverloadLimits: Sendable {
-    /// While alerts are refused: how often resolved ones are removed to make room, and how often the log
-    /// says so.
+    /// While alerts are rejected: how often resolved alerts are removed to free capacity, and how often the
+    /// rejections are logged.
     package var reviewInterval: GoDuration = .seconds(10)
     package var logInterval: GoDuration = .minutes(1)
-    /// The pause after a full table was searched to its end for what is over. A storm would search it for each alert.
+    /// The pause after a complete search of the full table for resolved alerts. Without it, each new alert of
+    /// a storm would start a search.
     package var searchPause: GoDuration = .seconds(1)
-    /// How long the status warns after the last refusal. Prometheus repeats an alert sooner.
+    /// How long the status warns after the last rejection. Prometheus resends an alert sooner than this.
     package var warningKept: GoDuration = .minutes(5)
 
-    /// A start has lasted if the server ran for this long, or was stopped in order.
+    /// A run counts as successful if it lasted this long or ended with a clean shutdown.
     package var lastingRun: GoDuration = .minutes(10)
-    /// After so many starts in a row that did not last, a safe start follows.
+    /// The number of unsuccessful runs in a row that triggers a safe start.
     package var shortStarts = 3
-    /// Unless there are at most so many alerts and so many groups, which cannot be the cause.
+    /// A safe start keeps the stored state if it has at most this many alerts and this many groups, because
+    /// so few cannot have caused the crashes.
     package var harmlessState = 10_000
     /// How long the lower limit applies after a safe start.
     package var safeTime: GoDuration = .minutes(30)

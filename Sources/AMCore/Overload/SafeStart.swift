@@ -1,7 +1,7 @@
 internal import AMText
 
-/// Sets aside the stored groups and alerts after several starts that did not last, until it is known whether
-/// they are so many that they may be the cause.
+/// Breaks a crash loop. After several short runs in a row, it holds back the stored groups and alerts during
+/// startup, and drops them if there are so many that they may have caused the crashes.
 struct SafeStart: Sendable {
     private let shortStarts: Int
     private let limits: OverloadLimits
@@ -9,17 +9,17 @@ struct SafeStart: Sendable {
     private var alerts = 0
     private var weight = 0
     private var groups = 0
-    /// The rows in their order; nil: they are too many, and are left out.
+    /// The rows held back, in order, or nil if there are too many and they are dropped.
     private(set) var rows: [Change]? = []
 
-    /// nil: the start is a usual one.
+    /// Returns nil for a normal startup.
     init?(after shortStarts: Int, _ options: EngineOptions) {
         guard shortStarts >= options.limits.overload.shortStarts else { return nil }
         self.shortStarts = shortStarts
         (limits, room) = (options.limits.overload, options.alertsWithinMemory)
     }
 
-    /// Returns: whether the record is a group or an alert, which it sets aside.
+    /// Holds back a change if it is a group or an alert, and returns whether it did.
     mutating func setsAside(_ change: Change) -> Bool {
         switch change {
         case .group: groups += 1
@@ -31,8 +31,8 @@ struct SafeStart: Sendable {
         return true
     }
 
-    /// The limit on all alerts after it: well below what was too much. nil: they took less than half of the
-    /// memory, so the starts have ended for another reason.
+    /// The temporary limit on all alerts, well below the number that was stored. Nil if the stored alerts
+    /// used less than half of the memory, so that the crashes had another cause.
     var limit: Int? {
         room > 0 && 2 * max(weight, groups) >= room ? max(weight, limits.harmlessState, 4) / 4 : nil
     }

@@ -1,5 +1,5 @@
-/// The routes of the alerts under a configuration that is about to be loaded. Matching all alerts in the turn of
-/// the reload would delay posts and notifications, so it is done beforehand, a part in each turn.
+/// The routes of the alerts under a configuration that is about to be loaded. Matching all alerts in the turn
+/// of the reload would delay updates and notifications, so it is done beforehand, spread over many turns.
 struct PreparedRoutes {
     private struct Match {
         let fingerprint: Fingerprint
@@ -12,7 +12,7 @@ struct PreparedRoutes {
     /// By slot.
     private var matches = IndexedArray<AlertSlot, Match?>()
 
-    /// nil: there is too little to do, because the routes stay alike or the alerts are few.
+    /// Returns nil if preparing is not worthwhile, because the routing is unchanged or there are few alerts.
     init?(_ settings: Settings, generation: Int, _ tables: inout Tables, fewAlerts: Int) {
         guard tables.alerts.count > fewAlerts else { return nil }
         let routes = RouteTable(settings)
@@ -35,7 +35,7 @@ struct PreparedRoutes {
         }
     }
 
-    /// nil: the alert has arrived since its slot was matched.
+    /// Returns the prepared route set of an alert, or nil if the alert arrived after its slot was matched.
     func routeSet(in slot: AlertSlot, of fingerprint: Fingerprint) -> UInt32? {
         guard slot < matches.endIndex, let match = matches[slot], match.fingerprint == fingerprint else {
             return nil
@@ -47,6 +47,6 @@ struct PreparedRoutes {
 }
 
 extension Input {
-    /// How often `prepareReload` must come for all alerts to be matched.
+    /// The number of `prepareReload` inputs that are needed to match all alerts.
     package static let reloadParts = 256
 }

@@ -1,13 +1,13 @@
-/// Finds the routes that match an alert. It compares label numbers instead of texts.
+/// Finds the routes that match an alert. It compares label numbers instead of strings.
 struct Router {
     /// One route of the tree.
     private struct Node {
         var matchers: [CompiledMatcher]
         var children: [Int]
         var continues: Bool
-        /// Numbers of the label names that it groups by, sorted by name; nil: it groups by all labels.
+        /// Numbers of the label names that it groups by, sorted by name, or nil if it groups by all labels.
         var groupBy: [UInt32]?
-        /// Set if it has many children: finds the positions of those that can match.
+        /// Finds the children that can match. Only set if the route has many children.
         var index: MatcherIndex?
     }
     private var nodes: [Node] = []
@@ -74,7 +74,8 @@ struct Router {
         return true
     }
 
-    /// Calls `body` with the labels by which a route groups the probed alert, which it must not keep.
+    /// Calls `body` with the labels by which a route groups the probed alert. The buffer must not escape
+    /// `body`.
     @inline(always)
     func withGroupLabels<Result>(
         of route: Int, _ probe: borrowing LabelProbe, _ body: (UnsafeBufferPointer<UInt64>) -> Result

@@ -1,5 +1,5 @@
-/// The engine's router for a command that runs no engine, so that amtool answers as the server would. It keeps
-/// every label that it was asked about.
+/// The engine's router for commands that run no engine, so that amtool gives the same results as the server.
+/// It never releases the labels that it was asked about.
 package final class StandaloneRouter {
     private let routes: RouteTable
     private var labels: LabelTable

@@ -1,6 +1,6 @@
 internal import AMText
 
-/// Passes inputs to the shadow and performs its actions, and takes over from one.
+/// Passes inputs to the shadow and performs its actions, and promotes a shadow to a normal node.
 extension Alertmanager {
     /// The notification log that the journal and the snapshot file have.
     var storedLog: NotificationLog { shadow?.peersLog ?? tables.notificationLog }
@@ -19,9 +19,9 @@ extension Alertmanager {
         }
     }
 
-    /// Puts an entry of a peer into the peers' log. The shadow's own log gets it too if it is a beat or another
-    /// record, or from before the end of the warm-up.
-    /// Returns: whether it was new.
+    /// Stores a peer's entry in the peers' log. It is also stored in the shadow's own log if it is not a
+    /// notification (a beat, for example), or dates from before the end of the warm-up.
+    /// - Returns: Whether the entry was new.
     mutating func observe(_ received: LogEntry) -> Bool {
         guard LogMerge.isNews(received, known: shadow?.peersLog[received.key], now: now.wall) else {
             return false
@@ -40,8 +40,8 @@ extension Alertmanager {
     mutating func restoreShadow() {
         shadow?.peersLog = tables.notificationLog
         guard options.isPromoted else { return }
-        // The groups have released resolved alerts for notifications that were only pretended. Those that the
-        // peers' log lists as firing return, as if their senders had repeated them.
+        // The groups have released resolved alerts after notifications that were only simulated. Alerts that
+        // the peers' log lists as firing rejoin their groups, as if their senders had repeated them.
         for slot in tables.alerts.slots.indices {
             guard let times = tables.alerts.slots[slot]?.times, times.isResolved(at: now.wall) else {
                 continue
@@ -53,8 +53,8 @@ extension Alertmanager {
 }
 
 extension GroupRow {
-    /// The row as a shadow stores it. It has no escalation that a pretended page began, and a start flushes it at
-    /// once, because the notification may be owed.
+    /// The row as a shadow stores it: without escalations that simulated pages began, and marked to be
+    /// flushed at once on startup, because a real notification may still be due.
     var withoutPretence: GroupRow {
         GroupRow(
             number: number, route: route, labels: labels, dueAt: dueAt, wasFlushed: wasFlushed,

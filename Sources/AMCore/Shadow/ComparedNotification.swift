@@ -7,15 +7,15 @@ struct ComparedNotification: Sendable {
     let side: Side
     let key: LogKey
     let time: Timestamp
-    /// nil: the peers do not say.
+    /// Nil if the peers' entry has no reason.
     let reason: NotifyReason?
     let firing: Set<UInt64>
     /// Empty if the integration does not report them.
     let resolved: Set<UInt64>
-    /// The firing alerts that are news to the receiver, and the resolved ones that it knew as firing.
+    /// The firing alerts that are new to the receiver, and the resolved ones that it knew as firing.
     private let began: Set<UInt64>
     private let ended: Set<UInt64>
-    /// The entry before it, and the other side's last one when it was made.
+    /// This side's previous entry, and the other side's latest entry when this notification was made.
     private let previous: LogEntry?
     let otherSide: LogEntry?
     private(set) var timing: ComparisonTiming
@@ -27,14 +27,16 @@ struct ComparedNotification: Sendable {
     var isPaired = false
     /// Whether its template has failed.
     var hasFailed = false
-    /// Whether the peers could not have sent it with the timers of this file. These then excuse nothing.
+    /// Whether the peers could not have sent it with the shadow's configured timers. If so, timing does not
+    /// excuse a difference.
     var outrunsTimers = false
     private(set) var sampledAt: Timestamp?
-    /// The alerts that this node has seen as the notification has them, and those that it has seen otherwise.
+    /// The alerts that this node has seen in the state that the notification reports, and those seen in
+    /// another state.
     private var agreed: Set<UInt64> = []
     private var disagreed: Set<UInt64> = []
 
-    /// nil: nothing was sent for the entry.
+    /// Returns nil if nothing was sent for the entry.
     init?(
         _ entry: LogEntry, by side: Side, reason: NotifyReason?, after previous: LogEntry?,
         beside otherSide: LogEntry?, _ timing: ComparisonTiming, _ tables: Tables
@@ -58,7 +60,7 @@ struct ComparedNotification: Sendable {
         if let last = [previous?.timestamp, otherSide?.timestamp].compactMap(\.self).max() {
             self.timing.allowForNewGroup(sinceLastEntry: time - last)
         }
-        // Its own flush has seen them so, even if they change before the first sample.
+        // The shadow's own flush saw the alerts in this state, even if they change before the first sample.
         if side == .shadow { agreed = firing.union(resolved) }
         guard side == .peers, let previous else { return }
         // An entry lives for two of its author's repeat intervals, unless the retention is shorter.
@@ -66,7 +68,8 @@ struct ComparedNotification: Sendable {
         self.timing.repeatInterval = min(timing.repeatInterval, max(halfLife, time - previous.timestamp))
     }
 
-    /// A new group waits for `group_wait`. Half of it is left for the delays of its senders.
+    /// Refines `flushedAfter` for a new group, which waits for `group_wait`. Only half of that is counted, to
+    /// allow for delays of the senders.
     mutating func estimateFlush(_ known: KnownAlerts, _ tables: Tables) {
         guard beginsGroup,
             let oldest = firing.compactMap({ known.start(of: $0, tables) }).min()
@@ -77,7 +80,8 @@ struct ComparedNotification: Sendable {
 
     var beginsGroup: Bool { previous?.firing.isEmpty != false }
 
-    /// Whether it is the first of a group that is new on both sides, and ours still waits for `group_wait`.
+    /// Whether this is the first notification of a group that is new on both sides, while the shadow's group
+    /// still waits for `group_wait`.
     func precedesFirstFlush(_ known: KnownAlerts, _ tables: Tables) -> Bool {
         if let previous, !previous.firing.isEmpty || time - previous.timestamp <= timing.window {
             return false
@@ -101,20 +105,22 @@ struct ComparedNotification: Sendable {
         return count >= max(1, timing.peers)
     }
 
-    /// Whether it tells the receiver nothing new.
+    /// Whether the notification only repeats what the receiver already knows.
     var isRepetition: Bool { reason.map { $0 == .repeatIntervalElapsed } ?? (began.isEmpty && ended.isEmpty) }
 
-    /// The alerts that ended without a resolved notification before it. If one fires, that is a new incident.
+    /// The alerts that ended earlier without a resolved notification. If one of them fires, it is a new
+    /// incident.
     var endedSilently: Set<UInt64> { Set(previous?.stillOpen ?? []) }
 
-    /// When the other side's time is over.
+    /// The deadline for the other side to send a matching notification.
     var dueAt: Timestamp { time + (isRepetition ? timing.repeatWindow : timing.window) }
 
     func isInWindow(of other: Self) -> Bool {
         other.side != side && (other.time - time).magnitude <= max(timing.window, other.timing.window)
     }
 
-    /// Whether both tell the receiver the same. Alertmanager also lists resolved alerts that their senders repeat.
+    /// Whether both report the same alerts. Extra resolved alerts are allowed, because Alertmanager lists a
+    /// resolved alert again when its sender repeats it.
     func hasAlerts(of other: Self) -> Bool {
         firing == other.firing && ended.isSubset(of: other.resolved) && other.ended.isSubset(of: resolved)
     }
@@ -123,11 +129,12 @@ struct ComparedNotification: Sendable {
     ///
     /// | an alert is explained if | because |
     /// | --- | --- |
-    /// | a partner lists it in the same state | that is a flush earlier or later |
-    /// | its state here did not last | the other flush may have missed it |
-    /// | it fires, the other side had listed it, and it is no news, or back from a mute or a short pause | only one flush saw that |
-    /// | it has ended, and was muted lately | the other flush may have dropped it |
-    /// | it has ended, and the other side has not listed it as firing | its beginning was judged |
+    /// | a partner lists it in the same state | the other side was one flush earlier or later |
+    /// | its state here changed soon | the other flush may have missed it |
+    /// | it fires, the other side had listed it, and it is not new or was briefly interrupted | only one
+    /// flush saw the interruption |
+    /// | it is resolved, and was recently muted | the other flush may have dropped it |
+    /// | it is resolved, and the other side never listed it as firing | its firing was already judged |
     func unexplained(by partners: [Self], _ known: KnownAlerts) -> [UInt64] {
         let lately = time - timing.window * 2
         let followsClosely = previous.map { $0.timestamp >= lately } ?? false
@@ -155,17 +162,18 @@ struct ComparedNotification: Sendable {
     /// Whether the samples have found an alert in one state only.
     func lasted(_ hash: UInt64) -> Bool { !agreed.contains(hash) || !disagreed.contains(hash) }
 
-    /// When to call `sample` again; nil: the other side has had its flush.
+    /// When to call `sample` again, or nil once the other side must have flushed.
     var nextSampleAt: Timestamp? {
         guard let sampledAt else { return time }
         let end = time + timing.lasting
         return sampledAt < end ? min(sampledAt + timing.samplePause, end) : nil
     }
 
-    /// Compares alerts with what this node knows of them. The first time, it also looks back.
+    /// Compares the reported state of alerts with their state on this node. The first call also checks the
+    /// recent past.
     mutating func sample(_ hashes: [UInt64], _ known: inout KnownAlerts, _ tables: Tables, at now: Timestamp)
     {
-        // When a repetition is due, the tables no longer tell how its alerts were.
+        // By the time a repetition is judged, the tables no longer show the state that its alerts had.
         guard !isRepetition || nextSampleAt != nil else { return }
         let listed = sampledAt == nil ? Set(otherSide?.openAlerts ?? []) : []
         for hash in hashes {
@@ -178,7 +186,7 @@ struct ComparedNotification: Sendable {
                         condition(known.standing(of: hash, for: key, at: $0, tables, now: now))
                     }
             }
-            // Its flush may have come between two mutes, and that of the other side during a short one.
+            // This flush may have run between two mutes, or the other side's flush during a short mute.
             let begin =
                 fires ? max(flushedAfter, known.start(of: hash, tables) ?? flushedAfter) : flushedAfter
             let isSo = latest.fits(firing: fires)
@@ -193,7 +201,7 @@ struct ComparedNotification: Sendable {
         sampledAt = now
     }
 
-    /// Moments at even distances from its time back to an earlier one.
+    /// Evenly spaced times from the notification's time back to `begin`.
     private func moments(since begin: Timestamp) -> [Timestamp] {
         let steps: Int64 = 20
         let step = GoDuration(nanoseconds: max(.zero, time - begin).nanoseconds / steps)

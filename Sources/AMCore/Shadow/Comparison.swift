@@ -1,23 +1,24 @@
 internal import AMText
 
-/// Pairs the notifications of a shadow with those of the peers, and judges those that stay alone.
+/// Pairs the notifications of a shadow with the peers' notifications, and judges the unpaired ones.
 ///
 /// | a notification | verdict |
 /// | --- | --- |
 /// | has a partner with the same alerts | same, at once |
 /// | is a repetition, and the other side has an entry within `repeatWindow` | no difference |
-/// | has no unexplained alert when its window is over | same if it has a partner, and else none |
+/// | has no unexplained alert when its window ends | same if it has a partner, else no difference |
 /// | has one, and a partner that is not paired | other alerts |
 /// | has one otherwise | only ours, or only theirs |
 ///
-/// Only the shadow's notifications count as the same, so several of the peers may pair with one. Gossip can
-/// lose an entry or a silence, so no difference is reported before a peer has sent its whole state.
+/// Only the shadow's notifications are counted as `same`, so several of the peers' notifications may pair
+/// with one. Gossip can lose an entry or a silence, so no difference is reported before a peer has sent its
+/// whole state.
 struct Comparison: Sendable {
-    /// Each notification that is judged gets one.
+    /// The result of judging one notification.
     struct Verdict: Sendable {
         enum Outcome: Sendable {
             case same
-            /// It has no partner, and is no difference.
+            /// The notification has no partner, but does not count as a difference.
             case excused
             case different(ShadowDifference)
             /// Its partner has the verdict for both.
@@ -31,7 +32,7 @@ struct Comparison: Sendable {
     struct Review {
         var verdicts: [Verdict] = []
         var nextAt: Timestamp?
-        /// Set if a peer's state is needed: the shortest time since the last request for one.
+        /// The minimum time between requests for a peer's state, or nil if no state is needed.
         var asksAfter: GoDuration?
 
         fileprivate mutating func comeBack(at time: Timestamp) { nextAt = min(nextAt ?? time, time) }
@@ -106,7 +107,7 @@ struct Comparison: Sendable {
         notification.isOpen = false
     }
 
-    /// Looks at the alerts of the notifications that wait, and judges those whose time is over.
+    /// Samples the alerts of the pending notifications, and judges the notifications that are due.
     mutating func review(_ known: inout KnownAlerts, _ tables: Tables, at now: Timestamp) -> Review {
         var (review, due) = (Review(), [(text: String, key: LogKey)]())
         // any order, those that are due are sorted
@@ -135,7 +136,8 @@ struct Comparison: Sendable {
         return review
     }
 
-    /// Returns: when to look at it again; nil: it is judged.
+    /// Judges the notification at index `i`, if that is possible yet.
+    /// - Returns: When to check it again, or nil if it was judged.
     private static func judge(
         _ i: Int, of all: inout [ComparedNotification], _ informedAt: Timestamp, _ known: inout KnownAlerts,
         _ tables: Tables, at now: Timestamp, _ review: inout Review

@@ -2,15 +2,15 @@ internal import AMText
 
 /// How far apart two sides may act on the same alerts, because their timers began at different moments.
 struct ComparisonTiming: Sendable {
-    /// The shortest time between two reviews.
+    /// The minimum time between two reviews.
     static let shortestPause = GoDuration.milliseconds(250)
-    /// An entry that gossip has missed comes with the next exchange of states.
+    /// How late an entry may arrive: if gossip loses it, it comes with the next state exchange.
     private static let lateEntry = GoDuration.minutes(2)
 
     let groupWait: GoDuration
     let groupInterval: GoDuration
     let peers: Int
-    /// The longest time from a change to the flush that sees it.
+    /// The maximum time from a change to the flush that sees it.
     private(set) var interval: GoDuration
     var repeatInterval: GoDuration
     /// How long the last peer waits for its position.
@@ -30,17 +30,18 @@ struct ComparisonTiming: Sendable {
         if age <= groupWait + window + interval { interval = max(interval, groupWait) }
     }
 
-    /// The longest time from a flush of the peers to its entry.
+    /// The maximum time from a flush of the peers to its log entry.
     var waiting: GoDuration { positionWait + tolerance }
     /// Notifications that are at most this far apart may be a pair.
     var window: GoDuration { interval + waiting }
-    /// The other side has seen a state that lasts this long. A peer begins no flush while it waits.
+    /// How long an alert's state must last for the other side to be sure to see it. A peer begins no flush
+    /// during its position wait.
     var lasting: GoDuration { max(interval, positionWait) + tolerance }
-    /// A repetition needs an entry of the other side that is at most this far away.
+    /// A repeated notification matches an entry of the other side that is at most this far away in time.
     var repeatWindow: GoDuration { repeatInterval + max(interval * 2, window) }
-    /// How often the alerts of a notification without a partner are looked at.
+    /// How often the alerts of an unpaired notification are sampled.
     var samplePause: GoDuration { GoDuration(nanoseconds: interval.nanoseconds / 20) }
-    /// The shortest time between two requests for a peer's state.
+    /// The minimum time between two requests for a peer's state.
     var askPause: GoDuration { min(max(interval, .seconds(1)), .minutes(1)) }
 
     /// Until when a notification of this time may be needed as a partner.

@@ -10,7 +10,7 @@ struct DifferenceWords {
     private let tables: Tables
     private let now: Timestamp
 
-    /// - Parameter alerts: The unexplained ones; at least one.
+    /// - Parameter alerts: The hashes of the unexplained alerts. Must not be empty.
     init(
         _ notification: ComparedNotification, alerts: [UInt64], _ known: KnownAlerts, _ tables: Tables,
         at now: Timestamp

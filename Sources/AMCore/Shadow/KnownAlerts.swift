@@ -11,7 +11,7 @@ enum AlertStanding: Sendable {
     case firing
     case resolved
 
-    /// If not, the standing is the same at all times.
+    /// Whether the alert belongs to the group. If not, its standing does not depend on the time.
     var isInGroup: Bool {
         switch self {
         case .unknown, .routedElsewhere: false
@@ -37,7 +37,8 @@ struct KnownAlerts: Sendable {
         let fingerprint: Fingerprint
         /// When it was last seen muted, or in a state that did not last.
         var interruptedAt = Timestamp.zero
-        /// Until when flushes know that it fired, and how long it had not before its present start.
+        /// The last time at which flushes saw the alert firing, and the length of the pause before it last
+        /// began to fire.
         var firedUntil = Timestamp.epoch
         var pause: GoDuration?
         var startsAt = Timestamp.zero
@@ -115,7 +116,8 @@ struct KnownAlerts: Sendable {
         slot(of: hash, tables).map { tables.alerts[$0].times.startsAt }
     }
 
-    /// The route whose times apply to an entry: its own if this configuration has it, or else one of its alerts.
+    /// The route whose timers apply to an entry: the entry's own route if this configuration has it,
+    /// otherwise a route of one of its alerts.
     func route(of entry: LogEntry, _ tables: Tables) -> Route {
         let slot = (entry.firing + entry.resolved).lazy.compactMap { self.slot(of: $0, tables) }.first
         let ofAlert = slot.map(tables.matchedRoutes) ?? []
@@ -124,7 +126,7 @@ struct KnownAlerts: Sendable {
         return (own ?? ofAlert.first ?? tables.routes.entries[0]).route
     }
 
-    /// The standing of an alert at a moment that may be past, as far as the tables still tell.
+    /// The standing of an alert at `moment`. For a past time this is an estimate from the current tables.
     func standing(of hash: UInt64, for key: LogKey, at moment: Timestamp, _ tables: Tables, now: Timestamp)
         -> AlertStanding
     {

@@ -1,22 +1,24 @@
 internal import AMText
 
-/// When peers have started or were reloaded. An Alertmanager has no alerts after a start, and flushes all groups at
-/// a reload. So it may notify of an inhibited alert, resolve a group that fires, and then page for it again.
+/// Records when peers restarted or reloaded. An Alertmanager has no alerts after a restart, and flushes all
+/// groups at a reload. So it may notify about an inhibited alert, resolve a group that is firing, and then
+/// page for it again.
 struct PeerRestarts: Sendable {
     /// How many starts are remembered. Older ones are forgotten.
     private static let mostStarts = 64
 
     private var starts: [Timestamp] = []
-    /// The shadow's last reload, which stands for that of the cluster.
+    /// The time of the shadow's last reload. The peers are assumed to have reloaded at the same time.
     var reloadedAt: Timestamp?
 
     mutating func addStart(at now: Timestamp) { starts = (starts + [now]).suffix(Self.mostStarts) }
 
+    /// Returns whether a restart or a reload of the peers explains a difference.
     /// - Parameter senderGrace: The time in which senders repeat all their alerts.
     func explain(_ cause: ShadowDifference.Cause, of one: ComparedNotification, senderGrace: GoDuration)
         -> Bool
     {
-        // Even a node without a past waits for `group_wait`.
+        // Even a freshly started node waits for `group_wait`.
         if cause == .slowerTimers, one.beginsGroup { return false }
         let window = one.timing.window
         if let reloadedAt, one.side == .peers, cause == .muted || cause == .slowerTimers,
@@ -24,7 +26,7 @@ struct PeerRestarts: Sendable {
         {
             return true
         }
-        // One flush goes wrong, and the next one puts it right. Until then their entry is wrong too.
+        // One flush is wrong, and the next one corrects it. Until then the peers' entry is wrong too.
         func followsStart(_ time: Timestamp?) -> Bool {
             guard let time else { return false }
             return starts.contains {

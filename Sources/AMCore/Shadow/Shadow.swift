@@ -10,8 +10,8 @@ enum ShadowAction: Sendable {
 
 /// The state of a node that runs beside a cluster, decides everything and sends nothing.
 ///
-/// There are two notification logs. The one in the tables, by which the node decides, is in memory only. The
-/// journal has `peersLog` in its place, so a later start knows nothing of what was only pretended.
+/// There are two notification logs. The log in the tables, which the node uses for its decisions, is in
+/// memory only. The journal stores `peersLog` instead, so simulated notifications do not survive a restart.
 struct Shadow: Sendable {
     /// The limit on the notifications that are kept for the comparison.
     static let mostNotifications = 100_000
@@ -30,13 +30,13 @@ struct Shadow: Sendable {
     private let peerTimeout: GoDuration
     private var peers: [ClusterView.Peer] = []
     private var restarts = PeerRestarts()
-    /// A peer that has just left may have made the others wait.
+    /// The highest number of peers seen. A peer that has just left may still have delayed the others.
     private var mostPeers = 0
-    /// When the warm-up ends; nil: it begins with the next state of a peer.
+    /// When the warm-up ends, or nil if it begins with the next state of a peer.
     private var warmUntil: Timestamp?
-    /// When the cluster settled. The flushes that have waited for that are late.
+    /// When the cluster settled. Flushes that had to wait for this are late, so they are not judged.
     private var settledAt: Timestamp?
-    /// Up to when `result.comparedFor` is counted; nil: nothing is compared.
+    /// Up to when `result.comparedFor` is counted, or nil if nothing is compared.
     private var countedUntil: SteadyTime?
     private var savedAt: SteadyTime
     private var hasWarnedOfAlerts = false
@@ -61,7 +61,8 @@ struct Shadow: Sendable {
         ShadowView(result: result, pending: comparison.pending, peers: peers, judgesAfter: warmUntil)
     }
 
-    /// Whether a notification of this time is judged. An earlier one of the peers counts as the shadow's own.
+    /// Whether a notification at this time is judged. The shadow treats earlier notifications of the peers as
+    /// its own.
     func judges(_ time: Timestamp) -> Bool {
         guard let warmUntil, let settledAt else { return false }
         return time > max(warmUntil, settledAt)
@@ -71,7 +72,8 @@ struct Shadow: Sendable {
 
     mutating func peersChanged(_ nodes: [ClusterView.Peer], at now: Now) {
         let before = exchange(&peers, with: nodes.filter { !$0.name.hasPrefix(ShadowOptions.namePrefix) })
-        // The first ones that it finds may have run for long.
+        // Peers found before the cluster settled may have been running for long, so they do not count as
+        // restarts.
         if settledAt != nil, !peers.allSatisfy(before.contains) { restarts.addStart(at: now.wall) }
         mostPeers = max(mostPeers, peers.count)
         if peers.isEmpty { loseContact() }
@@ -79,7 +81,7 @@ struct Shadow: Sendable {
 
     mutating func reloaded(at now: Now) { restarts.reloadedAt = now.wall }
 
-    /// The node may have missed alerts or entries, so nothing that waits can be judged.
+    /// Discards the pending comparisons, because the node may have missed alerts or entries.
     mutating func loseContact() {
         (warmUntil, countedUntil, mostPeers) = (nil, nil, peers.count)
         comparison = Comparison()
@@ -114,7 +116,7 @@ struct Shadow: Sendable {
         }
     }
 
-    /// Removes what has expired. Returns: the keys of the entries that the peers' log has lost.
+    /// Removes expired state. Returns the keys of the entries removed from the peers' log.
     mutating func maintain(except living: Set<UInt64>, _ tables: Tables, at now: Timestamp) -> [LogKey] {
         known.removeUnknown(tables)
         // any order, it stays a dictionary
@@ -132,7 +134,7 @@ struct Shadow: Sendable {
         }
     }
 
-    /// Takes an entry that this node has made, before it is in its log.
+    /// Adds this node's entry to the comparison. Call before the entry is stored in the log.
     mutating func addOwnEntry(_ entry: LogEntry, _ tables: Tables, at now: Now) {
         guard let made = rehearsed.removeValue(forKey: entry.key),
             var own = ComparedNotification(
@@ -150,7 +152,7 @@ struct Shadow: Sendable {
         add(own, tables, at: now)
     }
 
-    /// Takes an entry of the peers that is new, and puts it into their log.
+    /// Adds a new entry of the peers to the comparison and to their log.
     mutating func addPeersEntry(_ entry: LogEntry, _ tables: Tables, at now: Now) {
         defer { _ = peersLog.put(entry) }
         known.addReceiver(ofPeers: entry)

@@ -20,12 +20,13 @@ package struct ShadowDifference: Sendable, Equatable {
         case notDue = "not-due"
         case notSent = "not-sent"
         case otherGroup = "other-group"
-        /// It was stored by a version that did not tell causes.
+        /// Stored by a version that did not record causes.
         case unknown
         case newIncident = "new-incident"
         case afterStart = "after-start"
 
-        /// Whether it is to be expected with the same file and the same alerts, so that it does not count.
+        /// Whether the difference is expected even with the same configuration and alerts, and so is listed
+        /// separately.
         package var standsApart: Bool { self == .newIncident || self == .afterStart }
 
         package var heading: String {
@@ -66,7 +67,7 @@ package struct ShadowDifference: Sendable, Equatable {
     package let groupKey: String
     /// What the shadow's pipeline decided.
     package let reason: String
-    /// nil: the shadow knows only its hash.
+    /// Nil if the shadow knows only its hash.
     package let alert: Alert?
 
     package init(
@@ -79,5 +80,5 @@ package struct ShadowDifference: Sendable, Equatable {
     }
 }
 
-/// Keeps the first 2,000 bytes of a text.
+/// Truncates a string to 2,000 bytes.
 private func cut(_ text: String) -> String { Truncate.bytes(text, 2_000).text }

@@ -1,13 +1,13 @@
 package import AMText
 
-/// What `--shadow` gives the engine.
+/// The engine's options for `--shadow`.
 package struct ShadowOptions: Sendable {
-    /// The names of shadows begin with it, so that they sort after those of the peers.
+    /// The prefix of the names of shadows, which makes them sort after the names of the peers.
     package static let namePrefix = "~"
 
-    /// For how long nothing is judged after the peers were found.
+    /// How long to wait after finding the peers before comparing notifications.
     package var warmUp: GoDuration
-    /// The result of earlier runs; nil: the trial begins now.
+    /// The result of earlier runs, or nil if the trial begins now.
     package var earlier: ShadowResult?
 
     package init(warmUp: GoDuration, earlier: ShadowResult? = nil) {
@@ -16,13 +16,14 @@ package struct ShadowOptions: Sendable {
     }
 }
 
-/// What a shadow has found since its first start.
+/// What a shadow has found since its first run.
 package struct ShadowResult: Sendable, Equatable {
     /// The judged notifications of one receiver.
     package struct Totals: Sendable, Equatable {
         package var theirs = 0
         package var ours = 0
-        /// Those of either side that have no partner and are no difference: duplicates, and effects of timers.
+        /// Notifications of either side that have no partner but do not count as differences: duplicates, and
+        /// effects of timers.
         package var excused = 0
 
         package init(theirs: Int = 0, ours: Int = 0, excused: Int = 0) {
@@ -30,8 +31,7 @@ package struct ShadowResult: Sendable, Equatable {
         }
     }
 
-    /// The limit on the differences that are listed, of one kind and of those that stand apart. Older ones
-    /// are only counted.
+    /// The maximum number of differences listed per kind, and in `apart`. Older ones are only counted.
     package static let mostOfKind = 250
     /// Receivers beyond this number are counted together, under the empty name.
     package static let mostReceivers = 5_000
@@ -42,7 +42,7 @@ package struct ShadowResult: Sendable, Equatable {
     package var hasAlerts = false
     /// How many notifications of the shadow the peers have sent too.
     package var same = 0
-    /// Without those that stand apart.
+    /// The number of differences by kind, without the expected ones in `apart`.
     package var counts: [ShadowDifference.Kind: Int] = [:]
     package var causes: [ShadowDifference.Cause: Int] = [:]
     package private(set) var receivers: [String: Totals] = [:]
@@ -91,9 +91,9 @@ package struct ShadowView: Sendable {
     package var result: ShadowResult
     /// How many notifications wait for the other side.
     package var pending: Int
-    /// The live peers. Other shadows are none. Sorted by name.
+    /// The live peers, without other shadows, sorted by name.
     package var peers: [ClusterView.Peer]
-    /// When the warm-up ends or has ended; nil: the shadow does not have the state of a peer.
+    /// When the warm-up ends or has ended, or nil if the shadow does not have the state of a peer.
     package var judgesAfter: Timestamp?
 
     /// For the status.

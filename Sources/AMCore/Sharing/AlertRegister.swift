@@ -1,20 +1,20 @@
 internal import AMText
 internal import CXXHash
 
-/// What one node accepted of an alert: its times as of the last post to that node, merged with everything
-/// that the node knew at that time.
+/// One node's version of an alert: its times as of the last update posted to that node, merged with
+/// everything that the node knew at that time.
 package struct AlertRegister: Sendable, Hashable {
-    // In this order the small fields fill the gap behind the stamp.
+    // The fields are ordered so that the small ones fill the padding after the stamp.
 
     package var stamp: HybridStamp
     /// The node, as its number in `OriginTable`.
     package var origin: UInt16
-    /// Whether the node knew that the alert had ended before this start, although an older register may still have
-    /// it firing then. The register that had that end may have been replaced since.
+    /// Whether the node knew that the alert was resolved before this `startsAt`, although an older register
+    /// may still show it firing then. The register with that resolution may have been replaced since.
     package var followsEnd: Bool
     /// A hash of annotations and generator URL. It shows whether a node has the right ones.
     package var details: UInt64
-    /// `updatedAt` is the time of the post by the clock of that node.
+    /// `updatedAt` is the time of the update by that node's clock.
     package var times: AlertTimes
 
     package init(
@@ -27,8 +27,9 @@ package struct AlertRegister: Sendable, Hashable {
         self.followsEnd = followsEnd
     }
 
-    /// Whether it shows that the alert had ended before the start which merging has left to a later post. If it
-    /// still fires then, that post would have got its start, were it not for an end in between.
+    /// Whether this register shows that the alert was resolved before `start`, the merged `startsAt` of a
+    /// later update. If this register still fires at `start`, there must have been a resolution in between,
+    /// because merging would otherwise have given the update this register's earlier `startsAt`.
     func showsEnd(before start: Timestamp) -> Bool {
         guard times.startsAt < start else { return followsEnd && times.startsAt == start }
         return start < times.endsAt || times.isEndedBySender

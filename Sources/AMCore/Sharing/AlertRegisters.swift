@@ -9,11 +9,10 @@ package struct AlertRegisters: Sendable, Hashable {
     /// Sorted by stamp, then by the origin's name; one for each origin.
     package private(set) var all: ContiguousArray<AlertRegister> = []
 
-    /// The largest number of origins of one alert. If there are more, those with the newest stamps are kept.
+    /// The maximum number of origins of one alert. If there are more, those with the newest stamps are kept.
     package static let limit = 16
-    /// A register that is older than the newest one by more than this is dropped: the others have merged it
-    /// since.
-    /// Unit: nanoseconds.
+    /// A register that is older than the newest one by more than this many nanoseconds is dropped, because
+    /// the newer registers have merged it since.
     package static let fade: Int64 = 3_600_000_000_000
 
     package init() {}
@@ -36,7 +35,7 @@ package struct AlertRegisters: Sendable, Hashable {
             return false
         }
         let place = all.firstIndex { Self.isBefore(register, $0, origins) } ?? all.count
-        // An array that grows by itself would have room for four registers when it has three.
+        // Reserve exactly: automatic growth would allocate space for four registers to hold three.
         all.reserveCapacity(all.count + 1)
         all.insert(register, at: place)
         guard let last = all.last else { return true }
@@ -47,8 +46,8 @@ package struct AlertRegisters: Sendable, Hashable {
         return true
     }
 
-    /// The resulting times and the hash of the resulting details; nil: nothing is known.
-    /// - Parameter pending: the current register of this node, if the others do not know it yet.
+    /// The resulting times and the hash of the resulting details, or nil if nothing is known.
+    /// - Parameter pending: The current register of this node, if the others do not know it yet.
     package func effective(
         pending: AlertRegister?, _ origins: borrowing OriginTable
     ) -> (times: AlertTimes, details: UInt64)? {
@@ -62,11 +61,11 @@ package struct AlertRegisters: Sendable, Hashable {
             var newer = register.times
             newer.updatedAt = max(newer.updatedAt, before.times.updatedAt)
             var merged = AlertMerge.received(newer, over: before.times, now: register.times.updatedAt).times
-            // A register that had run out before the post may be that of an earlier incident.
+            // A register that had expired before this update may belong to an earlier incident.
             if register.followsEnd || before.times.isResolved(at: register.times.updatedAt) {
                 (merged.startsAt, merged.startOffset) = (newer.startsAt, newer.startOffset)
             }
-            // A timeout does not outlast an end that the sender has posted.
+            // An explicit resolution from the sender overrides a later `endsAt` from a timeout.
             if register.times.isEndedBySender, !before.times.isEndedBySender {
                 (merged.endsAt, merged.endOffset) = (newer.endsAt, newer.endOffset)
             }
@@ -83,8 +82,8 @@ package struct AlertRegisters: Sendable, Hashable {
         return result
     }
 
-    /// A number for a digest: equal where registers and details are equal.
-    /// - Parameter details: the hash of the details that this node has.
+    /// The alert's hash for a digest. Nodes with the same registers and details compute the same value.
+    /// - Parameter details: The hash of the details that this node has.
     func mark(_ fingerprint: Fingerprint, details: UInt64, _ origins: borrowing OriginTable) -> UInt64 {
         guard !all.isEmpty else { return 0 }
         var sum = Self.mix(fingerprint.rawValue) &+ Self.mix(details &+ 1)

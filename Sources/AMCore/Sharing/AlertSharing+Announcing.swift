@@ -1,6 +1,6 @@
 import AMText
 
-/// Tells the peers that an alert has begun or ended, unless the first node does. See `Announcements`.
+/// Announces new and resolved alerts to the peers, unless the first node does. See `Announcements`.
 extension AlertSharing {
     mutating func announce(_ slot: AlertSlot) {
         let isFollower = makesOffers && rank > 0

@@ -1,9 +1,10 @@
 import AMText
 
-/// A resolving post that this node makes for a peer counts from when that peer got it. Otherwise it would win
-/// over the next failure, if that is still on its way here.
+/// When this node resolves an alert on behalf of a peer, the update is backdated to when the peer received
+/// the resolution. Otherwise it would win over a new incident of the alert that has not reached this node
+/// yet.
 extension AlertSharing {
-    /// Call before the post. The stamp follows all that this node knows of the alert.
+    /// Returns a stamp that is later than everything this node knows of the alert. Call before the update.
     func stamp(of slot: AlertSlot, forPostAt moment: Timestamp) -> HybridStamp? {
         entry(slot).map { max(HybridStamp(moment), HybridStamp(wall: $0.newest.wall &+ 1)) }
     }

@@ -3,9 +3,9 @@ import AMText
 
 /// Finds differences between what two nodes know of alerts, and exchanges only these.
 ///
-/// One node sends a digest with the sums of its buckets. The other lists the alerts in the buckets that
-/// differ, each with a number for what it knows. The first node sends its records of alerts that differ and
-/// asks for the other's. What does not fit into one step is compared again a moment later, for a limited
+/// One node sends a digest: for each bucket, the sum of its alerts' hashes (marks). The peer lists the alerts
+/// in the buckets that differ, each with its mark. The first node sends its records of the alerts that differ
+/// and requests the peer's. What does not fit into one step is compared again a moment later, for a limited
 /// number of steps; the next heartbeat continues from there.
 extension AlertSharing {
     /// Schedules sending a digest to a peer.
@@ -29,8 +29,8 @@ extension AlertSharing {
         return heard.isEmpty ? peers : heard
     }
 
-    /// Makes the first comparison of a new node one with the first peer that greets it. The one that it has chosen
-    /// may be its own predecessor.
+    /// Redirects the first comparison of a new node to the first peer that sends its status. The randomly
+    /// chosen peer may be this node's own previous process, which is gone.
     mutating func compareFirst(with name: NodeName) {
         guard peers.contains(name) else { return }
         for peer in peers { known[peer]?.steps = nil }
@@ -51,7 +51,7 @@ extension AlertSharing {
         }
     }
 
-    /// Answers the digest of a peer with a list of the alerts in buckets that differ.
+    /// Responds to the digest of a peer with a list of the alerts in buckets that differ.
     mutating func compare(_ other: [UInt64], of name: NodeName, steps: Int) {
         let own = digest
         let differing = other.indices.filter { other[$0] != own[$0] }
@@ -94,7 +94,7 @@ extension AlertSharing {
         for mark in message.marks where listed.insert(mark.fingerprint).inserted {
             let slot = reader.alerts.find(mark.fingerprint)
             let entry = slot.flatMap { self.entry($0) }
-            // An alert that has ended here but not there is exchanged even if both nodes know the same.
+            // An alert that is resolved here but not at the peer is exchanged even if the marks are equal.
             if let entry, entry.mark == mark.mark, entry.isCompared(at: decisionTime) {
                 continue
             }
@@ -107,7 +107,7 @@ extension AlertSharing {
                 !listed.contains(entry.fingerprint),
                 buckets.contains(PeerMessage.bucket(of: entry.fingerprint))
             else { return }
-            // It may have ended there without this node knowing.
+            // The peer may have resolved the alert without this node knowing.
             reply.wanted.append(entry.fingerprint)
             differing.append(slot)
         }

@@ -4,12 +4,14 @@ import AMText
 extension AlertSharing {
     mutating func markPeerMissing() { peerMissingAt = now.steady }
 
-    /// Records that an alert is resolved whose sender had given another `endsAt` before.
+    /// Records whether an alert was resolved long before `former`, the `endsAt` that its sender had given
+    /// earlier.
     mutating func updateEndedEarly(of slot: AlertSlot, insteadOf former: Timestamp) {
         if former > now.wall + limits.keepsEnded { endedEarly.insert(slot) } else { endedEarly.remove(slot) }
     }
 
-    /// Whether a resolved alert must be kept. Once its end is sent, none is kept for longer than the retention.
+    /// Whether a resolved alert must be kept. Once its resolution is sent, it is kept for at most the
+    /// retention period.
     func isNeeded(_ slot: AlertSlot, _ times: AlertTimes, retention: GoDuration) -> Bool {
         if entry(slot)?.isQueued == true { return true }
         let firesAtPeer = entry(slot)?.registers.all.contains { $0.times.endsAt > now.wall } == true

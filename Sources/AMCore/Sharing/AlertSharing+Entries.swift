@@ -1,9 +1,9 @@
 import AMText
 
-/// Creates the entries of alerts that did not come with a post to a node that has peers.
+/// Creates the entries of alerts that were restored from the journal, or posted while the node had no peers.
 ///
-/// While a node is alone, the table says all that there is to know of an alert: the times and details of its
-/// last post. So such an alert gets its entry only when another node appears.
+/// While a node is alone, the alert table has everything that is known of an alert: the times and details of
+/// its last update. So such an alert gets its entry only when another node appears.
 extension AlertSharing {
     /// Adds an alert that was restored from the journal. Its register keeps the time at which the alert was
     /// last received, so all changes made while this node was down are newer.
@@ -15,7 +15,7 @@ extension AlertSharing {
         if alert.times.isEndedBySender { endedEarly.insert(slot) }
     }
 
-    /// Keeps an alert from the peers whose times may be outdated, and asks for theirs.
+    /// Withholds an alert from the peers because its times may be outdated, and asks them for their copy.
     mutating func withhold(_ alert: Alert, in slot: AlertSlot, askingFor span: GoDuration) {
         forget(slot)
         var entry = SharedAlert(
@@ -25,7 +25,7 @@ extension AlertSharing {
         add(entry, in: slot)
     }
 
-    /// Records a post to a node without peers. Returns: whether the alert needs no entry.
+    /// Records an update on a node without peers. Returns whether the alert needs no entry.
     mutating func staysWithoutEntry(_ slot: AlertSlot) -> Bool {
         guard slot >= entries.endIndex || entries[slot]?.isWithheld != false else { return false }
         forget(slot)
@@ -50,7 +50,8 @@ extension AlertSharing {
         let hash = AlertRegister.hash(details: alert.details)
         let stamp = HybridStamp(min(times.updatedAt, now.wall) + (isRestored ? .zero : clock.shift))
         var entry = SharedAlert(alert.fingerprint, details: hash, at: now.steady)
-        // A stored start is the result of merging. An older register with an earlier one is of another incident.
+        // A stored `startsAt` is already merged, so an older register with an earlier start belongs to
+        // another incident.
         let own = AlertRegister(
             origin: OriginTable.own, stamp: stamp, details: hash, times: times, followsEnd: isRestored)
         _ = entry.registers.put(own, origins)

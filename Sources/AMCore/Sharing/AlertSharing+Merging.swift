@@ -1,10 +1,10 @@
 import AMGossip
 import AMText
 
-/// What follows for the engine's tables from merging what another node knows of an alert.
+/// The change to the engine's tables that results from merging a peer's record of an alert.
 struct SharedAlertChange {
     var times: AlertTimes
-    /// New details; nil: they did not change.
+    /// New details, or nil if they did not change.
     var details: ArraySlice<UInt8>?
 }
 
@@ -26,8 +26,8 @@ extension AlertSharing {
         }
     }
 
-    /// The numbers of nodes. If there is no room, names that no register uses are removed. nil: there is no
-    /// room even so.
+    /// Maps node names to origin numbers. If the table is full, names that no register uses are evicted. A
+    /// number is nil if its name still does not fit.
     private mutating func numbers(of names: [NodeName]) -> [UInt16?] {
         let numbers = names.map { origins.number(of: $0) }
         guard numbers.contains(nil) else { return numbers }
@@ -60,9 +60,9 @@ extension AlertSharing {
         alignClock()
     }
 
-    /// How far the clocks of the other nodes are ahead. A machine that returns under a new name must not count twice,
-    /// so a new peer is left out until those with the same time have been heard again. In no particular
-    /// order.
+    /// How far the clocks of the other nodes are ahead, in no particular order. A machine that returns under
+    /// a new name must not count twice, so a new peer is left out until each peer with a similar clock has
+    /// sent another message.
     var otherClocks: [(name: NodeName, ahead: GoDuration)] {
         let all = known.compactMap { name, peer in
             peer.ahead(at: now.steady).map { (name: name, peer: peer, ahead: $0) }
@@ -113,7 +113,8 @@ extension AlertSharing {
 
     // MARK: Records
 
-    /// A register of a record; nil: there is no room for its origin. Its stamp moves this node's clock.
+    /// Converts a received register and advances this node's clock to its stamp. Returns nil if its origin
+    /// did not fit into the `OriginTable`.
     private mutating func receive(_ register: PeerMessage.Register, origins: [UInt16?]) -> AlertRegister? {
         guard let origin = origins[register.origin] else { return nil }
         clock.receive(register.stamp, at: now.wall)
@@ -122,7 +123,7 @@ extension AlertSharing {
             followsEnd: register.followsEnd)
     }
 
-    /// The entry for an alert that only other nodes knew, and its times; nil: it is resolved.
+    /// The entry for an alert that only other nodes knew, and its times, or nil if it is resolved.
     mutating func admit(
         _ record: PeerMessage.Record, _ body: AlertBody, origins numbers: [UInt16?]
     ) -> (entry: SharedAlert, times: AlertTimes)? {
@@ -149,7 +150,7 @@ extension AlertSharing {
             var entry = entries[slot].take()
         else { return nil }
         if entry.isWithheld {
-            // The end of an earlier incident says nothing about this one.
+            // Ignore the resolution of an earlier incident: it says nothing about the current one.
             let lastPost = entry.detailsAt
             guard record.registers.contains(where: { $0.times.endsAt > now.wall || $0.stamp >= lastPost })
             else {
@@ -189,7 +190,7 @@ extension AlertSharing {
         if isAnnounced, let effective {
             sendSoon(slot, until: effective.times.endsAt, isNews: false, hasNewDetails: true)
         } else if isNew, let effective, entry.pending != nil {
-            // The last post to this node may have been no news until this record came.
+            // This record can turn the unsent local update into a change that the peers must learn of.
             let isNews =
                 (effective.times.endsAt > now.wall) != (entry.sharedEndsAt > now.wall)
                 || hasUnsharedStart(effective.times, entry)
@@ -201,8 +202,8 @@ extension AlertSharing {
         return SharedAlertChange(times: effective.times, details: isAdopted ? record.body?.details : nil)
     }
 
-    /// Whether the others know the start of an alert, and its end or that it fires, without the last post to this
-    /// node.
+    /// Whether the peers already know what this node's unsent update would report: the alert's start, and
+    /// either its resolution or that it is firing.
     private func peersKnowState(of entry: borrowing SharedAlert) -> Bool {
         guard let own = entry.pending?.times,
             let shared = entry.registers.effective(pending: nil, origins)?.times
@@ -211,14 +212,15 @@ extension AlertSharing {
         return hasSameEnd && shared.startsAt <= own.startsAt
     }
 
-    /// Whether the others have another start of a firing alert, by which they decide what acknowledgements hold.
+    /// Whether the peers have a different `startsAt` for a firing alert. They use it to decide which
+    /// acknowledgements apply.
     private func hasUnsharedStart(_ effective: AlertTimes, _ entry: borrowing SharedAlert) -> Bool {
         guard effective.endsAt > now.wall, !effective.hasMovingStart else { return false }
         return entry.registers.effective(pending: nil, origins)?.times.startsAt != effective.startsAt
     }
 
-    /// Returns: whether the details of a record replace those that this node has.
-    /// - Parameter newest: the hash of the details of the newest register.
+    /// Returns whether the details of a record replace this node's details.
+    /// - Parameter newest: The hash of the details of the newest register.
     private func mergeDetails(
         of record: PeerMessage.Record, newest: UInt64, into entry: inout SharedAlert
     ) -> Bool {
@@ -239,7 +241,8 @@ extension AlertSharing {
         return true
     }
 
-    /// When the details of a record were last posted; nil: neither the record nor a register says it.
+    /// When the details of a record were last posted, or nil if neither the record nor a register has that
+    /// time.
     private func stamp(
         of details: UInt64, in record: PeerMessage.Record, _ entry: borrowing SharedAlert
     ) -> HybridStamp? {

@@ -3,10 +3,10 @@ import AMText
 
 /// Offers new details to the peers, and sends them only if one asks.
 ///
-/// Most alerts have a value in their description, so nearly every post changes them, and usually the sender
-/// posts to every node. So a node tells its peers only the hash and the time of the details, a little later.
-/// A peer that the sender has reached by then needs nothing, and otherwise the newest post wins. No node has to
-/// know how senders are set up, and that may change with any post.
+/// Most alerts have a value in their description, so nearly every update changes their details, and usually
+/// the sender posts to every node. So a node only sends its peers the hash and the time of the details, after
+/// a short delay. A peer that the sender has reached by then needs nothing; otherwise the newest update wins.
+/// No node has to know how senders are set up, which may change with any update.
 extension AlertSharing {
     /// Offers the details of an alert with one of the next rounds.
     mutating func offerSoon(_ slot: AlertSlot) {
@@ -29,7 +29,7 @@ extension AlertSharing {
         if offerAt == nil { offerAt = now.steady + limits.offerRound }
     }
 
-    /// Ends a round: sends the offers that are due, and repeats those that were not answered.
+    /// Ends a round: sends the offers that are due, and repeats those that got no response.
     mutating func sendOffers() {
         offerAt = nil
         let late = offers.takeUnanswered(at: now.steady)
@@ -59,8 +59,8 @@ extension AlertSharing {
         send(message, to: [name])
     }
 
-    /// Asks for those of the offered details that this node lacks. If it lacks none, the answer is not urgent, and
-    /// leaves in one message with this node's next offers.
+    /// Requests the offered details that this node lacks. If it lacks none, the response is not urgent, and
+    /// is sent together with this node's next offers.
     mutating func answerOffers(of message: PeerMessage, _ reader: AlertReader) {
         var reply = header()
         reply.answeredNumber = message.offerNumber
@@ -69,7 +69,7 @@ extension AlertSharing {
             if slot.map({ lacks(offer, $0) }) ?? true { reply.accepted.append(offer.fingerprint) }
         }
         guard reply.accepted.isEmpty else { return send(reply, to: [message.from]) }
-        // A message can carry only one answer.
+        // A message can carry only one response.
         if offers.owedAnswers[message.from] != nil { sendWithOwedAnswer(header(), to: message.from) }
         offers.owedAnswers[message.from] = message.offerNumber
         scheduleOffers()
@@ -102,7 +102,7 @@ extension AlertSharing {
         scheduleBatch()
     }
 
-    /// The stamp of this moment. A later time that is in no register must not be believed: other nodes do
-    /// not know it, so their posts would look older.
+    /// The stamp of the current time. Later stamps are clamped to this unless they are in a register: other
+    /// nodes do not know such a stamp, so their updates would look older.
     var presentStamp: HybridStamp { HybridStamp(now.wall + clock.shift) }
 }

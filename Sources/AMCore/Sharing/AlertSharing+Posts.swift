@@ -8,7 +8,7 @@ extension AlertSharing {
         let hash = AlertRegister.hash(details: alert.details)
         add(SharedAlert(alert.fingerprint, details: hash, at: now.steady), in: slot)
         _ = post(slot, alert.times, receivedAt: alert.times.updatedAt, details: nil)
-        // A resolved one too: it may be firing at a peer from which this node has not heard.
+        // Send a resolved alert too: it may be firing at a peer from which this node has not heard.
         sendSoon(slot, until: alert.times.endsAt, isNews: true)
     }
 
@@ -28,10 +28,12 @@ extension AlertSharing {
         let hadNewest = entry.hasNewestDetails
         if entry.isWithheld { entry.confirm() }
         entry.updateDetails(details.map { AlertRegister.hash(details: $0) }, postedAt: stamp)
-        // A peer may have got other details in between, so those of a firing alert are offered even if they repeat.
+        // A peer may have received other details in between, so a firing alert's details are offered even if
+        // unchanged.
         if makesOffers, !merged.isResolved(at: now.wall) { entry.needsBody = true }
         if makesOffers, !hadNewest { entry.settle(origins, makesOffers: true) }
-        // The end also counts for registers that this node lacks, as it does after a restart.
+        // Record an earlier resolution, so that it also applies to registers that this node lacks, as after a
+        // restart.
         let followsEnd =
             entry.pending?.showsEnd(before: merged.startsAt) == true
             || entry.registers.all.contains { $0.showsEnd(before: merged.startsAt) }
@@ -47,8 +49,8 @@ extension AlertSharing {
         return effective
     }
 
-    /// Sends a post to the others: as an announcement if it changes the state of the alert, otherwise when they
-    /// need its details or the refresh.
+    /// Schedules sending an update to the peers. A change of the alert's state is announced at once.
+    /// Otherwise it is sent when the peers need the details or the refresh.
     mutating func sendSoon(_ slot: AlertSlot, until end: Timestamp, isNews: Bool, hasNewDetails: Bool = false)
     {
         guard !peers.isEmpty else { return }
@@ -56,7 +58,7 @@ extension AlertSharing {
         sendRefresh(slot, until: end, isNews: isNews || hasNewDetails && !makesOffers)
     }
 
-    /// Sends this node's register: as an announcement if it is news, otherwise when the others need it.
+    /// Sends this node's register: as an announcement if `isNews`, otherwise when the peers need it.
     mutating func sendRefresh(_ slot: AlertSlot, until end: Timestamp, isNews: Bool) {
         guard isNews else { return refresh(slot, until: end, hasWaited: false) }
         // A peer may have dropped an alert that fires again.
@@ -64,8 +66,8 @@ extension AlertSharing {
         announce(slot)
     }
 
-    /// Adds an alert to the next batch. Without peers its last post counts as sent, so that the next peer gets
-    /// it with a comparison.
+    /// Adds an alert to the next batch. Without peers its last update is marked as sent, so that the next
+    /// peer gets it through a comparison.
     mutating func queue(_ slot: AlertSlot, asNews isNews: Bool) {
         guard entries[slot] != nil else { return }
         if peers.isEmpty { return entries[taken: slot].sendPending(origins, makesOffers: makesOffers) }
@@ -78,8 +80,8 @@ extension AlertSharing {
     // MARK: Refreshes that can wait
 
     /// Sends a refresh when less than half of the time to the known `endsAt` is left, and in any case shortly
-    /// before it. If all nodes receive the same posts, the first one sends the refresh and the others
-    /// wait for it.
+    /// before it. If all nodes receive the same updates, the first node sends the refresh and the others wait
+    /// for it.
     private mutating func refresh(_ slot: AlertSlot, until end: Timestamp, hasWaited: Bool) {
         guard let shared = entries[slot]?.sharedEndsAt, end != shared,
             end > decisionTime || shared > decisionTime
@@ -92,10 +94,12 @@ extension AlertSharing {
         // them with its next comparison.
         let waitsForSender = makesOffers && entries[taken: slot].hasUnsharedDetails
         let stagger = limits.delayPerRank * (waitsForSender ? rank + 1 : rank)
-        // If the post itself makes the refresh due, it does so on all nodes, so they count from the post.
+        // If the update itself makes the refresh due, it does so on all nodes, so the stagger counts from the
+        // update.
         let patience = min((hasWaited ? untilHalf : max(untilHalf, .zero)) + stagger, longest)
         if patience > limits.sweepSpacing {
-            // An earlier post has planned it for later, because it gained less time.
+            // An earlier update, which extended `endsAt` by less, may have scheduled the refresh for too
+            // late.
             let isOvertaken = untilHalf <= limits.sweepSpacing
             if isOvertaken || !entries[taken: slot].isDelayed { delay(slot, by: patience) }
             return

@@ -15,10 +15,9 @@ extension AlertSharing {
     mutating func sendBatch(_ reader: AlertReader) {
         sendAt = nil
         sentAt = now.steady
-        // Changes were not on disk when they came in, so they are sent when they are. A refresh may be
-        // written late anyway, because the grace after a crash makes up for it. So it is sent at once, and a
-        // slow disk does not make other nodes believe that an alert ended. But a refresh never overtakes a
-        // change of the same alert.
+        // Changes are only sent once they are on disk. A refresh may be written late anyway, because the
+        // grace period after a crash covers its loss. So it is sent at once, and a slow disk does not make
+        // other nodes believe that an alert ended. But a refresh never overtakes a change of the same alert.
         var changes = RecordPacker(header: plainHeader, size: limits.messageBytes)
         var refreshes = RecordPacker(header: plainHeader, size: limits.messageBytes)
         let room = limits.batchMessages * limits.messageBytes
@@ -31,7 +30,7 @@ extension AlertSharing {
             }
             let hasBody = entry.needsBody && (entry.isChanged || !makesOffers)
             let isBehindDisk = entry.isChanged || hasBody || entry.batch > lastSentBatch
-            // A refresh may have taken the register along, without the details.
+            // A refresh may already have sent the register, but not the details.
             let isWanted = entry.isQueued && (entry.pending != nil || hasBody)
             if isWanted, isBehindDisk, isBlocked {
                 remaining.append(slot)
@@ -41,7 +40,8 @@ extension AlertSharing {
             }
             if isWanted, !entry.isQueued {
                 entry.sendPending(origins, makesOffers: makesOffers)
-                // A peer that lacks the alert takes it from a record with the body, and must learn of a later end.
+                // A peer that lacks the alert creates it from a record with a body, so include later
+                // registers, which may resolve it.
                 let sinceOwn = entry.registers.all.drop { $0.origin != OriginTable.own }
                 let registers = sinceOwn.prefix(hasBody ? sinceOwn.count : 1)
                 let body = hasBody ? reader.body(of: slot) : nil
@@ -89,7 +89,7 @@ extension AlertSharing {
     }
 
     /// Sends the registers, labels and details of some alerts, as many as one step allows.
-    /// Returns: whether some alerts were left out.
+    /// - Returns: Whether some alerts were left out.
     mutating func sendRecords(of slots: [AlertSlot], to name: NodeName, _ reader: AlertReader) -> Bool {
         var packer = RecordPacker(header: plainHeader, size: limits.messageBytes)
         var isCut = false
@@ -110,7 +110,7 @@ extension AlertSharing {
         if !names.isEmpty { actions.append(.send(message, to: names)) }
     }
 
-    /// Sends a batch when this node's changes are on disk, so that no node receives a post that is not on
+    /// Sends a batch when this node's changes are on disk, so that no node receives an update that is not on
     /// disk here.
     private mutating func sendWhenWritten(_ messages: [PeerMessage], to name: NodeName?) {
         guard !messages.isEmpty else { return }

@@ -2,13 +2,14 @@ import AMBytes
 import AMGossip
 import AMText
 
-/// Shares alerts with the other AMServer nodes, as a value that takes input and returns actions: for each
-/// alert it keeps what is known from which node, and what still has to be sent.
+/// Shares alerts with the other AMServer nodes. It is a state machine that handles inputs and returns
+/// actions. For each alert it keeps what is known from which node, and what still has to be sent.
 ///
-/// Alerts posted to this node go into its own register. New and resolved alerts are announced when they are on
-/// disk, new details are sent when a peer asks for them, and a refresh when the `endsAt` that the others know comes
-/// near. Comparing digests finds what was lost on the way. The times of an alert result from all registers. So
-/// nodes that know the same show the same, and an alert ends when the freshest copy among them has ended.
+/// Alerts posted to this node go into its own register (`AlertRegister`). New and resolved alerts are
+/// announced when they are on disk. New details (annotations and generator URL) are sent when a peer requests
+/// them. A refresh, which only extends `endsAt`, is sent when the `endsAt` that the peers know comes near.
+/// Comparing digests finds lost messages. The times of an alert result from all registers, so nodes with the
+/// same registers show the same alert, and it is resolved when the freshest copy is.
 struct AlertSharing: Sendable {
     let own: NodeName
     let limits: SharingLimits
@@ -21,23 +22,22 @@ struct AlertSharing: Sendable {
     var origins: OriginTable
     /// By slot of the alert.
     var entries: Chunked<AlertSlot, SharedAlert?> = Chunked()
-    /// Whether some alerts have no entry yet, and which of those were not posted since the start.
+    /// Whether some alerts have no entry yet, and which of those were not posted since startup.
     var lacksEntries = false
     var restored = SlotSet()
-    /// nil: every node belongs to it.
+    /// Nil if alerts are shared with every node.
     var installation: Installation?
-    /// The other live AMServer nodes of this installation that share alerts.
-    /// Sorted.
+    /// The other live AMServer nodes of this installation that share alerts, sorted.
     private(set) var peers: [NodeName] = []
     /// How many of them come before this node.
     private(set) var rank: Int64 = 0
-    /// Whether this node and all peers know offers. Otherwise new details are sent at once.
+    /// Whether this node and all peers support offers. Otherwise new details are sent at once.
     private(set) var makesOffers = true
-    /// When a peer was last missing; nil: never.
+    /// When a peer was last missing, or nil if none ever was.
     var peerMissingAt: SteadyTime?
     /// The alerts that were resolved long before the `endsAt` that their sender had given.
     var endedEarly = SlotSet()
-    /// These peers, and some that are gone.
+    /// What is known about `peers`, and about some nodes that have left.
     var known: [NodeName: PeerKnowledge] = [:]
 
     /// Slots of alerts to send with the next batch.
@@ -67,13 +67,13 @@ struct AlertSharing: Sendable {
     var missingSendersVia: [NodeName] = []
 
     /// When to send the next batch, to check the refreshes that can wait, to end a round of offers, and to
-    /// continue comparisons; nil: there is nothing to do.
+    /// continue comparisons, or nil if there is nothing to do.
     var sendAt: SteadyTime?
     var delayedCheckAt: SteadyTime?
     var offerAt: SteadyTime?
     var compareAt: SteadyTime?
     private var heartbeatAt: SteadyTime
-    /// What `handle` returns so far.
+    /// The actions collected so far, which `handle` will return.
     var actions: [SharingAction] = []
 
     init(own: NodeName, limits: SharingLimits, configuration: UInt64, at now: Now) {
@@ -141,7 +141,7 @@ struct AlertSharing: Sendable {
         return min(heartbeatAt, next ?? heartbeatAt)
     }
 
-    /// Called when the next batch is on disk and leaves.
+    /// Called when the next batch is on disk and is sent.
     mutating func batchLeaves() { lastSentBatch += 1 }
 
     /// Whether too many batches wait for the disk.
@@ -165,10 +165,10 @@ struct AlertSharing: Sendable {
 
     /// When an alert counts as resolved in a notification. It changes with `begin` and `handle`.
     ///
-    /// A client may post to any node, and the others receive the refresh from that node. So the end that this
-    /// node knows may pass while a refresh is on its way. Refreshes are sent when half of the time is left,
-    /// so this happens only when a node that may know more cannot be reached. In that case an expired alert
-    /// is given a little more time.
+    /// A client may post to any node, and the others receive the refresh from that node. So the `endsAt` that
+    /// this node knows may pass while a refresh is in flight. Refreshes are sent when half of the time is
+    /// left, so this happens only when a node that may know more cannot be reached. In that case an expired
+    /// alert is given a little more time.
     var endRule: EndRule {
         EndRule(behind: time.behind, relayWait: hasUnreachablePeer ? limits.lapseGrace : .zero)
     }
@@ -216,14 +216,15 @@ struct AlertSharing: Sendable {
         }
         send(header(), to: fresh)
         offerAll(to: fresh)
-        // A node for which most peers are new is itself the new one, and asks one of them. The first message
-        // tells each node how the other's clock differs before anything is compared.
+        // If most peers are new to this node, it is itself the new one, and compares alerts with one of them.
+        // The status message is sent first, so that each node knows the other's clock offset before the
+        // comparison.
         if 2 * fresh.count >= live.count, let chosen = fresh.randomElement(using: &random) {
             scheduleComparison(with: chosen, steps: limits.steps)
         }
     }
 
-    /// A node that knows no offers expects all details at once, and compares them exactly.
+    /// A node without support for offers expects all details at once, and compares them exactly.
     private mutating func setMakesOffers(_ makesOffers: Bool) {
         if makesOffers != self.makesOffers {
             self.makesOffers = makesOffers

@@ -46,7 +46,7 @@ extension Alertmanager {
         do throws(PeerMessageError) {
             let message = try PeerMessage(parsing: data)
             cluster?.counters.sharedReceived.alerts += UInt64(message.records.count)
-            // The first messages after a standstill were written when it began.
+            // The first messages read after a standstill may be as old as the standstill.
             share(.message(message, isLate: cluster?.catchUp != nil))
             if !hasClusterState, message.steps > 0 { pass(.comparedAlerts) }
         } catch {
@@ -96,7 +96,8 @@ extension Alertmanager {
             setDetails(slot, details, patch)
             writeTimes(slot, old: old, joins: joins)
         } else if joins || times.startsAt != old.startsAt || times.endsAt != old.endsAt {
-            // That another node got the same post a moment later is not worth a write.
+            // Otherwise only `updatedAt` changed, as when a peer got the same update a moment later. That
+            // needs no write.
             writeTimes(slot, old: old, joins: joins)
         }
     }

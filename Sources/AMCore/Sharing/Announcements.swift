@@ -2,13 +2,14 @@ import AMText
 
 /// Finds out whether a node can leave the announcement of new and resolved alerts to the first node.
 ///
-/// Senders usually post to every node, and then one announcement is enough. So a node checks for each post with
-/// such alerts whether the first node announces them too, and keeps a score. It waits for the first node only
-/// while the score is at its maximum.
+/// Senders usually post to every node, and then one announcement is enough. So for each POST request with new
+/// or resolved alerts, a node checks whether the first node announces them too, and keeps a score. It waits
+/// for the first node only while the score is at its maximum.
 struct Announcements: Sendable {
     private static let maxScore = 16
-    /// What a post costs that the first node did not announce in time, while a duplicate gains 1. Behind a load
-    /// balancer, two senders in step make up to half of the posts duplicates, and the score must still fall.
+    /// Subtracted from the score for each request that the first node did not announce in time; one that it
+    /// did adds 1. Behind a load balancer, two synchronized senders make up to half of the requests
+    /// duplicates, and the score must still fall.
     private static let missPenalty = 2
 
     /// The announcements that are being checked, oldest first.
@@ -16,7 +17,7 @@ struct Announcements: Sendable {
     /// The alerts among them that the first node has not announced yet.
     private var awaited = SlotSet()
     private var score = 0
-    /// The deadline that the alerts of the last scored post have in common.
+    /// The deadline shared by the alerts of the last scored request, so that a request is scored once.
     private var lastScored: SteadyTime?
 
     var waitsForFirstNode: Bool { score == Self.maxScore }

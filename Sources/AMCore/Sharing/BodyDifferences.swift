@@ -8,11 +8,12 @@ struct BodyDifferences: Sendable {
 
     /// The limit on the bodies that a new one is compared with.
     private static let mostBases = 8
-    /// The maximum size of all bodies that the differences of one message stand for. Unit: bytes.
+    /// The maximum total size in bytes of the bodies that the differences of one message expand to.
     static let mostBytes = 1 << 20
 
-    /// The next body as a difference from the whole body with a number, counted from 1; nil: it is written
-    /// whole.
+    /// Encodes the next body as a difference from an earlier whole body.
+    /// - Returns: The number of that body (from 1) and the difference, or nil if the body must be written
+    ///   whole.
     mutating func difference(of body: ArraySlice<UInt8>) -> (number: Int, bytes: [UInt8])? {
         let isShort = body.count <= min(DetailsBase.longest, room)
         var out = ByteBuilder(capacity: 256)
@@ -39,7 +40,7 @@ struct BodyDifferences: Sendable {
         var whole: [ArraySlice<UInt8>] = []
         private var room = mostBytes
 
-        /// The body that a difference stands for; nil: it is invalid, or there is no room for it.
+        /// The body that a difference expands to, or nil if it is invalid or exceeds the size limit.
         mutating func body(_ difference: ArraySlice<UInt8>, from number: UInt64) -> ArraySlice<UInt8>? {
             guard number >= 1, number <= UInt64(whole.count) else { return nil }
             let base = whole[Int(number) - 1]

@@ -19,13 +19,12 @@ struct ClusterHealth: Sendable {
 
     private var cases: [String: Case] = [:]
 
-    /// The problems that are reported now.
-    /// Sorted.
+    /// The problems that are reported now, sorted.
     var warnings: [String] { cases.values.filter(\.isReported).map(\.sentence).sorted() }
 
-    /// Takes all current problems. Returns the sentences of those that begin to be reported and of those that
-    /// ended.
-    /// Sorted.
+    /// Updates the state with all current problems.
+    /// - Returns: The sentences of the newly reported problems and of the reported ones that ended, both
+    ///   sorted.
     mutating func examine(_ problems: [ClusterProblem], at now: SteadyTime) -> (
         begun: [String], over: [String]
     ) {

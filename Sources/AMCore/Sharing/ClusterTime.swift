@@ -21,7 +21,7 @@ package struct ClusterTime: Sendable {
     /// A wall clock that moves by more than this against the steady one has been set.
     static let jitter = GoDuration.seconds(1)
 
-    /// - Parameter tolerance: the largest difference between clocks that agree.
+    /// - Parameter tolerance: The largest difference between clocks that agree.
     package init(tolerance: GoDuration) { self.tolerance = tolerance }
 
     /// Returns the corrected time of a turn, and whether this node's clock was set since the last turn. If it
@@ -38,7 +38,7 @@ package struct ClusterTime: Sendable {
         return (Now(wall: moment.wall + correction, steady: moment.steady), wasSet)
     }
 
-    /// Takes the differences between the clocks of the other nodes and this node's.
+    /// Updates the correction, given how far each peer's clock is ahead of this node's.
     package mutating func consider(_ others: [GoDuration]) {
         let clocks = others + [.zero]
         // A node that knows no other clocks keeps its correction.
@@ -57,7 +57,7 @@ package struct ClusterTime: Sendable {
         }
     }
 
-    /// The median of the clocks that agree, if they are the majority; nil: there is no majority.
+    /// The median of the clocks that agree, or nil if they are not a majority.
     static func majority(of clocks: [GoDuration], _ tolerance: GoDuration) -> GoDuration? {
         // Two majorities may overlap, and the order of a dictionary must not choose between them.
         for clock in clocks.sorted() {
@@ -81,7 +81,7 @@ extension GoDuration {
 }
 
 extension AlertTimes {
-    /// Corrects the times of a post that come from this node's clock and not from the sender.
+    /// Corrects those times of an update that come from this node's clock and not from the sender.
     mutating func move(by correction: GoDuration) {
         if startsAt == updatedAt { startsAt = startsAt + correction }
         if isTimeout { endsAt = endsAt + correction }

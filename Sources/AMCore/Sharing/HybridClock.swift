@@ -27,8 +27,7 @@ package struct HybridClock: Sendable {
         return last
     }
 
-    /// Takes a stamp received from another node. Returns whether it is further ahead than clocks should
-    /// differ.
+    /// Advances the clock to a stamp from another node. Returns whether the stamp is more than `reach` ahead.
     @discardableResult
     package mutating func receive(_ stamp: HybridStamp, at now: Timestamp) -> Bool {
         let farthest = HybridStamp(now + shift + reach)

@@ -1,12 +1,12 @@
 package import AMText
 
-/// The time at which a post was accepted, in an order on which all nodes agree: first the wall clock, then a
-/// counter for posts at the same clock reading. If two nodes create the same stamp, their names decide.
+/// The time at which an update was accepted, in an order on which all nodes agree: first the wall clock, then
+/// a counter for updates at the same clock reading. If two nodes create the same stamp, their names decide.
 /// Source: Kulkarni et al., "Logical Physical Clocks".
 package struct HybridStamp: Hashable, Comparable, Sendable {
-    /// Unit: nanoseconds since 1970. From 0 to `latest`.
+    /// Nanoseconds since 1970, from 0 to `latest`.
     package var wall: Int64
-    /// Distinguishes posts at the same clock reading.
+    /// Distinguishes updates at the same clock reading.
     package var counter: UInt32
 
     /// The latest possible stamp, in the year 2116. It ensures that sums of stamps and durations never

@@ -2,18 +2,19 @@ import AMBytes
 import AMGossip
 import AMText
 
-/// Tells the nodes of this installation from strangers, in a cluster without a label.
+/// Distinguishes the nodes of this installation from foreign nodes (strangers), in a cluster without a label.
 ///
-/// Two clusters merge when a node of one gets a former address of the other. With shared alerts, each would then
-/// send the other's pages to its own receivers. So an installation has an ID, which its nodes keep on disk. A node
-/// with another ID is accepted if it has the same configuration, or if this node lists it and it was running at
-/// this node's start. Both then take the older ID.
+/// Two clusters merge when a node of one gets a former address of the other. With shared alerts, each would
+/// then send the other's pages to its own receivers. So an installation has an ID, which its nodes keep on
+/// disk. A node with another ID is accepted if it has the same configuration, or if it is in this node's
+/// `--cluster.peer` and was already running when this node started. Both then use the older ID.
 struct Installation: Sendable {
     /// A live node that shares alerts.
     struct Node: Sendable {
         var name: NodeName
         var endpoint: Endpoint
-        /// The configuration that it started with; 0: its version knows no installations.
+        /// The hash of the configuration that the node started with, or 0 if its version predates
+        /// installations.
         var configuration: UInt64
     }
 
@@ -23,15 +24,15 @@ struct Installation: Sendable {
         /// The time of its first message, by its own clock.
         var firstSentAt: Timestamp
         var configuration: UInt64 = 0
-        /// Its greeting, until that is answered.
+        /// The node's greeting, until this node has responded to it.
         var greeting: PeerMessage.Greeting?
     }
 
-    /// When its first node first started. Unit: nanoseconds since 1970.
+    /// The time at which the installation's first node first started, in nanoseconds since 1970.
     private(set) var id: UInt64
     /// Sorted by name.
     var nodes: [Node] = []
-    /// The addresses that `--cluster.peer` stands for, without that of this node.
+    /// The addresses that `--cluster.peer` resolves to, without this node's address.
     var listed: Set<Endpoint> = []
     /// Other IDs that its nodes have had. The latest comes last.
     private var formerIDs: [UInt64] = []
@@ -41,25 +42,26 @@ struct Installation: Sendable {
     private let startedAt: Timestamp
     private let mostNodes: Int
 
-    /// nil: all nodes belong together, because a label keeps others out or there is no configuration to compare.
+    /// Nil if all nodes belong together, because a label keeps others out or there is no configuration to
+    /// compare.
     init?(_ options: EngineOptions, configuration: UInt64, at now: Timestamp) {
         guard options.cluster?.gossip.form.label.isEmpty == true, configuration != 0 else { return nil }
         id = options.installation ?? UInt64(max(1, (now - Timestamp.epoch).nanoseconds))
         (storedID, startedAt, mostNodes) = (options.installation, now, options.limits.sharing.peers)
     }
 
-    /// The nodes that have been heard, and do not belong to it.
+    /// The nodes that have sent a message and belong to another installation.
     var strangers: [Node] { nodes.filter { claims[$0.name].map { !isOwn($0.id) } ?? false } }
 
     /// 0 is the ID of versions that share with every node.
     func isOwn(_ other: UInt64) -> Bool { other == id || other == 0 || formerIDs.contains(other) }
 
-    /// The ID, if the disk lacks it. A node that has always been alone needs none.
+    /// Returns the ID if it must be written to disk. A node that has always been alone stores none.
     mutating func takeUnstoredID() -> UInt64? {
         claims.isEmpty || exchange(&storedID, with: id) == id ? nil : id
     }
 
-    /// Returns: whether the message may have changed who belongs to it.
+    /// Records a message, and returns whether it may have changed which nodes belong to the installation.
     mutating func hear(_ message: PeerMessage) -> Bool {
         let isNew = claims[message.from]?.id != message.installation
         if isNew, claims.count < mostNodes {
@@ -71,13 +73,14 @@ struct Installation: Sendable {
         return isNew || message.greeting != nil || !isOwn(message.installation)
     }
 
-    /// Forgets the nodes that are gone, and has the strangers greeted again, as a greeting may be lost.
+    /// Forgets the nodes that are gone, and allows strangers to be greeted again, because a greeting may be
+    /// lost.
     mutating func beginRound() {
         claims = claims.filter { claim in nodes.contains { $0.name == claim.key } }
         greeted = []
     }
 
-    /// Returns: the nodes that belong to it, and the greetings to send.
+    /// Returns the nodes that belong to the installation, and the greetings to send.
     mutating func review(configuration: UInt64) -> (
         peers: [NodeName], greetings: [(NodeName, PeerMessage.Greeting)]
     ) {
@@ -104,8 +107,10 @@ struct Installation: Sendable {
         return (peers, greetings)
     }
 
-    /// A new node that lists the old ones replaces them. But a node that started later at a listed address may be a
-    /// stranger that got the address when it fell free. Of two nodes that list each other, the later one accepts.
+    /// Whether to accept a node with another ID and configuration. A new node that lists running nodes as its
+    /// peers is their replacement, so it accepts them. But a node that started later at a listed address may
+    /// be a stranger that reuses the address. Of two nodes that list each other, the one that started later
+    /// accepts.
     private func isInvited(_ name: NodeName, _ claim: Claim) -> Bool {
         let isListed = nodes.contains { $0.name == name && listed.contains($0.endpoint) }
         return switch claim.greeting {

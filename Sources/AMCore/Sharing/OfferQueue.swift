@@ -1,10 +1,10 @@
 import AMGossip
 import AMText
 
-/// The alerts whose new details this node has yet to offer, and the offers that peers have yet to answer.
+/// The alerts whose new details this node has yet to offer, and the offers that still await a response.
 ///
-/// Offers leave in rounds. Details wait for one whole round, so that their sender has time to reach the other
-/// nodes. If they change again meanwhile, they wait for one more.
+/// Offers are sent in rounds. Details wait for one whole round, so that their sender has time to reach the
+/// other nodes. If they change again meanwhile, they wait for one more.
 struct OfferQueue: Sendable {
     /// The offers of one message.
     private struct Unanswered: Sendable {
@@ -21,19 +21,20 @@ struct OfferQueue: Sendable {
     private var overdue = SlotSet()
     private var unanswered: [Unanswered] = []
     private var lastNumber: UInt64 = 0
-    /// The numbers of peers' offers that this node answers at the end of the round, because it needs none of them.
+    /// The numbers of peers' offers that this node responds to at the end of the round, because it needs none
+    /// of them.
     var owedAnswers: [NodeName: UInt64] = [:]
 
     var isEmpty: Bool { unanswered.isEmpty && current.isEmpty && previous.isEmpty && overdue.isEmpty }
 
     mutating func add(_ slot: AlertSlot) { current.insert(slot) }
 
-    /// Whether the offer of an alert has yet to leave.
+    /// Whether the offer of an alert has not been sent yet.
     func contains(_ slot: AlertSlot) -> Bool {
         current.contains(slot) || previous.contains(slot) || overdue.contains(slot)
     }
 
-    /// Ends a round. Returns: the alerts to offer to all peers. In ascending order.
+    /// Ends a round and returns the alerts to offer to all peers, in ascending order.
     mutating func endRound() -> [AlertSlot] {
         var due = overdue
         overdue = SlotSet()
@@ -45,8 +46,8 @@ struct OfferQueue: Sendable {
         return due.slots
     }
 
-    /// Records that alerts are to be offered to peers at some time, unless they answer before. Returns: the
-    /// number that an answer has.
+    /// Schedules offering alerts to peers at `moment`, unless the peers respond before then.
+    /// - Returns: The number that identifies their response.
     @discardableResult
     mutating func expect(_ peers: [NodeName], toAnswer slots: [AlertSlot], by moment: SteadyTime) -> UInt64 {
         lastNumber += 1
@@ -60,8 +61,8 @@ struct OfferQueue: Sendable {
         if unanswered[index].peers.isEmpty { unanswered.remove(at: index) }
     }
 
-    /// Removes the offers that were not answered in time. Returns: their alerts, and the peers that owe an
-    /// answer.
+    /// Removes the offers that got no response in time.
+    /// - Returns: Their alerts, and the peers that did not respond.
     mutating func takeUnanswered(at now: SteadyTime) -> (slots: [AlertSlot], peers: Set<NodeName>) {
         var slots = SlotSet()
         var peers = Set<NodeName>()
@@ -73,7 +74,7 @@ struct OfferQueue: Sendable {
         return (slots.slots, peers)
     }
 
-    /// Empties the queue. Returns: all alerts that some peer may still ask for. In ascending order.
+    /// Empties the queue and returns all alerts that a peer may still request, in ascending order.
     mutating func takeAll() -> [AlertSlot] {
         var all = current
         for slot in previous.slots + overdue.slots + unanswered.flatMap(\.slots) { all.insert(slot) }

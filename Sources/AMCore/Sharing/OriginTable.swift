@@ -11,8 +11,7 @@ package struct OriginTable: Sendable {
     private var numbers: [NodeName: UInt16] = [:]
     private let limit: Int
 
-    /// Creates a table that contains this node.
-    /// It has room for `limit` names.
+    /// Creates a table that contains this node and holds at most `limit` names.
     package init(own: NodeName, limit: Int = 1024) {
         self.limit = min(limit, Int(UInt16.max))
         all.append(Origin(name: own, hash: Self.hash(own)))
@@ -26,7 +25,7 @@ package struct OriginTable: Sendable {
     /// Whether a name must be removed before a new one fits.
     package var isFull: Bool { numbers.count >= limit }
 
-    /// The number of a name. A new name is added if there is room; nil: there is none.
+    /// The number of a name, which is added if it is new. Returns nil for a new name if the table is full.
     package mutating func number(of name: NodeName) -> UInt16? {
         if let known = numbers[name] { return known }
         guard !isFull else { return nil }

@@ -7,16 +7,15 @@ struct PeerKnowledge: Sendable {
     var receivedAt: SteadyTime
     /// When this node learned of it.
     let knownSince: SteadyTime
-    /// When it left without a goodbye; nil: it is in the cluster.
+    /// When it left without a goodbye, or nil if it is in the cluster.
     var lostAt: SteadyTime?
-    /// The hash of its configuration; 0: unknown.
+    /// The hash of its configuration, or 0 if unknown.
     var configuration: UInt64 = 0
     /// The number of alerts whose senders reach other nodes but not this peer.
     var missingSenders = 0
-    /// The nodes that those senders reach.
-    /// Sorted.
+    /// The nodes that those senders reach, sorted.
     var via: [NodeName] = []
-    /// The steps that a scheduled comparison with it may take; nil: none is scheduled.
+    /// The maximum number of steps of the scheduled comparison with this peer, or nil if none is scheduled.
     var steps: Int?
     /// The differences between its clock and this node's clock when a message arrived.
     /// The last few, oldest first.
@@ -26,8 +25,8 @@ struct PeerKnowledge: Sendable {
 
     /// Records that a message arrived.
     /// - Parameters:
-    ///   - wall: the time of its clock; nil if the message may have waited for long.
-    ///   - now: the time by this node's clock.
+    ///   - wall: The time by the peer's clock, or nil if the message may be old.
+    ///   - now: The time by this node's clock.
     mutating func updateContact(wall: Timestamp?, at now: Now) {
         receivedAt = now.steady
         lostAt = nil
@@ -39,8 +38,8 @@ struct PeerKnowledge: Sendable {
     /// Forgets the differences between the clocks, after this node's clock was set.
     mutating func forgetClock() { samples = [] }
 
-    /// How far its clock is ahead of this node's; nil: unknown. Messages are always read later than they were
-    /// written, so the largest of the last differences is the closest to the truth.
+    /// How far the peer's clock is ahead of this node's, or nil if unknown. Messages are always read later
+    /// than they were written, so the largest of the last differences is the most accurate.
     func ahead(at now: SteadyTime) -> GoDuration? {
         samples.filter { now - $0.at < .minutes(1) }.map(\.ahead).max()
     }

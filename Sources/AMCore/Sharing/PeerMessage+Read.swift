@@ -4,9 +4,9 @@ import AMText
 
 /// Why bytes are not a valid message of an AMServer node.
 package enum PeerMessageError: Error, Sendable, Equatable {
-    /// They are not valid protobuf.
+    /// The bytes are not valid protobuf.
     case malformed
-    /// They have a later format version that this version cannot read.
+    /// The message has a later format version that this version cannot read.
     case version(UInt64)
     /// The message names no sender.
     case noSender
@@ -15,21 +15,18 @@ package enum PeerMessageError: Error, Sendable, Equatable {
 }
 
 extension PeerMessage {
-    /// The largest number of names in a message, and the largest size of a name.
-    /// Unit: bytes for the size.
+    /// The maximum number of names in a message, and the maximum size of a name in bytes.
     static let mostNames = 1024
     static let longestName = 1024
-    /// The largest number of records in a message.
+    /// The maximum number of records in a message.
     static let mostRecords = 65_536
-    /// The largest size of a message.
-    /// Unit: bytes.
+    /// The maximum size of a message in bytes.
     static let longest = 18 << 20
-    /// The largest size of the labels and details of one alert.
-    /// Unit: bytes.
+    /// The maximum size of the labels and details of one alert, in bytes.
     static let longestBody = 16 << 20
 
-    /// Decodes a message. Unknown fields are skipped. An invalid record is left out, so that one odd alert
-    /// does not affect the others.
+    /// Decodes a message. Unknown fields are skipped. An invalid record is dropped, so that one malformed
+    /// alert does not affect the others.
     package init(parsing bytes: [UInt8]) throws(PeerMessageError) {
         self.init(from: NodeName(""))
         guard bytes.count <= Self.longest else { throw .tooMuch }
@@ -184,7 +181,8 @@ extension PeerMessage {
             default: break
             }
         }
-        // An alert must have a start and a later end; without an end it would never be over.
+        // An alert needs a `startsAt` and an `endsAt` that is not earlier. Without `endsAt` it would never
+        // resolve.
         let given = register.times
         return given.startsAt.isZero || given.endsAt.isZero || given.endsAt < given.startsAt
             ? nil : register

@@ -9,7 +9,7 @@ extension PeerMessage {
     /// The encoded message, in the form that every AMServer node reads.
     package var encoded: [UInt8] { encoded(withDifferences: false) }
 
-    /// The encoded message. Only nodes that know offers read differences.
+    /// The encoded message. Only nodes that support offers can read `BodyDifferences`.
     /// Source: docs/internals/cluster-protocol.md, "Between AMServer nodes".
     package func encoded(withDifferences: Bool) -> [UInt8] {
         var out = ProtobufWriter()
@@ -53,8 +53,7 @@ extension PeerMessage {
         return out.bytes
     }
 
-    /// The approximate size of a record.
-    /// Unit: bytes.
+    /// The approximate size of a record in bytes.
     static func size(of record: Record) -> Int {
         24 + (record.body?.bytes.count ?? 0) + 80 * record.registers.count
     }

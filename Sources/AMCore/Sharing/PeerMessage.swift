@@ -12,7 +12,7 @@ package struct PeerMessage: Sendable, Hashable {
     package struct Record: Sendable, Hashable {
         package var fingerprint: Fingerprint
         package var body: AlertBody?
-        /// The last post of the details in `body`; nil: only the registers say it.
+        /// When the details in `body` were last posted, or nil if the time must be taken from the registers.
         package var detailsAt: HybridStamp?
         /// At most `AlertRegisters.limit`.
         package var registers: [Register]
@@ -44,7 +44,7 @@ package struct PeerMessage: Sendable, Hashable {
         }
     }
 
-    /// An alert, with one number for what the sender knows of it.
+    /// An alert, with a hash of what the sending node knows about it.
     package struct Mark: Sendable, Hashable {
         package var fingerprint: Fingerprint
         package var mark: UInt64
@@ -55,14 +55,14 @@ package struct PeerMessage: Sendable, Hashable {
         }
     }
 
-    /// Details that were posted to the sender, and that it sends if a peer asks for them.
+    /// Details that were posted to the sending node, and that it sends if a peer requests them.
     package struct Offer: Sendable, Hashable {
         package var fingerprint: Fingerprint
         package var details: UInt64
-        /// The wall clock of the post's stamp.
+        /// The wall clock part of the update's stamp.
         package var postedAt: Int64
 
-        /// Unit: bytes.
+        /// The encoded size of an offer in bytes.
         static let size = 24
 
         package init(fingerprint: Fingerprint, details: UInt64, postedAt: Int64) {
@@ -84,13 +84,13 @@ package struct PeerMessage: Sendable, Hashable {
         }
     }
 
-    /// What a node tells one of which it does not know that it belongs to its `Installation`, and the answer.
+    /// The handshake with a node that is not yet known to belong to the same `Installation`.
     package enum Greeting: Sendable, Hashable {
         /// The sender has run since this time.
         case running(since: Timestamp)
-        /// From version 0.4.0, which says only whether its `--cluster.peer` names the recipient.
+        /// Sent by version 0.4.0, which only says whether its `--cluster.peer` names the recipient.
         case undated(listsYou: Bool)
-        /// It takes the installation with this ID for its own.
+        /// The sender accepts the installation with this ID as its own.
         case accepts(UInt64)
     }
 
@@ -101,12 +101,12 @@ package struct PeerMessage: Sendable, Hashable {
     package var from: NodeName
     /// `Settings.contentHash`.
     package var configuration: UInt64 = 0
-    /// The ID of the sender's `Installation`; 0: it shares with every node.
+    /// The ID of the sender's `Installation`, or 0 if it shares with every node.
     package var installation: UInt64 = 0
     package var greeting: Greeting?
     /// The sender's clock when the message was written.
     package var wall = Timestamp.epoch
-    /// Whether this is the sender's last message because it leaves in order.
+    /// Whether this is the sender's last message before a graceful shutdown.
     package var isLeaving = false
     package var missingSenders = MissingSenders()
     /// Nodes that other fields refer to, so that each name is written once.
@@ -122,11 +122,11 @@ package struct PeerMessage: Sendable, Hashable {
     package var wanted: [Fingerprint] = []
     /// How many more steps a comparison may take if its differences do not fit into one.
     package var steps = 0
-    /// Offers, and the number that the answer to them has.
+    /// Offers, and the number that the response to them must quote.
     package var offers: [Offer] = []
     package var offerNumber: UInt64 = 0
-    /// The number of the offers that this message answers (0: none), and the alerts whose details the sender
-    /// asks for.
+    /// The `offerNumber` that this message responds to (0 for none), and the alerts whose details the sender
+    /// requests.
     package var answeredNumber: UInt64 = 0
     package var accepted: [Fingerprint] = []
 

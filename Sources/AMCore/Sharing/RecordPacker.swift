@@ -8,10 +8,9 @@ struct RecordPacker {
     private var positions: [UInt16: Int] = [:]
     private var used = 0
     private var full: [PeerMessage] = []
-    /// The approximate size of all records.
-    /// Unit: bytes.
+    /// The approximate size of all records in bytes.
     private(set) var bytes = 0
-    /// The alerts whose records have only times, because no node would read their labels and details.
+    /// The alerts whose records have only times, because their labels and details exceed the size limit.
     private(set) var tooLong: [Fingerprint] = []
 
     /// Creates a packer. Every message begins with `header` and is about `size` bytes long.
@@ -31,7 +30,8 @@ struct RecordPacker {
             record.body = nil
             tooLong.append(entry.fingerprint)
         }
-        // Older nodes refuse very long messages, which must not cost other alerts.
+        // Older nodes reject very long messages, so a large alert gets its own, and no other alert is lost
+        // with it.
         if bodyLength > size, !current.records.isEmpty { close() }
         if record.body != nil { record.detailsAt = entry.detailsAt }
         for register in registers {

@@ -2,28 +2,29 @@ import AMText
 
 /// The state of a shared alert, besides the alert itself.
 struct SharedAlert: Sendable {
-    // In this order the fields have no gaps between them.
+    // The fields are ordered to avoid padding.
 
     let fingerprint: Fingerprint
     /// What all AMServer nodes know, with the register that this node sent last.
     var registers = AlertRegisters()
     /// The hash of the details that this node has.
     private(set) var details: UInt64
-    /// Its number in a digest; 0: the other nodes know nothing of it.
+    /// The alert's hash in a digest, or 0 if the other nodes do not know the alert.
     var mark: UInt64 = 0
-    /// The last batch with a change of it.
+    /// The number of the last batch that contained a change of this alert.
     var batch: UInt64 = 0
     /// The current register of this node, if the others do not know it yet.
     var pending: AlertRegister?
-    /// The last known post, to any node, of the details that this node has.
+    /// When these details were last posted to any node, as far as this node knows.
     var detailsAt = HybridStamp(wall: 0)
-    /// When it became known, and when a sender last posted it to this node.
-    /// Unit: seconds of the steady clock.
+    /// When the alert became known, in seconds of the steady clock. `postedAt`, in the same unit, is when a
+    /// sender last posted it to this node.
     var knownSince: Int32
-    /// The `endsAt` that results from `registers`. Of a withheld alert: until when peers are asked for theirs.
+    /// The `endsAt` that results from `registers`. For a withheld alert, the time until which peers are asked
+    /// for their copy.
     var sharedEndsAt = Timestamp.zero
     var postedAt: Int32
-    /// Whether it has no registers, so that peers learn nothing of it.
+    /// Whether the alert is withheld: it has no registers, so peers learn nothing about it.
     private(set) var isWithheld = false
     /// Whether this node's register was restored from the journal, so that its stamp is as old as possible.
     var isRestored = false
@@ -31,14 +32,15 @@ struct SharedAlert: Sendable {
     var needsBody = true
     /// Whether a sender posted the details to this node.
     private(set) var wasPosted = false
-    /// Whether it is in the next batch or its announcement waits, and whether it has a change or only a refresh.
+    /// Whether the alert is in the next batch or its announcement is waiting, and whether it has a change
+    /// rather than only a refresh.
     var isQueued = false
     var isChanged = false
     /// Whether it has a refresh that can wait.
     var isDelayed = false
     /// Whether this node's register was sent to another node.
     var isOwnSent = false
-    /// How often other nodes received it since `postedAt`. Stops at the largest value of the type.
+    /// How often other nodes received the alert since `postedAt`. Saturates at `UInt8.max`.
     var refreshes: UInt8 = 0
 
     init(_ fingerprint: Fingerprint, details: UInt64, at now: SteadyTime) {
@@ -58,7 +60,7 @@ struct SharedAlert: Sendable {
     /// Whether it is part of a digest at this time. Resolved alerts are not compared.
     func isCompared(at moment: Timestamp) -> Bool { mark != 0 && sharedEndsAt > moment }
 
-    /// Makes a new entry that of a withheld alert. Nodes that all withhold it have the same mark.
+    /// Marks a new entry as withheld. All nodes that withhold an alert compute the same mark for it.
     mutating func withhold(lastPost: HybridStamp, askingUntil end: Timestamp) {
         (isWithheld, isRestored) = (true, true)
         (detailsAt, sharedEndsAt) = (lastPost, end)
@@ -69,8 +71,9 @@ struct SharedAlert: Sendable {
     mutating func confirm() { (isWithheld, mark, sharedEndsAt) = (false, 0, .zero) }
 
     /// Updates `mark` and `sharedEndsAt` after `registers` changed.
-    /// - Parameter makesOffers: whether details spread by offers. Then nodes have different ones most of the
-    ///   time, and the mark shows only those that are older than the newest register.
+    /// - Parameter makesOffers: Whether details are spread by offers. If so, nodes have different details
+    ///   most of the time, so the mark only reflects this node's details if they are older than the newest
+    ///   register.
     mutating func settle(_ origins: borrowing OriginTable, makesOffers: Bool) {
         guard !isWithheld else { return }
         let shared = registers.effective(pending: nil, origins)
@@ -87,8 +90,9 @@ struct SharedAlert: Sendable {
         settle(origins, makesOffers: makesOffers)
     }
 
-    /// Gives an unsent post the end that a sender has since posted to a peer. The peers do not know that post,
-    /// so they could not keep its start from passing to the next incident.
+    /// Applies a resolution that a sender posted to a peer to this node's older, unsent update. The peers do
+    /// not know that update, so they could not prevent its `startsAt` from carrying over to the next
+    /// incident.
     mutating func endSupersededPost() {
         guard let own = pending, let last = registers.all.last, own.stamp < last.stamp,
             last.times.isEndedBySender, own.times.startsAt < last.times.endsAt
@@ -110,8 +114,8 @@ struct SharedAlert: Sendable {
         PeerMessage.Offer(fingerprint: fingerprint, details: details, postedAt: detailsAt.wall)
     }
 
-    /// Records a post to this node, before its register is stored.
-    /// - Parameter other: the hash of its details, if they differ.
+    /// Records an update posted to this node, before its register is stored.
+    /// - Parameter other: The hash of the posted details, or nil if they are unchanged.
     mutating func updateDetails(_ other: UInt64?, postedAt stamp: HybridStamp) {
         if let other {
             details = other

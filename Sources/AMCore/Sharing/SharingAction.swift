@@ -5,9 +5,9 @@ import AMGossip
 enum SharingInput: Sendable {
     /// The other live AMServer nodes that share alerts.
     /// - nodes: sorted by name.
-    /// - makesOffers: this node and all of them know offers.
+    /// - makesOffers: this node and all of them support offers.
     case peers([Installation.Node], makesOffers: Bool)
-    /// The addresses that the configured peers have now, without that of this node.
+    /// The current addresses of the configured peers, without this node's address.
     case listed([Endpoint])
     /// A message of another AMServer node.
     /// - isLate: it may have waited for long, because this node stood still.
@@ -24,8 +24,8 @@ enum SharingInput: Sendable {
 enum SharingAction: Sendable {
     /// Send a message at once. It has no changes that are not on disk.
     indirect case send(PeerMessage, to: [NodeName])
-    /// Send a batch as soon as all changes so far are on disk, and call `batchLeaves` then. nil: to all
-    /// peers.
+    /// Send a batch as soon as all changes so far are on disk, and call `batchLeaves` then. A nil recipient
+    /// means all peers.
     case sendWhenWritten([PeerMessage], to: NodeName?)
     /// Merge what another node knows of alerts: find each and call `merge`. A message may name an alert
     /// twice. `origins` are the numbers of the message's names.
@@ -33,7 +33,8 @@ enum SharingAction: Sendable {
     case log(LogLine)
 }
 
-/// What alert sharing reads of the engine's tables. Do not keep it: a table that changes meanwhile is copied.
+/// What alert sharing reads of the engine's tables. Do not store it: while it exists, changing a table causes
+/// a copy.
 struct AlertReader: Sendable {
     let alerts: AlertTable
     let labels: LabelTexts

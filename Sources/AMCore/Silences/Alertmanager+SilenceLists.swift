@@ -2,10 +2,11 @@ internal import AMText
 
 /// Keeps `Alert.silences` up to date as silences are added, changed and forgotten, and as they end.
 extension Alertmanager {
-    /// The list of a new alert, whose labels are in `probe`.
+    /// Returns `Alert.silences` for a new alert, whose labels are in `probe`.
     ///
-    /// A silence that was over before the alert began matters in one case. A receiver was told of the same labels
-    /// earlier, that incident has ended unseen under the silence, and this one must notify again.
+    /// A silence that ended before the alert began matters in one case: a receiver was notified of the same
+    /// labels earlier, and that incident was resolved during the silence without a notification. The new
+    /// incident must then notify again.
     mutating func silences(ofNew fingerprint: Fingerprint, _ times: AlertTimes, routes: [Int])
         -> ContiguousArray<SilenceNumber>
     {
@@ -15,8 +16,9 @@ extension Alertmanager {
         return tables.silences.matching(probe.run, fingerprint, times, since: .zero, tables.labels).list
     }
 
-    /// Of the ended acknowledgements that were too old for an alert, its list has kept only one. If a second sender
-    /// gives the alert an earlier start, another of them may have held it, and that end must page.
+    /// Rebuilds an alert's list of silences after a second sender gave it an earlier start. The list kept
+    /// only one of the ended acknowledgements that predate the alert. With the earlier start, another of them
+    /// may have applied to the alert, and its expiry must page.
     mutating func listSilencesAfterEarlierStart(of slot: AlertSlot) {
         guard tables.silences.hasAcknowledgement(among: tables.alerts[slot].silences) else { return }
         let alert = tables.alerts[slot]
@@ -58,8 +60,8 @@ extension Alertmanager {
         for slot in matched { tables.alerts[slot].insert(silence: number) }
     }
 
-    /// Takes the silences that have ended out of the lists, so that they cost nothing from now on. If the
-    /// clock was set back, it puts in again those that have not ended after all.
+    /// Removes ended silences from `Alert.silences`, so that they cost nothing from now on. If the clock was
+    /// set back, restores those that have not ended after all.
     mutating func followEndsOfSilences() {
         if now.wall <= tables.silences.endedUpTo {
             for (number, silence) in tables.silences.unmarkEnded(from: now.wall) {
@@ -99,7 +101,7 @@ extension Alertmanager {
         followOverrides()
     }
 
-    /// Takes a silence that is not in the table out of the journal. In a cluster its id may stay.
+    /// Deletes from the journal a silence that is not in the table. In a cluster a tombstone may stay.
     mutating func retire(_ silence: Silence) {
         guard cluster != nil, let row = tables.silences.expiredIDs.add(silence) else {
             return out.changes.append(.dropSilence(id: silence.id))

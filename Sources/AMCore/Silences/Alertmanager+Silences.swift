@@ -2,8 +2,8 @@ internal import AMText
 
 /// Silences are created, changed and expired.
 extension Alertmanager {
-    /// Creates or changes a silence. Only acknowledgements are taken while the journal cannot write: pages
-    /// and escalation go on meanwhile, and somebody must be able to stop them.
+    /// Creates or changes a silence. While the journal cannot write, only acknowledgements are accepted:
+    /// pages and escalation continue meanwhile, and users must be able to stop them.
     mutating func setSilence(_ posted: SilenceDraft, _ request: RequestID) {
         let known = tables.silences[posted.id]
         let draft = posted.withKeptAnnotations(of: known)
@@ -16,7 +16,7 @@ extension Alertmanager {
         for part in [draft] + draft.furtherParts {
             let decision = decide(part, count: count)
             switch decision {
-            // The alerts of this part have ended since the link found them.
+            // The alerts of this part have resolved since the acknowledgement link looked them up.
             case .refused(.invalid(Self.nothingToAcknowledge)): continue
             case .refused(.invalid(let text)): return answer(request, .refused(text))
             case .refused(.notFound): return answer(request, .notFound)
@@ -35,7 +35,7 @@ extension Alertmanager {
         answer(request, journalFailure.map { .inMemory(id: first.id, failure: $0) } ?? .silence(id: first.id))
     }
 
-    /// - Parameter count: How many silences there are by then.
+    /// - Parameter count: The number of silences, including those that earlier parts of the request create.
     private mutating func decide(_ posted: SilenceDraft, count: Int) -> SilenceUpdate.Decision {
         var draft = posted
         do throws(SilenceError) {
@@ -50,8 +50,8 @@ extension Alertmanager {
             rules: silenceRules, now: now.wall, newID: UUIDText.make(using: &randomSource))
     }
 
-    /// Why a client may not store a valid silence; nil: it may.
-    /// - Parameter id: That of the silence which it changes; empty: none.
+    /// Returns why a client may not store a valid silence, or nil if it may.
+    /// - Parameter id: The id of the silence to change, or empty for a new silence.
     private func refusal(of silence: Silence, replacing id: String, _ permission: SilencePermission) -> Reply?
     {
         let ofOld = tables.silences[id].flatMap {
@@ -73,13 +73,14 @@ extension Alertmanager {
         return text.map { .refused($0) }
     }
 
-    /// Returns: the silence as it is stored; nil: it was refused.
+    /// Applies a decision. Returns the silence as it is stored, or nil if it was rejected.
     private mutating func store(_ decision: SilenceUpdate.Decision, by actor: SilenceEvent.Actor) -> Silence?
     {
         switch decision {
         case .refused: return nil
         case .update(var silence):
-            // An acknowledgement that takes in more alerts begins anew, so that this is announced.
+            // An acknowledgement that is extended to more alerts gets a new start, so that it is announced
+            // again.
             if let known = tables.silences[silence.id], silence.acknowledgesMore(than: known) {
                 silence.startsAt = now.wall
             }
@@ -108,8 +109,8 @@ extension Alertmanager {
     /// If the clock stepped back, a change must still count as later than the previous one.
     func orderAfterKnown(_ silence: inout Silence) {
         guard let known = tables.silences[silence.id], known.updatedAt >= silence.updatedAt else { return }
-        // Peers with different versions of the same time would each keep their own. So the step differs from
-        // node to node, and is longer than those of `OnCallAction.amend`.
+        // Alertmanager peers with different versions of the same `updatedAt` would each keep their own. So
+        // the step differs from node to node, and is longer than the steps of `OnCallAction.amend`.
         let step = cluster == nil ? 1 : 1000 + Int64(now.wall.nanoseconds) % 499_979
         silence.updatedAt = known.updatedAt + GoDuration(nanoseconds: step)
     }
@@ -169,7 +170,7 @@ extension Alertmanager {
 }
 
 extension Reply {
-    /// The refusal of a silence while the journal cannot write.
+    /// The response to a silence while the journal cannot write.
     static func notWritable(_ failure: String) -> Reply {
         .unavailable("the journal cannot be written now, so that a silence would not be kept: \(failure)")
     }

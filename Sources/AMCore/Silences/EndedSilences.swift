@@ -1,12 +1,13 @@
 internal import AMText
 
-/// Chooses the ended silences that an alert still lists. They only tell when it was last muted, when it was last
-/// held, when it was last escalated, and whether it began after an acknowledgement. For each of the four the latest
-/// end is enough.
+/// Chooses the ended silences that stay in `Alert.silences`. They are only needed to know when the alert was
+/// last muted, last acknowledged and last escalated, and whether it began after an acknowledgement. For each
+/// of these four, the silence that ended last is enough.
 struct EndedSilences {
     private struct Meaning: Equatable {
         var effect: Silence.Effect
-        /// The end of an acknowledgement that the alert was escalated out of does not free it.
+        /// Whether the alert was escalated despite this acknowledgement. If so, its end does not release the
+        /// alert.
         var isEscalated: Bool
     }
 

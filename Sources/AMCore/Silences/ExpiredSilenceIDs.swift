@@ -1,7 +1,8 @@
 internal import AMText
 
-/// What a node of a cluster keeps of silences that were changed after their start, once their retention is over:
-/// the id and the time of the change. A peer that was away all that time may have a version that is still active.
+/// Tombstones: the id and last change of silences that were changed after their start and whose retention is
+/// over. A cluster node keeps them because a peer that was down all that time may have a version that is
+/// still active.
 struct ExpiredSilenceIDs: Sendable {
     private var times: [String: (endsAt: Timestamp, updatedAt: Timestamp)] = [:]
 
@@ -16,7 +17,8 @@ struct ExpiredSilenceIDs: Sendable {
 
     func lastChange(_ id: String) -> Timestamp? { times[id]?.updatedAt }
 
-    /// Takes a silence whose retention is over. Returns: its row; nil: no version of it can be active.
+    /// Adds a silence whose retention is over.
+    /// - Returns: Its journal row, or nil if no version of it can be active, so that it needs no tombstone.
     mutating func add(_ silence: Silence) -> Silence? {
         guard silence.updatedAt >= silence.endsAt || silence.updatedAt > silence.startsAt || silence.isIDOnly
         else { return nil }
@@ -26,7 +28,8 @@ struct ExpiredSilenceIDs: Sendable {
 
     mutating func remove(_ id: String) { times[id] = nil }
 
-    /// Forgets those that ended up to a time, and the oldest ones beyond a number. Returns: their ids.
+    /// Removes the tombstones that ended up to `oldest`, and the oldest ones beyond `most`. Returns their
+    /// ids.
     mutating func collect(endedUpTo oldest: Timestamp, most: Int) -> [String] {
         // any order, it is sorted right here
         let all = times.sorted { a, b in

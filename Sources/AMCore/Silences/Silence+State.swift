@@ -1,7 +1,7 @@
 package import AMText
 
 extension Silence {
-    /// The state of the silence at a time. Its start belongs to it, and its end does not.
+    /// The state of the silence at a time. `startsAt` is inclusive and `endsAt` is exclusive.
     /// Source: silence/silence.go getState.
     package func state(at moment: Timestamp) -> SilenceState {
         if moment < startsAt { return .pending }

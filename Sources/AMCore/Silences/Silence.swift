@@ -95,7 +95,7 @@ package struct SilenceDraft: Sendable {
             self.op = op
         }
     }
-    /// The id of the silence to change; empty: a new one.
+    /// The id of the silence to change, or empty for a new silence.
     package var id: String
     /// The one matcher set, in posted order.
     package var matchers: [DraftMatcher]
@@ -105,14 +105,14 @@ package struct SilenceDraft: Sendable {
     package var createdBy: String
     package var comment: String
     package var annotations: LabelSet
-    /// Whether the client said nothing of annotations. The silence that it changes then keeps those that have
-    /// a meaning for the server.
+    /// Whether the request omitted the annotations. The changed silence then keeps the annotations that the
+    /// server interprets.
     package var keepsAnnotations: Bool = false
-    /// The other silences of an acknowledgement that is too long for one. All are stored, or none.
+    /// The other silences of an acknowledgement that is too large for one silence. All are stored, or none.
     package var furtherParts: [SilenceDraft] = []
-    /// A warning for the client and for the log; nil: none.
+    /// A warning for the client and for the log, if any.
     package var warning: String?
-    /// The user of the request, for the history; nil: it has none.
+    /// The user of the request, if any, for the history.
     package var user: String?
     package var permission = SilencePermission.standard
     package init(

@@ -2,7 +2,7 @@ import AMText
 
 /// Finds silences whose matchers exclude each other, so that they match no alert.
 package enum SilenceContradiction {
-    /// The maximum number of matchers, and the size of their values together. Unit of the second: bytes.
+    /// The maximum number of matchers to check, and the maximum total size of their values in bytes.
     private static let limits = (matchers: 64, bytes: 4_096)
 
     /// Whether matchers can exclude each other at all. Most lists have one matcher for each label and need no
@@ -16,7 +16,7 @@ package enum SilenceContradiction {
         Set(matchers.map(\.name)).count < matchers.count || matchers.contains { $0.op == .notRegexp }
     }
 
-    /// A warning for the creator of a silence with these matchers; nil: an alert may match.
+    /// A warning for the creator of a silence with these matchers, or nil if an alert may match.
     package static func warning(about matchers: [Matcher]) -> String? {
         guard isPossible(matchers), matchers.count <= limits.matchers,
             matchers.reduce(0, { $0 + $1.value.utf8.count }) <= limits.bytes
@@ -45,8 +45,8 @@ package enum SilenceContradiction {
 }
 
 extension SilenceDraft {
-    /// The warning for the client if the matchers exclude each other. nil: there is none, or a matcher is
-    /// invalid, which is an error of its own.
+    /// The warning for the client if the matchers exclude each other. Nil if they do not, or if a matcher is
+    /// invalid, which is reported separately.
     package var contradiction: String? {
         guard SilenceContradiction.isPossible(matchers.map { ($0.name, $0.op) }) else { return nil }
         var compiled: [Matcher] = []

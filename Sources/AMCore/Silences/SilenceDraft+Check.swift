@@ -1,7 +1,8 @@
 package import AMText
 
 extension SilenceDraft {
-    /// The error of the API's own checks, which come before those of the silence; nil: none.
+    /// Returns the error of the API's own checks, which run before the silence is validated, or nil if they
+    /// pass.
     /// Source: api/v2/api.go postSilencesHandler.
     package func requestError(now: Timestamp) -> String? {
         // An acknowledgement begins at once.
@@ -13,7 +14,8 @@ extension SilenceDraft {
     }
 
     /// Compiles and checks the draft.
-    /// Returns: its matcher set, in posted order. Throws: the error of the first rule that fails.
+    /// - Returns: Its matcher set, in posted order.
+    /// - Throws: The error of the first rule that fails.
     /// Source: silence/silence.go validateSilence.
     package func checked(_ dialect: MatcherDialect) throws(SilenceError) -> [SilenceMatcher] {
         if matchers.isEmpty { throw Self.invalid("matcher set 0 is empty") }
@@ -21,7 +23,7 @@ extension SilenceDraft {
         var excludesEmptyValue = false
         for (i, matcher) in matchers.enumerated() {
             var place: String { "invalid label matcher \(i) in set 0: " }
-            // Alertmanager also refuses values here that are not valid UTF-8. A Swift `String` always is.
+            // Alertmanager also rejects values here that are not valid UTF-8. A Swift `String` always is.
             guard dialect.isValidLabelName(matcher.name) else {
                 throw Self.invalid(place + "invalid label name " + Quote.quote(matcher.name))
             }
@@ -51,7 +53,7 @@ extension SilenceDraft {
 extension SilenceDraft.DraftMatcher {
     /// The pattern must also be valid without its anchors, and an error shows it as the user wrote it.
     fileprivate func compiled() throws(RegexpError) -> Matcher {
-        // Anchors can only make a pattern valid that closes their group.
+        // Only a pattern with ")", such as `a)(b`, can be invalid alone but valid inside the anchoring group.
         let mayCloseGroup = (op == .regexp || op == .notRegexp) && value.utf8.contains(UInt8(ascii: ")"))
         if !mayCloseGroup, let matcher = try? Matcher(name: name, op: op, value: value) { return matcher }
         _ = try Regexp(value)

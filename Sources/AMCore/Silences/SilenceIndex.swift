@@ -4,7 +4,7 @@ internal import AMText
 ///
 /// Each matcher set is indexed by one matcher that cannot match a missing label, its anchor. An equality (or
 /// an alternation of literals) is indexed by its label, any other regular expression by its name and a
-/// literal text that a value must have. For a label that several alerts have, the results of these
+/// substring that a value must contain. For a label that several alerts have, the results of these
 /// expressions are cached, so that they do not run for each alert.
 struct SilenceIndex {
     /// One matcher set of one silence.
@@ -16,7 +16,7 @@ struct SilenceIndex {
     /// The regular expressions of one label name.
     private struct Patterns {
         var byText = PatternTable<(anchored: Anchored, matcher: Matcher)>()
-        /// `skippedEnd` is the latest end among the silences that were left out untried.
+        /// `skippedEnd` is the latest `endsAt` among the silences that were skipped.
         var cached: [LabelID: (accepted: [Anchored], skippedEnd: Timestamp)] = [:]
         var generation = 0
 
@@ -31,7 +31,7 @@ struct SilenceIndex {
             for label in accepted { cached[label]?.accepted.append(anchored) }
         }
 
-        /// Appends the sets whose anchor requires a text that a label's value has.
+        /// Appends the sets whose anchor requires a substring that the label's value contains.
         func appendByText(_ label: LabelID, _ texts: LabelTexts, to found: inout [Anchored]) {
             texts.withValue(label) { byText.visit(candidatesFor: $0) { found.append($0.anchored) } }
         }
@@ -43,7 +43,7 @@ struct SilenceIndex {
         ) {
             let texts = table.texts
             guard !texts.entries[Int(label)].slots.isEmpty else {
-                // Many labels never have a second alert.
+                // Do not cache for a label's first alert: many labels never get a second one.
                 return appendByText(label, texts, to: &found)
             }
             if generation != table.generation || cached.count >= SilenceIndex.cacheLimit {
@@ -55,7 +55,8 @@ struct SilenceIndex {
                 skipped.latestEnd = max(skipped.latestEnd, known.skippedEnd)
                 return found += known.accepted
             }
-            // An older alert needs what was left out. This time nothing is, so that there is no third time.
+            // If the cached result skipped silences that this older alert needs, skip none now, so that the
+            // new result suits every alert.
             var leftOut = SkippedSilences(endedUpTo: known == nil ? skipped.endedUpTo : .zero)
             var accepted: [Anchored] = []
             texts.withValue(label) { value in
@@ -69,7 +70,7 @@ struct SilenceIndex {
             found += accepted
         }
     }
-    /// A label, or a required text of a pattern, under which a set could be indexed.
+    /// A key under which a set could be indexed: a label, or a substring that a pattern requires.
     private struct Place {
         enum Kind {
             case value(String)
@@ -77,7 +78,7 @@ struct SilenceIndex {
         }
 
         let kind: Kind
-        /// Of name, text and kind. A collision could only lead to a worse anchor.
+        /// A hash of the name, the string and the kind. A collision could only lead to a worse anchor.
         let hash: UInt64
 
         init(name: String, _ kind: Kind) {
@@ -92,7 +93,8 @@ struct SilenceIndex {
             (self.kind, hash) = (kind, digest.value)
         }
 
-        /// A pattern costs more than a lookup by label, and many values have a short text.
+        /// The relative cost. A pattern costs more than a lookup by label, and a very short substring occurs
+        /// in many values.
         var weight: Int {
             guard case .pattern(let text) = kind else { return 1 }
             return text.isPrefix || text.bytes.count > 1 ? 2 : 20
@@ -109,9 +111,10 @@ struct SilenceIndex {
     private var byName: [UInt32: Patterns] = [:]
     private var anywhere: [Anchored] = []
     private var anchors: [Anchored: (anchor: Anchor, places: [UInt64])] = [:]
-    /// How many sets could be indexed under each place.
+    /// How many sets could be indexed under each key.
     private var crowds: [UInt64: Int] = [:]
-    /// By name: whether an anchor has ever had its number. Most labels of an alert then need no lookup.
+    /// By name number: whether an anchor has ever used that name. This saves the lookup for most labels of an
+    /// alert.
     private var anchorNames: [Bool] = []
 
     /// The maximum number of cached labels of one name.
@@ -221,8 +224,8 @@ struct SilenceIndex {
         return found
     }
 
-    /// The same for a reader that cannot fill the cache. In no particular order, and with more that do not
-    /// match.
+    /// Like `candidates`, for a reader that cannot fill the cache. The result is unsorted and has more false
+    /// positives.
     func uncachedCandidates(_ run: LabelRun, _ texts: LabelTexts) -> [Anchored] {
         var found = anywhere
         for element in run {
@@ -233,15 +236,16 @@ struct SilenceIndex {
         return found
     }
 
-    /// The ways to index a set with this matcher as its anchor, each a list of places.
+    /// The ways to index a set with this matcher as its anchor, each a list of keys.
     private static func choices(of matcher: Matcher) -> [[Place]] {
         guard matcher.op == .equal || matcher.op == .regexp, !matcher.matches("") else { return [] }
         if let values = matcher.listedValues { return [values.map { Place(name: matcher.name, .value($0)) }] }
         return matcher.requiredTexts.map { [Place(name: matcher.name, .pattern($0))] }
     }
 
-    /// The best anchor of a set; nil: it has none. Often many silences share one label, which many alerts
-    /// have too, and differ in another. The set is counted at all places where it could be indexed.
+    /// The anchor of a set that the fewest other sets share, or nil if it has none. Often many silences share
+    /// one label, which many alerts have too, and differ in another. Also counts the set in `crowds` under
+    /// all its possible keys.
     private mutating func leastCrowded(of set: [SilenceMatcher], counted: inout [UInt64])
         -> (matcher: Matcher, places: [Place])?
     {

@@ -14,16 +14,18 @@ package enum SilenceMerge {
         case added
     }
 
-    /// Compares a record with the last change of the known silence with its id (nil: the id is not known).
-    /// This rule is not for loading files: there a record past its expiry is kept until the next collection.
+    /// Compares a record with `knownSince`, the last change of the known silence with its id (nil if the id
+    /// is unknown). Loading files does not use this rule: there a record past its expiry is kept until the
+    /// next collection.
     package static func decide(_ record: SilenceRecord, knownSince: Timestamp?, now: Timestamp) -> Decision {
         if record.expiresAt < now { return .expired }
         guard let knownSince else { return .added }
         return knownSince < record.updatedAt ? .newer : .known
     }
 
-    /// Whether a record replaces a version that was made at the same time. Alertmanager keeps the one that it got
-    /// first, so its nodes may differ for good. A version that has lost annotations on its way does not win.
+    /// Whether a record replaces a version with the same `updatedAt`. Alertmanager keeps the one that it got
+    /// first, so its nodes may differ permanently. A version that has lost annotations on its way does not
+    /// win.
     static func winsTie(_ record: SilenceRecord, against known: Silence) -> Bool {
         guard record.updatedAt == known.updatedAt else { return false }
         if record.annotations != known.annotations { return record.annotations > known.annotations }

@@ -2,8 +2,9 @@ internal import AMText
 
 /// Which silences a client may create, change and expire.
 package struct SilencePermission: Sendable, Equatable {
-    /// A silence lies within a scope if it pins each label of the scope's matchers, to values that they
-    /// accept, or has these very matchers. Every silence lies within a scope without matchers.
+    /// A silence lies within a scope if, for each of the scope's matchers, it restricts that label to values
+    /// that the matcher accepts (see `Silence.pins`), or has the identical matcher. Every silence lies within
+    /// an empty scope.
     package typealias Scope = [Matcher]
 
     /// A silence must lie within one of these.
@@ -20,7 +21,7 @@ package struct SilencePermission: Sendable, Equatable {
         self.bypassScopes = bypassScopes
     }
 
-    /// Why the client may not touch a silence; nil: it may.
+    /// Returns why the client may not modify a silence, or nil if it may.
     /// - Parameter isStored: Whether the silence exists already, or is the posted one.
     package func refusal(of silence: Silence, isStored: Bool) -> String? {
         if silence.lies(within: scopes) { return nil }
@@ -30,7 +31,7 @@ package struct SilencePermission: Sendable, Equatable {
             + " pin these labels to such values, with = or with =~ and a list such as a|b"
     }
 
-    /// The same for any silence, overrides included.
+    /// Like `refusal(of:isStored:)`, but also handles silences that are overrides.
     package func refusal(of silence: Silence, isStored: Bool, _ settings: Settings) -> String? {
         guard let candidate = Override(silence) else { return refusal(of: silence, isStored: isStored) }
         return refusal(of: candidate, isStored: isStored, settings)
@@ -78,7 +79,7 @@ extension [SilenceMatcher] {
 }
 
 extension SilenceMatcher {
-    /// The only values that it accepts; nil: they cannot be listed, or the label may be missing.
+    /// The only values that it accepts, or nil if they cannot be listed, or the label may be missing.
     fileprivate var pinnedValues: [String]? {
         guard case .matcher(let matcher) = self, op == .equal || op == .regexp,
             let values = matcher.listedValues, !values.isEmpty, !values.contains("")

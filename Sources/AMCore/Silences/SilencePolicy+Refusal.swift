@@ -1,8 +1,8 @@
 package import AMText
 
 extension SilencePolicy {
-    /// Why a silence is refused, with the key; nil: it is allowed. Acknowledgements hold only what fires
-    /// already, so only their duration is limited.
+    /// Returns why the policy rejects a silence, naming the setting, or nil if it is allowed.
+    /// Acknowledgements apply only to alerts that already fire, so only their duration is limited.
     /// - Parameter firing: Counts the firing alerts that it matches.
     package func refusal(of silence: Silence, now: Timestamp, firing: () -> Int) -> String? {
         func broken(_ key: String, _ problem: String) -> String { "silence_policy.\(key): \(problem)" }

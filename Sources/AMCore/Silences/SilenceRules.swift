@@ -4,9 +4,9 @@ package import AMText
 package struct SilenceRules: Sendable {
     /// Decides which label names are valid.
     package var dialect: MatcherDialect
-    /// The maximum number of silences, expired ones included; 0: no limit.
+    /// The maximum number of silences, expired ones included. 0 means no limit.
     package var maxCount: Int
-    /// The maximum size of one silence. Unit: bytes as in `ClusterCodec.size(of:)`; 0: no limit.
+    /// The maximum size of one silence in bytes, as `ClusterCodec.size(of:)` counts them. 0 means no limit.
     package var maxSize: Int
     /// How long a silence is kept after its end.
     package var retention: GoDuration

@@ -1,19 +1,20 @@
 package import AMText
 
-/// The new number of each silence, by its old one; nil: the silence is gone.
+/// The new number of each silence by its old number, or nil if the silence was deleted.
 typealias SilenceRenumbering = IndexedArray<SilenceNumber, SilenceNumber?>
 
 /// All retained silences, by number in the order of creation, and by id.
 package struct SilenceTable: Sendable {
-    /// Views copy it. nil: a removed silence. When those are the majority, the others get new numbers.
+    /// Nil marks a removed silence. When most slots are nil, the silences are renumbered. Views copy this
+    /// table.
     package private(set) var slots: Chunked<SilenceNumber, Silence?> = Chunked()
     private var numbers: [String: SilenceNumber] = [:]
     private var index = SilenceIndex()
     var expiredIDs = ExpiredSilenceIDs()
 
-    /// Silences that end no later than this count as ended in the lists of alerts.
+    /// Silences that end no later than this are treated as ended in `Alert.silences`.
     private(set) var endedUpTo = Timestamp.zero
-    /// The earliest end that the lists of alerts do not reflect yet.
+    /// The earliest `endsAt` that `Alert.silences` does not reflect yet.
     private var nextEnd: Timestamp?
 
     /// How many silences were matched with alerts so far.
@@ -36,7 +37,7 @@ package struct SilenceTable: Sendable {
         numbers.values.sorted().compactMap { slots[$0] }
     }
 
-    /// When a silence was last changed, even if only its id is kept; nil: the id is not known.
+    /// When a silence was last changed, even if only its id is kept, or nil if the id is not known.
     package func lastChange(_ id: String) -> Timestamp? { self[id]?.updatedAt ?? expiredIDs.lastChange(id) }
 
     /// Whether a silence is expired and its retention is over, so that the API must not show it.
@@ -47,7 +48,7 @@ package struct SilenceTable: Sendable {
     package subscript(_ id: String) -> Silence? { numbers[id].flatMap { slots[$0] } }
     package func number(_ id: String) -> SilenceNumber? { numbers[id] }
 
-    /// Adds a silence with a new id. Returns: its number.
+    /// Adds a silence with a new id. Returns its number.
     package mutating func insert(_ silence: Silence, _ labels: inout LabelTable) -> SilenceNumber {
         precondition(numbers[silence.id] == nil, "a silence was added twice")
         expiredIDs.remove(silence.id)
@@ -60,7 +61,7 @@ package struct SilenceTable: Sendable {
     }
 
     /// Replaces a silence by one with the same id.
-    /// Returns: its number and the version before, if other alerts than before may have to list it.
+    /// - Returns: Its number and the previous version if `Alert.silences` may need an update, otherwise nil.
     package mutating func replace(_ silence: Silence, _ labels: inout LabelTable) -> (SilenceNumber, Silence)?
     {
         guard let number = numbers[silence.id], let known = slots[number] else {
@@ -69,7 +70,7 @@ package struct SilenceTable: Sendable {
         slots[number] = silence
         awaitEnd(silence.endsAt)
         if known.endsAt <= endedUpTo { index.clearCache() }
-        // AMServer nodes never change its matchers; others might.
+        // AMServer nodes never change a silence's matchers, but other implementations might.
         let isSame = known.matcherSets.elementsEqual(silence.matcherSets) { a, b in
             a.elementsEqual(b) { $0.isSame(as: $1) }
         }
@@ -84,7 +85,7 @@ package struct SilenceTable: Sendable {
 
     /// Deletes silences that are past their expiry or their retention. Silences that have only ended stay in
     /// the index, because they become active again if the clock steps back.
-    /// Returns: the deleted ones and, if there are any, the new number for each old one.
+    /// - Returns: The deleted ones and, if there are any, the new number for each old one.
     mutating func collect(
         now: Timestamp, retention: GoDuration, _ labels: inout LabelTable
     ) -> (deleted: [Silence], numbers: SilenceRenumbering?) {
@@ -104,7 +105,7 @@ package struct SilenceTable: Sendable {
     }
 
     /// Closes the gaps between the silences, which keep their order.
-    /// Returns: the new number for each old one.
+    /// - Returns: The new number for each old one.
     private mutating func renumber(_ labels: inout LabelTable) -> SilenceRenumbering {
         let before = slots
         var outdated = index
@@ -124,7 +125,8 @@ package struct SilenceTable: Sendable {
 
 /// The silences that an alert lists: `Alert.silences`.
 extension SilenceTable {
-    /// The list of a new alert, and the latest end among the silences that were skipped.
+    /// Returns `Alert.silences` for a new alert, and the latest `endsAt` among the silences that were
+    /// skipped.
     /// - Parameter since: Ordinary silences that were over by then are skipped.
     mutating func matching(
         _ run: LabelRun, _ fingerprint: Fingerprint, _ times: AlertTimes, since: Timestamp,
@@ -135,7 +137,7 @@ extension SilenceTable {
         var skipped = SkippedSilences(endedUpTo: min(since, endedUpTo))
         let candidates = index.candidates(run, labels, of: slots, &skipped)
         var ended = EndedSilences(of: fingerprint, times)
-        // The newest come first: once one that has ended matches, the older ones are seldom tried.
+        // Newest first: once an ended silence matches, older ended ones rarely need to be tried.
         for candidate in candidates.reversed() where found.last != candidate.number {
             let number = candidate.number
             let hasEnded = slots[taken: number].endsAt <= endedUpTo
@@ -157,8 +159,8 @@ extension SilenceTable {
         return (found, skipped.latestEnd)
     }
 
-    /// Whether a silence muted or held an alert at a past time. Its list does not tell: of the silences that have
-    /// ended it has only the last, which may hide an earlier one.
+    /// Whether a silence muted or acknowledged an alert at a past time. `Alert.silences` is not enough for
+    /// this, because it keeps only the latest of the ended silences.
     func covered(_ alert: Alert, at moment: Timestamp, _ texts: LabelTexts) -> Bool {
         guard !alert.silences.isEmpty else { return false }
         return index.uncachedCandidates(alert.labels, texts).contains { candidate in
@@ -169,7 +171,8 @@ extension SilenceTable {
         }
     }
 
-    /// A list without the ended silences that mean nothing for its alert; nil: it has none.
+    /// Returns `list` without the ended silences that its alert no longer needs, or nil if there are none to
+    /// remove.
     func shortened(_ list: ContiguousArray<SilenceNumber>, of fingerprint: Fingerprint, _ times: AlertTimes)
         -> ContiguousArray<
             SilenceNumber
@@ -203,7 +206,7 @@ extension SilenceTable {
         }
     }
 
-    /// Call when the clock was set back. Returns: the silences that counted as ended and no longer do.
+    /// Call when the clock was set back. Returns the silences that were treated as ended and no longer are.
     mutating func unmarkEnded(from moment: Timestamp) -> [(number: SilenceNumber, silence: Silence)] {
         var running: [(number: SilenceNumber, silence: Silence)] = []
         for number in slots.indices {

@@ -24,8 +24,8 @@ package enum SilenceUpdate {
         }
     }
 
-    /// Decides whether a draft creates or changes a silence, or is refused.
-    /// - Parameter newID: the id of a new silence; a UUID v4 as text.
+    /// Decides whether a draft creates or changes a silence, or is rejected.
+    /// - Parameter newID: The id of a new silence; a UUID v4 as text.
     package static func decide(
         _ draft: SilenceDraft, known: Known, rules: SilenceRules, now: Timestamp, newID: String
     ) -> Decision {

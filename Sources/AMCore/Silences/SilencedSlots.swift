@@ -47,7 +47,7 @@ enum SilencedSlots {
     ) -> [AlertSlot] {
         var best: [LabelID]?
         var bestSize = Int.max
-        // Equalities come first: one with few alerts spares the search through all values of a name.
+        // Try equalities first: one with few alerts avoids scanning all values of a name.
         let positive = matchers.filter { $0.op == .equal } + matchers.filter { $0.op == .regexp }
         for matcher in positive where !matcher.matches("") {
             guard let name = labels.nameID(matcher.name) else { return [] }

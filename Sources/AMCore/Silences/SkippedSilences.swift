@@ -1,11 +1,11 @@
 internal import AMText
 
-/// The ordinary silences that were over before a new alert began, and whose patterns are not run for it.
-/// Acknowledgements are never skipped: one that is over tells that its alert has come back.
+/// The ordinary silences that ended before a new alert began, and whose patterns are not evaluated for it.
+/// Acknowledgements are never skipped, because an ended one shows that its alert has come back.
 struct SkippedSilences {
-    /// Those that ended up to this time are skipped.
+    /// Silences that ended up to this time are skipped.
     let endedUpTo: Timestamp
-    /// The latest end among those that were skipped so far; zero: there were none.
+    /// The latest `endsAt` among the silences skipped so far, or zero if there were none.
     var latestEnd = Timestamp.zero
 
     mutating func skips(_ silence: Silence) -> Bool {

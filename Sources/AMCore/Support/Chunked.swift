@@ -22,12 +22,12 @@ package struct Chunked<Index: TableIndex, Element: Sendable>: Sendable {
     /// The element of a slot below `endIndex`.
     @inlinable
     package subscript(_ index: Index) -> Element {
-        // In place: a getter would count a reference to the chunk, and to each array of the element.
+        // Accessed in place: a getter would retain the chunk, and each array in the element.
         @inline(always) unsafeAddress { address(of: index) }
         _modify { yield &chunks[index.ordinal >> 6][index.ordinal & 63] }
     }
 
-    /// Valid until the next change. It does not touch the memory of the chunk.
+    /// The address of an element, valid until the next change. This does not read the chunk's memory.
     @inlinable @inline(always)
     func address(of index: Index) -> UnsafePointer<Element> {
         let ordinal = index.ordinal
@@ -61,9 +61,10 @@ package struct Chunked<Index: TableIndex, Element: Sendable>: Sendable {
 }
 
 extension Chunked {
-    /// The element of a slot. Fault: if the slot is free.
+    /// The element of an occupied slot.
+    /// - Precondition: The slot is not free.
     package subscript<Wrapped>(taken index: Index) -> Wrapped where Element == Wrapped? {
-        // In place, too. An optional begins with its value.
+        // Also accessed in place. An optional's payload is at offset 0.
         @inline(always) unsafeAddress {
             let element = address(of: index)
             precondition(element.pointee != nil, "a slot is free")

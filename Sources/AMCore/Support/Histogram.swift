@@ -5,7 +5,8 @@ package struct Histogram: Sendable, Equatable {
     /// Observations per bucket, not cumulative; the last one is +Inf. One more than `bounds`.
     package private(set) var counts: [UInt64]
     package private(set) var sum = 0.0
-    /// The same observations in the buckets of a native histogram; nil: the histogram is only a classic one.
+    /// The same observations in the buckets of a native histogram, or nil if the histogram is only a classic
+    /// one.
     package private(set) var native: NativeBuckets?
 
     package init(bounds: [Double], isNative: Bool = false) {

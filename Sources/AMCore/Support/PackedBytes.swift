@@ -1,12 +1,12 @@
 /// Immutable bytes that may share their allocation with others.
 ///
-/// New bytes have a block of their own. Later a `Packer` copies those of a whole chunk of a table into one
-/// block, an arena, which saves about 50 bytes for each. A block is never written again, so any thread may
-/// read it, and it is freed with the last table, view or flush that refers to it.
+/// New bytes have a block of their own. Later a `Packer` copies the bytes of a whole chunk of a table into
+/// one block, an arena, which saves about 50 bytes per element. A block is never written again, so any thread
+/// may read it, and it is freed with the last table, view or flush that refers to it.
 struct PackedBytes: Sendable {
     private let block: [UInt8]
     fileprivate var start: UInt16 = 0
-    /// `.max`: the whole block, which may be longer.
+    /// `.max` stands for the whole block, which may be longer than that.
     fileprivate var length: UInt16
 
     init(_ bytes: [UInt8] = []) {
@@ -16,7 +16,7 @@ struct PackedBytes: Sendable {
 
     var count: Int { length == .max ? block.count : Int(length) }
 
-    /// Calls `body` with the bytes, which it must not keep.
+    /// Calls `body` with the bytes. The buffer must not escape `body`.
     @inline(always)
     func read<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         withExtendedLifetime(block) { body(unretained) }
@@ -60,13 +60,14 @@ extension Optional: Packable where Wrapped: Packable {
     }
 }
 
-/// Keeps the bytes of each chunk of a table in one block. It makes the block anew after half as many changes
-/// as the chunk has elements. That drops the bytes of removed elements, at a constant cost for each change.
+/// Keeps the bytes of each chunk of a table in one block. It rebuilds the block after half as many changes as
+/// the chunk has elements. That drops the bytes of removed elements, at a constant amortized cost per change.
 struct Packer<Index: TableIndex, Element: Packable>: Sendable {
     /// By chunk: changes since it was packed.
     private var changes: [Int] = []
 
-    /// Longer bytes keep their own block, so that positions fit into 16 bits. Unit: bytes.
+    /// The maximum length in bytes of a packed element, so that offsets fit into 16 bits. Longer elements
+    /// keep their own block.
     private static var longest: Int { Int(UInt16.max) / Chunked<Index, Element>.chunk }
 
     /// Call after an element was added or removed, or got other bytes.

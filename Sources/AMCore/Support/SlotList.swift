@@ -4,7 +4,7 @@ package struct SlotList<Element: CompactIndex>: Sendable, Hashable, RandomAccess
     ExpressibleByArrayLiteral
 {
     private var rest: ContiguousArray<Element> = []
-    /// `.vacant`: the list is empty.
+    /// `.vacant` if the list is empty.
     private var first = Element.vacant
 
     private var isTaken: Bool { first != .vacant }

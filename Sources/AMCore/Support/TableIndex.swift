@@ -1,6 +1,6 @@
 // Alerts, groups and silences each have an index type of their own, so that none can be passed for another.
 
-/// The place of an alert in `AlertTable`, and its key in the journal. A later alert may get the same one.
+/// The index of an alert in `AlertTable`, and its key in the journal. It may be reused for a later alert.
 @usableFromInline
 package struct AlertSlot: CompactIndex {
     @usableFromInline package let rawValue: UInt32
@@ -8,8 +8,7 @@ package struct AlertSlot: CompactIndex {
     @inlinable package init(rawValue: UInt32) { self.rawValue = rawValue }
 }
 
-/// The place of a group in `GroupTable`. A later group may get the same one, but never the same
-/// `Group.number`.
+/// The index of a group in `GroupTable`. It may be reused for a later group, unlike `Group.number`.
 @usableFromInline
 package struct GroupIndex: CompactIndex {
     @usableFromInline package let rawValue: UInt32
@@ -17,7 +16,8 @@ package struct GroupIndex: CompactIndex {
     @inlinable package init(rawValue: UInt32) { self.rawValue = rawValue }
 }
 
-/// The place of a silence in `SilenceTable`, in the order of arrival. It can change when silences are collected.
+/// The index of a silence in `SilenceTable`, in the order of arrival. It can change when silences are
+/// collected.
 @usableFromInline
 package struct SilenceNumber: CompactIndex {
     @usableFromInline package let rawValue: UInt32
@@ -50,7 +50,7 @@ package protocol CompactIndex: TableIndex, Hashable, BitwiseCopyable, CustomStri
 }
 
 extension CompactIndex {
-    /// Marks an empty place in a container, where an optional would need a fifth byte.
+    /// Marks an empty position in a container, where an optional would need a fifth byte.
     @inlinable static var vacant: Self { Self(rawValue: .max) }
 
     @inlinable package init(ordinal: Int) { self.init(rawValue: UInt32(ordinal)) }

@@ -8,7 +8,7 @@ package struct TimeOrderedQueue<Time: Comparable, Element> {
 
     @inlinable package init() {}
 
-    /// The earliest time; nil: it is empty.
+    /// The earliest time, or nil if it is empty.
     @inlinable package var firstTime: Time? { heap.isEmpty ? nil : heap[0].at }
     @inlinable package var count: Int { heap.count }
 
@@ -30,7 +30,7 @@ package struct TimeOrderedQueue<Time: Comparable, Element> {
         return (time, heap.removeLast().element)
     }
 
-    /// The others keep their order.
+    /// Removes the elements that `isRemoved` accepts; the others keep their order.
     mutating func removeAll(where isRemoved: (Element) -> Bool) {
         heap.removeAll { isRemoved($0.element) }
         for parent in stride(from: heap.count / 2 - 1, through: 0, by: -1) { sink(from: parent) }

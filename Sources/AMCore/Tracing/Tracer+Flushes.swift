@@ -38,7 +38,7 @@ extension Tracer {
         finish(trace.flush, at: now)
     }
 
-    /// Begins the span of a stage; nil: the flush is not sampled.
+    /// Begins the span of a stage. Returns nil if the flush is not sampled.
     private mutating func stageSpan(_ name: String, _ flush: Flush, alerts: Int, at now: Timestamp)
         -> TraceSpan?
     {
@@ -123,7 +123,8 @@ extension Tracer {
         finish(stage, at: now)
     }
 
-    /// The span around all attempts of a delivery; the first attempt begins it. nil: tracing is off.
+    /// Returns the context of the span around all attempts of a delivery, or nil if tracing is off. The first
+    /// attempt begins that span.
     mutating func attemptBegan(_ notification: Notification, _ flush: Flush, _ i: Int, at now: Timestamp)
         -> TraceContext?
     {

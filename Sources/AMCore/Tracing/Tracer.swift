@@ -1,10 +1,10 @@
 internal import AMText
 
-/// Describes posts and flushes as spans, with Alertmanager's names and attributes. It reads the tables and
-/// has a random generator of its own, so tracing changes no decision. A turn happens at one point in time, so
-/// a span that begins and ends within it has no length.
+/// Describes posted alerts and flushes as spans, with Alertmanager's names and attributes. It only reads the
+/// tables and has its own random generator, so tracing changes no decision. A turn happens at one point in
+/// time, so a span that begins and ends within it has zero duration.
 struct Tracer: Sendable {
-    /// The limit on how many alerts of one post or stage get spans of their own.
+    /// The maximum number of alerts per request or stage that get their own spans.
     let alertLimit: Int
     var randomSource: SeededRandom
     /// By group: the open spans of its flush, while tracing is on.

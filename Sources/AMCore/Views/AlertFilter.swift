@@ -70,7 +70,7 @@ package struct AlertFilter {
         return !isImpossible
     }
 
-    /// Slots that include all matching alerts; nil: all slots must be tested.
+    /// Slots that include all matching alerts, or nil if all slots must be tested.
     /// In no particular order; may contain duplicates, free slots, and alerts that do not match.
     package mutating func candidates() -> [AlertSlot]? {
         if isImpossible { return [] }

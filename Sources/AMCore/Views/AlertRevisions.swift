@@ -25,7 +25,7 @@ package struct AlertRevisions: Sendable {
     /// The earliest revision since which all changes are known.
     private var oldest: UInt64 = 0
     private var generation: Int?
-    /// By slot; nil: no firing alert.
+    /// By slot. Nil if the slot has no firing alert.
     private var entries = IndexedArray<AlertSlot, Entry?>()
     /// The oldest comes first.
     private var removals: [(fingerprint: Fingerprint, revision: UInt64)] = []
@@ -68,7 +68,7 @@ package struct AlertRevisions: Sendable {
         }
     }
 
-    /// What has changed after a revision; nil: the revision is unknown or too old.
+    /// What has changed after a revision, or nil if the revision is unknown or too old.
     package func changes(since known: UInt64) -> Changes? {
         guard oldest...revision ~= known else { return nil }
         var gone = Set(removals.reversed().prefix { $0.revision > known }.map(\.fingerprint))

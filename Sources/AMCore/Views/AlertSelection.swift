@@ -63,7 +63,7 @@ struct AlertSelector {
         return !query.asksStatus || query.accepts(reader.status(of: slot))
     }
 
-    /// Slots that may match; nil: all. In ascending order, without duplicates.
+    /// The slots that may match, in ascending order without duplicates, or nil if all slots must be tested.
     mutating func candidates() -> [AlertSlot]? {
         guard let slots = filter.candidates()?.sorted() else { return nil }
         // A posting list may contain a slot twice if it was freed and used again.
@@ -88,7 +88,7 @@ extension AlertmanagerView {
         return found.slots(of: self)
     }
 
-    /// The fingerprint of an alert if its receivers match; nil: they do not.
+    /// The fingerprint of an alert, or nil if its receivers do not match.
     private func identity(_ slot: AlertSlot, _ receivers: inout ReceiverFilter) -> UInt64? {
         guard let set = alerts[slot]?.routeSet, receivers.passes(routeSet: set) else { return nil }
         return alerts[slot]?.fingerprint.rawValue

@@ -2,12 +2,12 @@ package import AMText
 
 /// The silences and the alert that suppress an alert, if any.
 package struct AlertStatus: Sendable, Equatable {
-    /// The ids of the active silences that match it, and of the acknowledgements that hold it.
-    /// In the order of creation.
+    /// The ids of the active silences that match the alert, and of the acknowledgements that apply to it, in
+    /// the order of creation.
     package var silencedBy: [String] = []
     /// The alert that inhibits it.
     package var inhibitedBy: Fingerprint?
-    /// The author of the acknowledgement that began last among those that hold it.
+    /// The author of the latest acknowledgement that applies to the alert.
     package var acknowledgedBy: String?
     /// When that acknowledgement began.
     package var acknowledgedAt = Timestamp.zero
@@ -17,7 +17,7 @@ package struct AlertStatus: Sendable, Equatable {
     /// Creates the status of an active alert.
     package init() {}
 
-    /// Whether it is held by an acknowledgement and muted by nothing else.
+    /// Whether the alert is acknowledged and muted by nothing else.
     package var isAcknowledged: Bool { acknowledgedBy != nil && !isSilenced && inhibitedBy == nil }
 
     /// Whether it is neither silenced nor inhibited.

@@ -4,14 +4,14 @@ package import AMText
 package struct SuppressionCounts: Sendable {
     package var silenced = 0
     package var inhibited = 0
-    /// Time intervals mute all their routes.
+    /// Alerts whose routes are all muted by time intervals.
     package var muted = 0
     package var active = 0
 }
 
 /// Counts and searches over the alerts of a view.
 extension AlertmanagerView {
-    /// The slot of an alert; nil: it is unknown.
+    /// The slot of an alert, or nil if it is unknown.
     package func slot(of fingerprint: Fingerprint) -> AlertSlot? {
         alerts.indices.first { alerts[$0]?.fingerprint == fingerprint }
     }
@@ -35,7 +35,7 @@ extension AlertmanagerView {
         return counts
     }
 
-    /// How many of some alerts have each label: by name, then by value.
+    /// How many of the given alerts have each label: by name, then by value.
     package func labelCounts(of slots: [AlertSlot]) -> [String: [String: Int]] {
         var byLabel: [LabelRun.Element: Int] = [:]
         for case let alert? in slots.lazy.map(shown) {
@@ -47,7 +47,7 @@ extension AlertmanagerView {
         }
     }
 
-    /// How many of some alerts go to each receiver.
+    /// How many of the given alerts go to each receiver.
     package func receiverCounts(of slots: [AlertSlot]) -> [String: Int] {
         var bySet = Array(repeating: 0, count: routeSets.lists.count)
         for case let set? in slots.lazy.map(routeSet) { bySet[Int(set)] += 1 }
@@ -71,7 +71,7 @@ extension AlertmanagerView {
         return counts
     }
 
-    /// By position of the inhibition rule: those of some alerts that it is the first to inhibit.
+    /// The inhibitions of the given alerts, by position of the first rule that inhibits each.
     package func inhibitions(
         of slots: [AlertSlot], at now: Timestamp
     ) -> [[(source: Fingerprint, target: Fingerprint)]] {

@@ -12,7 +12,7 @@ package final class AlertmanagerView: Sendable {
     /// In the order of the configuration.
     package let heartbeats: [HeartbeatWatch]
     package let inboundWarnings: InboundWarnings
-    /// Silences by number; nil: the silence was deleted.
+    /// Silences by number. Nil marks a deleted silence.
     package let silences: Chunked<SilenceNumber, Silence?>
     package let inhibition: InhibitionTable
     let hearing: Hearing
@@ -26,7 +26,7 @@ package final class AlertmanagerView: Sendable {
     /// When the configuration was loaded.
     let configuredAt: Timestamp
     package let counters: Counters
-    /// Why the journal cannot write; nil: it can.
+    /// Why the journal cannot write, or nil if it can.
     package let journalFailure: String?
     /// Whether groups are flushed, which begins after the start delay.
     package let isDispatching: Bool
@@ -34,14 +34,14 @@ package final class AlertmanagerView: Sendable {
     package let takenAt: Now
     /// The number of entries in the notification log.
     package let logEntryCount: Int
-    /// The entries of the notification log; nil: a free place.
+    /// The entries of the notification log. Nil marks a free slot.
     package let logEntries: Chunked<Int, LogEntry?>
-    /// The cluster; nil: the node runs alone.
+    /// The cluster, or nil if the node runs alone.
     package let cluster: ClusterView?
     package let hasClusterState: Bool
     /// Whether the node is in a cluster, and yet no other node gets the alerts that are posted to it.
     package let keepsAlertsToItself: Bool
-    /// nil: the node is no shadow.
+    /// Nil if the node is not a shadow.
     package let shadow: ShadowView?
 
     /// - Parameter isBare: Leaves out the alerts, groups, silences and notifications.

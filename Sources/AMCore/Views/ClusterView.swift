@@ -33,11 +33,10 @@ package struct ClusterView: Sendable {
     package var warnings: [String]
 }
 
-/// Counters of the cluster, except those of the membership.
+/// Counters of the cluster, except the membership's counters.
 package struct ClusterCounters: Sendable {
     /// Counters of messages too long for a packet: sent (once for each node), failed, dropped because too
-    /// many waited, and the time until all nodes were sent to.
-    /// Unit: seconds for the time.
+    /// many waited, and the time in seconds until all nodes were sent to.
     package struct Oversized: Sendable {
         package var sent: UInt64 = 0
         package var failed: UInt64 = 0
@@ -60,8 +59,7 @@ package struct ClusterCounters: Sendable {
     package var silencesPropagated: UInt64 = 0
     /// Received entries of the notification log that were forwarded.
     package var entriesPropagated: UInt64 = 0
-    /// Round-trip times of direct pings by peer.
-    /// Unit: seconds.
+    /// Round-trip times of direct pings by peer, in seconds.
     package var pings: [NodeName: Histogram] = [:]
     /// Messages about shared alerts that were sent to other AMServer nodes.
     package var sharedSent = Volume()

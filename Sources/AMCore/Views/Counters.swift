@@ -22,15 +22,14 @@ package struct Counters: Sendable {
         package var notifications: UInt64 = 0
         /// Notifications that failed, by reason.
         package var failed: [FailureReason: UInt64] = [:]
-        /// Calls that nobody has answered. They are not among the failed ones.
+        /// Phone calls that nobody answered. They do not count as failed.
         package var unanswered: UInt64 = 0
         /// Attempts, and those that failed.
         package var requests: UInt64 = 0
         package var requestsFailed: UInt64 = 0
-        /// Duration of each attempt.
-        /// Unit: seconds.
+        /// Duration of each attempt, in seconds.
         package var latency = Histogram(bounds: [1, 5, 10, 15, 20], isNative: true)
-        /// When an attempt last succeeded; zero: never since the start.
+        /// When an attempt last succeeded, or zero if none has since startup.
         package var lastSuccess = Timestamp.zero
 
         package init() {}
@@ -58,9 +57,9 @@ package struct Counters: Sendable {
     package var receivedFiring: UInt64 = 0
     package var receivedResolved: UInt64 = 0
     package var invalid: UInt64 = 0
-    /// Alerts refused because of the limit per `alertname`, by that name.
+    /// Alerts rejected because of the limit per `alertname`, by that name.
     package var limited: [String: UInt64] = [:]
-    /// The same for names that have no alerts any more, together.
+    /// The sum of `limited` for names that no longer have alerts.
     package var limitedEarlier: UInt64 = 0
     /// Alerts passed on, as Alertmanager's dispatcher and inhibitor would have counted them.
     package var dispatched: UInt64 = 0

@@ -10,21 +10,20 @@ package struct GroupExplanation: Sendable {
     /// The labels by which its alerts are grouped.
     package var labels: LabelSet
     package var alertCount: Int
-    /// The state of the alert at the last flush; nil: no alert was asked for.
+    /// The state of the alert at the last flush, or nil if no alert was asked for.
     package var state: GroupedAlertState?
     /// Names of the time intervals that mute the group at the time of the query.
     package var mutedBy: [String]
-    /// When the next flush is due; nil: a flush is under way.
+    /// When the next flush is due, or nil if a flush is in progress.
     package var dueAt: Timestamp?
-    /// The last notifications of the receiver's integrations.
-    /// In the receiver's order, including integrations that sent nothing yet; then those of escalation steps
-    /// and former participants.
+    /// The last notifications of the receiver's integrations, in the receiver's order, including integrations
+    /// that sent nothing yet. The notifications of escalation steps and former participants follow.
     package var lastNotifications: [LastNotification]
     /// The participant who is on call, if the receiver is an on-call one.
     package var onCall: String?
     /// From when its escalation steps are counted, or nil if no escalation is running.
     package var escalatingSince: Timestamp?
-    /// Each of their integrations is in `lastNotifications`.
+    /// The group's queued notifications. Each of their integrations is in `lastNotifications`.
     package var waiting: [WaitingNotification]
 }
 

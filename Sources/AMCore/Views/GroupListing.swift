@@ -15,14 +15,14 @@ package struct ListedGroup: Sendable {
 }
 
 extension AlertmanagerView {
-    /// The groups with alerts that match a query. The receiver of a group is that of its route.
+    /// The groups with alerts that match a query. A group's receiver is the receiver of its route.
     /// Sorted by group labels, then by receiver. Source: dispatch.go Groups.
     package func groups(_ query: AlertQuery, muted: Bool, at now: Timestamp) -> [ListedGroup] {
         var selector = AlertSelector(query, self, at: now)
         let receivers = ReceiverFilter(query.receiver, self)
         let order = AlertOrder(
             texts: labels, job: labels.find(name: "job"), instance: labels.find(name: "instance"))
-        // Alerts are read in the order of the memory, which is several times faster than group by group.
+        // Alerts are read in memory order, which is several times faster than group by group.
         var members = GroupMembers(groupCount: groups.count)
         let mutedBy = routes.entries.map { intervals(muting: $0.route, at: now) }
         func isListed(_ index: GroupIndex) -> Bool {
@@ -88,7 +88,7 @@ extension AlertmanagerView {
 
 /// Collects alerts for their groups.
 private struct GroupMembers {
-    /// By index of a group: its position in `lists`, counted from 1; 0: it has no alerts.
+    /// By index of a group: its position in `lists`, counted from 1, or 0 if it has no alerts.
     private var positions: IndexedArray<GroupIndex, UInt32>
     private var lists: [(group: GroupIndex, keys: [AlertOrder.Key])] = []
 

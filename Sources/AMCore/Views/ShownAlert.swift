@@ -1,4 +1,4 @@
-/// The parts of an alert by which readers notice its changes. Its status is computed separately.
+/// The parts of an alert that readers use to detect changes. Its status is computed separately.
 package struct ShownAlert: Sendable {
     package var fingerprint: Fingerprint
     var content: AlertContent
@@ -12,7 +12,7 @@ package struct ShownAlert: Sendable {
 }
 
 extension AlertmanagerView {
-    /// The alert in a slot; nil: the slot is free.
+    /// The alert in a slot, or nil if the slot is free.
     package func shown(_ slot: AlertSlot) -> ShownAlert? {
         guard let alert = alerts[slot] else { return nil }
         return ShownAlert(

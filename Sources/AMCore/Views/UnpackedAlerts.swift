@@ -1,9 +1,9 @@
-/// The next few alerts of a response, copied from all over the tables into one place.
+/// The next few alerts of a response, gathered from the tables into contiguous buffers.
 ///
-/// Responses visit alerts in another order than that of the memory. Unpacking several together lets their
-/// cache misses overlap, and what is unpacked can be read without counting references.
+/// Responses do not visit alerts in memory order. Unpacking several together lets their cache misses overlap,
+/// and the result can be read without reference counting.
 package struct UnpackedAlerts: ~Copyable {
-    /// All of an alert but its texts.
+    /// The fields of an alert, without its strings.
     package struct Head {
         package var slot: AlertSlot
         /// The routes that it matches, as a number of `RouteSets`.
@@ -18,25 +18,25 @@ package struct UnpackedAlerts: ~Copyable {
 
     package struct Label: BitwiseCopyable {
         package var id: LabelID
-        /// Whether the reader has its text already.
+        /// Whether the reader has already cached the label's name and value.
         package var isKnown: Bool
-        /// Whether it is likely to come again. Set only if it is not known.
+        /// Whether the label is likely to occur again. Set only if it is not known.
         package var isCommon = false
     }
 
-    /// One for each of the first slots. Never empty.
+    /// One for each unpacked alert, which are a prefix of the given slots. Never empty.
     package let heads: [Head]
     /// The labels of the first alert, then those of the second, and so on.
     package let labels: [Label]
     /// For each alert the details of `AlertBody`, then name and value of each label that is not known.
     package let texts: ByteBuilder
 
-    /// The limit on the alerts, and the bytes of texts after which no further alert is taken.
+    /// The maximum number of alerts, and the size of `texts` in bytes after which no further alert is added.
     private static var most: (alerts: Int, bytes: Int) { (32, 64 << 10) }
 
     /// - Parameter slots: Not empty, and none is free.
-    /// - Parameter known: Labels whose texts are left out. The length of this table is a power of two, and
-    ///   the low bits of a label's number give its position.
+    /// - Parameter known: Labels whose names and values are left out. The length of this table is a power of
+    ///   two, and the low bits of a label's number give its position.
     package init(_ slots: ArraySlice<AlertSlot>, of view: borrowing AlertmanagerView, known: [LabelID]) {
         let taken = slots.prefix(Self.most.alerts)
         let (alerts, table) = (view.alerts, view.labels)
@@ -67,7 +67,7 @@ package struct UnpackedAlerts: ~Copyable {
         }
     }
 
-    /// Returns: the number of alerts whose texts were appended.
+    /// Returns the number of alerts whose strings were appended.
     @inline(never)
     private static func append(
         _ contents: [AlertContent.Bytes], _ labels: UnsafeMutableBufferPointer<Label>,

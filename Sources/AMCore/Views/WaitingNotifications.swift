@@ -32,7 +32,7 @@ extension AlertmanagerView {
             .map { (kind: $0.key, count: $0.value) }.sorted { $0.kind < $1.kind }
     }
 
-    /// One text for each queue in which a notification has waited for long.
+    /// One warning for each queue in which a notification has waited longer than `longWait`.
     package func waitingWarnings(at now: Timestamp) -> [String] {
         queues.all.compactMap { queue in
             let late = queue.items.all.first {
