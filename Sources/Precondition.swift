@@ -1,5 +1,5 @@
-// Optimised code drops the sentences of Swift's own preconditions. These functions take their place in each module
-// that has a link to this file, and write the sentence and its line to standard error before the program stops.
+// Optimised builds drop the messages of Swift's own preconditions. These functions shadow them in each module
+// that has a symlink to this file, and write the message and its line to standard error before trapping.
 
 #if !DEBUG
     @usableFromInline @_transparent

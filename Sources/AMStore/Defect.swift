@@ -1,15 +1,16 @@
 import AMCore
 
-/// Why the journal's file takes no more commits and must be replaced.
+/// The reason why the journal file accepts no more commits and must be replaced.
 struct Defect {
     enum Kind {
-        /// A write or a synchronization failed, and memory holds all that the file holds. It is deleted.
+        /// A write or an fsync failed, and all of the file's content is in memory. The file is deleted.
         case outdated
-        /// It was damaged or changed by others while memory held all of it. It is set aside.
+        /// The file was damaged or changed by another process after it was loaded into memory. It is set
+        /// aside.
         case changed
-        /// It was damaged at the start. It is set aside.
+        /// The file was damaged at startup. It is set aside.
         case damaged
-        /// It could not be read at the start. It is set aside.
+        /// The file could not be read at startup. It is set aside.
         case unread
     }
 

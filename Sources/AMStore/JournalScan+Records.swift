@@ -6,14 +6,14 @@ extension JournalScan {
     struct RecentEntries {
         /// The entries of alerts, by partition.
         var records: [UInt32: AlertRecord] = [:]
-        /// The newest rows by their keys. An empty one is removed.
+        /// The newest rows, by key. An empty row marks a deletion.
         var groups: [Int64: [UInt8]] = [:]
         var logEntries: [[UInt8]: [UInt8]] = [:]
         /// Whether some could not be read.
         var hasGaps = false
     }
 
-    /// Reads the recent pages, which may know better when the node last ran.
+    /// Reads the recent pages, and updates `aliveAt` if they have a newer time.
     mutating func readRecent(sequence: Int64, aliveAt: inout Timestamp?) throws(SQLiteFailure)
         -> RecentEntries
     {
@@ -42,8 +42,7 @@ extension JournalScan {
         return recent
     }
 
-    /// Returns the log entries: those of their table, unless the recent pages have newer ones, and then
-    /// these.
+    /// Passes the log entries to `each`. An entry in the recent pages replaces the one in the table.
     mutating func runLogEntries(_ recent: RecentEntries, _ each: (Change) -> Void) throws(SQLiteFailure) {
         func take(_ scan: inout JournalScan, _ name: UnsafeRawBufferPointer, _ row: UnsafeRawBufferPointer)
             -> Bool
@@ -66,7 +65,8 @@ extension JournalScan {
         }
     }
 
-    /// Returns the groups by number, from the recent pages or else from their table.
+    /// Passes the groups to `each`, sorted by number. A group in the recent pages replaces the one in the
+    /// table.
     mutating func runGroups(_ recent: RecentEntries, _ each: (Change) -> Void) throws(SQLiteFailure) {
         func take(_ scan: inout JournalScan, _ number: Int64, _ row: UnsafeRawBufferPointer) -> Bool {
             guard let group = GroupRowCodec.read(row, number: UInt64(bitPattern: number)) else {
@@ -88,7 +88,7 @@ extension JournalScan {
         try walk("SELECT number, row FROM grp WHERE number >= ?1 ORDER BY number") { scan, row in
             let number = row.integer(0)
             guard recent.groups[number] == nil else { return true }
-            // A number that damage has changed must not let the newer groups pass the others.
+            // Verify the checksum first: a corrupt number would emit the recent groups out of order.
             guard RowReader(sealed: row.bytes(1), RowSum(UInt64(bitPattern: number))).hasMore else {
                 return false
             }
@@ -98,7 +98,7 @@ extension JournalScan {
         takeNewer(&self, through: .max)
     }
 
-    /// Returns the alerts by slot. Only one partition is in memory at a time.
+    /// Passes the alerts to `each`, sorted by slot. Only one partition is in memory at a time.
     mutating func runAlerts(_ recent: RecentEntries, _ each: (Change) -> Void) throws(SQLiteFailure) {
         var waiting = recent.records.keys.sorted()[...]
         var current: Partition?
@@ -136,7 +136,7 @@ extension JournalScan {
         finish(&self, before: .max)
     }
 
-    /// Applies the recent entries of a partition and returns its alerts.
+    /// Applies the recent entries of a partition, and passes its alerts to `each`.
     private mutating func handOut(
         _ partition: inout Partition, _ recent: AlertRecord?, hasGaps: Bool, _ each: (Change) -> Void
     ) {

@@ -7,7 +7,7 @@ import CSQLite
 /// counted.
 struct JournalScan {
     private let database: Database
-    /// The first read error; nil: everything could be read.
+    /// The first read error, or nil if everything could be read.
     private(set) var damage: String?
     /// The number of rows, or runs of rows, that could not be read.
     private(set) var lost = 0
@@ -37,11 +37,12 @@ struct JournalScan {
     /// The number of rows of each table that were returned.
     var counts: [Int] { [alerts, groups, silences, logEntries] }
 
-    /// A failed read that may be the cause of `damage`; nil: there is no damage, or it is in the content.
+    /// A failed read that may be the cause of `damage`, or nil if there is no damage, or it is in the
+    /// content.
     var failedRead: SQLiteFailure? { damage == nil ? nil : database.failedRead }
 
     /// Reads everything.
-    /// Throws: errors that are not damage, such as a lack of memory or a volume that cannot be reached.
+    /// - Throws: Errors other than damage, such as a lack of memory or an unreachable volume.
     mutating func run(_ each: (Change) -> Void) throws(SQLiteFailure) {
         var sequence: Int64 = 0
         var aliveAt: Timestamp?
@@ -77,14 +78,15 @@ struct JournalScan {
         guard version > 1 else { return }
         try walk("SELECT id, row FROM files WHERE id >= ?1 ORDER BY id") { scan, row in
             guard let files = SnapshotStampsRowCodec.read(row.bytes(1)) else { return false }
-            // The stamps say that the journal has all that the files have. Without them the files are merged.
+            // The stamps assert that the journal contains everything in the snapshot files. After damage they
+            // are omitted, so that those files are merged again.
             if scan.damage == nil, !scan.isDamaged { each(.stateFiles(files)) }
             return true
         }
     }
 
     /// Reads a table in the order of its key, its first column. The body returns whether a row could be read.
-    /// A page that cannot be read is tried again, and then skipped.
+    /// A page that cannot be read is retried, and then skipped.
     mutating func walk(
         _ sql: String, from start: Int64 = .min, _ body: (inout JournalScan, Statement) -> Bool
     ) throws(SQLiteFailure) {

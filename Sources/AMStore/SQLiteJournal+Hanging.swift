@@ -3,8 +3,8 @@ import AMSystem
 package import AMText
 
 extension SQLiteJournal {
-    /// Like `start`, if the volume takes a write within `JournalOptions.deadline`. Otherwise the folder is
-    /// left alone, and the journal counts as one that cannot be read yet.
+    /// Like `start`, if the volume completes a write within `JournalOptions.deadline`. Otherwise the
+    /// directory is not touched, and the journal is treated as not yet readable.
     package static func startUnlessHanging(
         directory: String, options: JournalOptions, at now: Timestamp
     ) throws(JournalFailure) -> SQLiteJournal {
@@ -22,7 +22,7 @@ extension SQLiteJournal {
         return journal
     }
 
-    /// Whether the volume did not answer at the start.
+    /// Whether the volume did not respond at startup.
     package var hangs: Bool { outage?.hangs == true }
 }
 

@@ -2,21 +2,21 @@ package import AMCore
 
 extension SQLiteJournal {
     /// Returns everything that was committed.
-    /// Throws: `JournalFailure` if the file cannot be read, although it is not damaged.
+    /// - Throws: `JournalFailure` if the file cannot be read, although it is not damaged.
     package func load() throws(JournalFailure) -> JournalContents {
         var recovered = JournalContents()
         try load { recovered.apply($0) }
         return recovered
     }
 
-    /// Returns everything that was committed, as changes that restore it from nothing. A start uses this to
-    /// build its own tables without holding all state twice.
+    /// Passes everything that was committed to `each`, as changes that rebuild the state from scratch.
+    /// Startup uses this to build its tables without holding the state twice.
     ///
     /// What cannot be read is left out. A damaged file is then set aside and replaced by a new one with the
     /// content that could be read; `takeNotices` reports it. If that fails, or if reads have failed, so that
     /// the file may be intact, it stays as it is: `failure` and `isUnread` report that. From a file that
     /// cannot be written, everything that can be read is returned.
-    /// Throws: `JournalFailure`; `failure` returns the same from then on.
+    /// - Throws: `JournalFailure`; `failure` returns the same from then on.
     package func load(_ each: (Change) -> Void) throws(JournalFailure) {
         if outage != nil { return loadDuringOutage(each) }
         let (source, version) = salvage ?? (database, Schema.version)
@@ -45,8 +45,9 @@ extension SQLiteJournal {
         ledger = scan.ledger
         guard hasInheritedLog else { return }
         hasInheritedLog = false
-        // The process may have ended after a failed synchronization. Then the end of its log is only in the
-        // system's cache, and would take all later commits with it. `failure` reports an error.
+        // The previous process may have exited after a failed fsync. The end of its log is then only in the
+        // page cache, and losing it would also lose all later commits. An error is reported through
+        // `failure`.
         try? checkpoint()
     }
 

@@ -3,13 +3,13 @@ import AMText
 
 /// The log lines about the journal's files.
 extension SQLiteJournal {
-    /// Notes a line about a file in the folder.
+    /// Records a line about a file in the directory.
     func note(_ level: LogLevel, _ words: String, file: String = fileName, _ fields: [LogField] = []) {
         let all = [LogField("file", folder.path + "/" + file)] + fields
         notices.append(LogLine(level, words, component: "journal", all))
     }
 
-    /// Notes that a file was set aside under a name; nil: it was missing.
+    /// Records that a file was set aside. `name` is its new name, or nil if the file was missing.
     func noteSetAside(_ name: String?, _ defect: Defect, kept scan: JournalScan? = nil) {
         let reason = [LogField("err", defect.reason)]
         guard let name else { return note(.error, "The journal was gone and has been made anew", reason) }
@@ -21,12 +21,12 @@ extension SQLiteJournal {
         note(.error, "The journal was damaged and has been set aside", file: name, fields)
     }
 
-    /// Notes that a file was set aside whose replacement was complete when the previous process ended.
+    /// Records that a file was set aside whose replacement was complete when the previous process ended.
     func noteReplacedBefore(_ name: String) {
         noteSetAside(name, Defect(.damaged, "a new file was written before this start", path: path))
     }
 
-    /// Notes what the volume lacks.
+    /// Records a log line if the volume lacks shared memory or locks.
     func noteMode(_ mode: LockingMode) {
         switch mode {
         case .shared: break

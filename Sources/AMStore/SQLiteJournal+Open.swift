@@ -5,12 +5,12 @@ import CSQLite
 import Glibc
 
 extension SQLiteJournal {
-    /// Opens the journal of a storage folder; both are created if they are missing.
+    /// Opens the journal of a storage directory; both are created if they are missing.
     ///
     /// A file that is damaged or no journal is set aside under another name, at once or by `load`, which
     /// restores what can still be read. `takeNotices` reports it.
-    /// Throws: `JournalFailure` if the folder cannot be created or written, if another process uses it, or if
-    /// a newer version wrote the file.
+    /// - Throws: `JournalFailure` if the directory cannot be created or written, if another process uses it,
+    ///   or if a newer version wrote the file.
     package static func open(
         directory: String, options: JournalOptions = JournalOptions(), at now: Timestamp
     ) throws(JournalFailure) -> SQLiteJournal {
@@ -31,7 +31,7 @@ extension SQLiteJournal {
     /// Opens the journal of a server, which starts even if nothing can be written or read. In that case
     /// `failure` holds the reason, `load` returns what can be read, and every commit fails until `rewrite`
     /// succeeds.
-    /// Throws: `JournalFailure` if another process uses the folder, or a newer version wrote the file.
+    /// - Throws: `JournalFailure` if another process uses the directory, or a newer version wrote the file.
     package static func start(
         directory: String, options: JournalOptions = JournalOptions(), at now: Timestamp
     ) throws(JournalFailure) -> SQLiteJournal {
@@ -51,7 +51,7 @@ extension SQLiteJournal {
 
     /// Rescues a file that could not be opened if it is damaged. Otherwise, or if that fails, an outage
     /// begins.
-    /// Throws: only that the file is refused.
+    /// - Throws: Only `OpeningFailure.refused`.
     private func goOn(after failure: OpeningFailure) throws(OpeningFailure) {
         do throws(OpeningFailure) {
             guard case .damaged(let damage) = failure else { throw failure }
@@ -63,8 +63,8 @@ extension SQLiteJournal {
         }
     }
 
-    /// Leaves a file that cannot be opened for writing to `load` if it has readable tables, and replaces it
-    /// with an empty one if it certainly has none.
+    /// Handles a damaged file that cannot be opened for writing. If it has readable tables, `load` salvages
+    /// them later. If it certainly has none, it is replaced with an empty file.
     private func rescue(from damage: String) throws(OpeningFailure) {
         defect = Defect(.damaged, damage, path: path)
         do throws(OpeningFailure) { salvage = try openForReading() } catch {
@@ -79,7 +79,7 @@ extension SQLiteJournal {
     ) throws(OpeningFailure) -> SQLiteJournal {
         try folder.take()
         let aside = try finishReplacement(folder, at: clock.now)
-        // On a full volume no mode can be tried, but the journal may have room in its own files.
+        // On a full volume no mode can be tested, but the journal may still have free space in its own files.
         let mode = (try? LockingMode.find(in: folder, options)) ?? .shared
         let journal = try openChecked(folder, options, clock, mode)
         if let failure = folder.lockFailure {
@@ -104,7 +104,7 @@ extension SQLiteJournal {
                 let file = try openFile(folder, options, mode)
                 let journal = SQLiteJournal(folder: folder, options: options, clock: clock, file)
                 journal.hasInheritedLog = wasLeftOpen
-                // `close` decides this anew.
+                // `close` sets this option again.
                 file.database.setKeepsLogOnClose(true)
                 var damage = try journal.readNode()
                 if wasLeftOpen, isSmall, damage == nil { damage = try journal.quickCheck() }
@@ -166,7 +166,7 @@ extension SQLiteJournal {
     }
 
     /// Checks whether a file with tables is a journal that this version can read.
-    /// Returns: its version.
+    /// - Returns: Its version.
     static func recognize(_ database: Database) throws(OpeningFailure) -> Int64 {
         let application: Int64?
         let version: Int64?
@@ -196,7 +196,7 @@ extension SQLiteJournal {
     }
 
     /// Reads the row of the node and where the recent pages end, so that a commit needs no `load` before it.
-    /// Returns: the damage that it met.
+    /// - Returns: A description of the damage found, or nil if there is none.
     private func readNode() throws(OpeningFailure) -> String? {
         do throws(SQLiteFailure) {
             let row = try database.prepare("SELECT sequence, alive FROM node WHERE id = 0")
@@ -217,7 +217,7 @@ extension SQLiteJournal {
     }
 
     /// Checks the whole file.
-    /// Returns: what is wrong with it; nil: nothing.
+    /// - Returns: A description of the damage found, or nil if there is none.
     private func quickCheck() throws(OpeningFailure) -> String? {
         do throws(SQLiteFailure) {
             let result = try database.text("PRAGMA quick_check(1)")

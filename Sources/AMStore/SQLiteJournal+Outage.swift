@@ -3,21 +3,22 @@ import AMSystem
 import AMText
 import Glibc
 
-/// The state of a journal that has had no writable file since the start.
+/// The state of a journal that has had no writable file since startup.
 struct Outage {
-    /// After so many probes in a row at which the volume takes writes while reads of the file fail as at a
-    /// bad sector, the file counts as damaged. That is about a minute.
+    /// The file counts as damaged after this many consecutive probes in which writes to the volume succeed,
+    /// but reading the file fails as on a bad sector. That takes about a minute.
     static let mostBadReads = 12
 
     /// The error of opening, reading or replacing the file.
     let failure: JournalFailure
-    /// What is wrong with the file itself; nil: nothing, as far as is known.
+    /// The damage in the file, or nil if none is known.
     var damage: String?
-    /// The marks of the files of which all was loaded that they still hold; nil: some of it was not read.
+    /// The marks of the files at the time when all their readable content was loaded, or nil if some was not
+    /// loaded.
     var readFiles: JournalFiles?
-    /// The number of such probes as `mostBadReads` limits.
+    /// The number of consecutive probes that count toward `mostBadReads`.
     var badReads = 0
-    /// Whether the volume did not answer at the start, so that only the writer's thread may touch it.
+    /// Whether the volume did not respond at startup, so that only the writer's thread may touch it.
     var hangs = false
 }
 
@@ -41,19 +42,19 @@ extension SQLiteJournal {
         outage = Outage(failure: failure, damage: defect?.kind == .damaged ? defect?.reason : nil)
     }
 
-    /// Whether the folder may hold state that is not in memory.
+    /// Whether the directory may hold state that is not in memory.
     package var isUnread: Bool {
         outage.map { $0.readFiles == nil || $0.readFiles != JournalFiles(folder) } ?? false
     }
 
-    /// State of the folder that could not be read at the start, once it can be read; nil: everything was read
-    /// at the start.
+    /// Returns the stored state that was unreadable at startup and has been read since, or nil if there is
+    /// none.
     package func takeMissed() -> [Change]? {
         defer { missed = nil }
         return missed
     }
 
-    /// Refuses a file of a newer version, even if it cannot be written.
+    /// Rejects a file of a newer version, even if it cannot be written.
     func refuseNewerFile() throws(OpeningFailure) {
         do throws(OpeningFailure) { _ = try openForReading() } catch {
             // `load` reports all other errors.
@@ -67,7 +68,7 @@ extension SQLiteJournal {
         if folder.lacks(name) || folder.size(of: name) == 0 { return nil }
         if folder.hasFolder(name) { throw .damaged(SystemError.text(EISDIR)) }
         let path = folder.path + "/" + name
-        // Without its log the file is an older state, so a log of which nothing is known counts.
+        // Without its log the file is an older state, so assume that a log exists if `stat` fails.
         let hasLog = !folder.lacks(name + "-wal") && folder.size(of: name + "-wal") != 0
         let database: Database
         do throws(SQLiteFailure) {
@@ -96,8 +97,8 @@ extension SQLiteJournal {
     }
 
     /// Reads the file without writing, and records its damage.
-    /// Returns: nil if there is no file.
-    /// Throws: also after a part was read, if a failed read may have kept back the rest.
+    /// - Returns: Nil if there is no file.
+    /// - Throws: If a read fails, even after a part was read, because the rest may be intact.
     private func readOnly(_ each: (Change) -> Void) throws(OpeningFailure) -> JournalScan? {
         do throws(OpeningFailure) {
             guard let (database, version) = try openForReading() else { return nil }
@@ -112,7 +113,7 @@ extension SQLiteJournal {
         }
     }
 
-    /// Notes how much was read of a file that stays as it is.
+    /// Records how much was read of a file that stays as it is.
     func noteReading(_ scan: JournalScan, isLate: Bool) {
         var fields = [LogField("file", path)]
         if let damage = scan.damage { fields.append(LogField("err", damage)) }
@@ -124,9 +125,9 @@ extension SQLiteJournal {
         notices.append(LogLine(scan.damage == nil ? .warn : .error, words, component: "journal", fields))
     }
 
-    /// Loads what the folder holds now and was not read at the start: the folder may not have been mounted
-    /// then. It is called when a new file can be written.
-    /// Throws: while the file cannot be read and may be intact, so that it is not replaced.
+    /// Loads what the directory holds now and was not read at startup: the directory may not have been
+    /// mounted then. It is called when a new file can be written.
+    /// - Throws: If the file cannot be read but may be intact. This prevents its replacement.
     func findMissed() throws(OpeningFailure) {
         guard let outage else { return }
         var found: [Change] = []
@@ -145,7 +146,7 @@ extension SQLiteJournal {
         missed = found
     }
 
-    /// Decides what becomes of the old file, now that a new one can be written. If it is sound and its
+    /// Decides what becomes of the old file, now that a new one can be written. If it is intact and its
     /// content is in memory, it is deleted; otherwise it is set aside.
     func end(_ outage: Outage) throws(JournalFailure) {
         do throws(OpeningFailure) {

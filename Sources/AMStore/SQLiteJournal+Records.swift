@@ -1,12 +1,13 @@
 import AMCore
 import CSQLite
 
-/// Changes of alerts go into the recent pages, from there to the records of their partitions, and are at last
-/// folded into whole alerts. Those of groups and log entries go from the recent pages to their tables.
+/// Changes of alerts go into the recent pages, then into the records of their partitions, and are finally
+/// folded (compacted) into whole alerts. Changes of groups and log entries go from the recent pages to their
+/// tables.
 extension SQLiteJournal {
-    /// The maximum size of the recent records before packing, which a start holds in memory. Unit: bytes.
+    /// The maximum unpacked size of the recent records, in bytes. Startup holds them all in memory.
     private static let mostUnpackedBytes = 2 << 20
-    /// The limit on the drops that wait in the recent pages.
+    /// The maximum number of alert deletions in the recent pages.
     private static let mostDrops = Partition.slots / 2
 
     /// Call after each change that was added to `pending`.
@@ -17,7 +18,8 @@ extension SQLiteJournal {
         if !fitsRecentPages { try passRecentPages() }
     }
 
-    /// Whether the commit goes into the recent pages. A large one would only be written once more.
+    /// Whether the commit goes into the recent pages. A large commit bypasses them, to avoid being written
+    /// twice.
     private var fitsRecentPages: Bool {
         pending.pages <= max(options.recentPages / 4, 1)
             && state.recent.index + pending.pages < options.recentPages
@@ -36,7 +38,7 @@ extension SQLiteJournal {
             try state.recent.append(pending.records, aliveAt: state.aliveAt, statements.putRecent)
             state.recent.unpackedBytes += pending.unpackedBytes
             state.recent.drops += pending.drops
-            // The page says when the node last ran, which saves the page of its row.
+            // The page stores `aliveAt`, which saves a write to the `node` row.
             state.isNodeStale = false
         }
         pending.clear()
@@ -48,7 +50,7 @@ extension SQLiteJournal {
         state.isNodeStale = false
     }
 
-    /// Empties the recent pages into the other tables, where the changes of this commit follow them.
+    /// Moves the content of the recent pages to the other tables, followed by the changes of this commit.
     private func passRecentPages() throws(SQLiteFailure) {
         var filer = RecordFiler(statements)
         if !state.recent.isEmpty {
@@ -81,7 +83,7 @@ extension SQLiteJournal {
     }
 
     /// Calls `each` with the packed records of the recent pages.
-    /// Throws: also if one is damaged.
+    /// - Throws: If a read fails or a page is damaged.
     func readRecentPages(
         sequence: Int64, _ each: (RecentPages.Kind, UnsafeRawBufferPointer) -> Bool
     ) throws(SQLiteFailure) -> RecentPages.Reader {
@@ -97,8 +99,8 @@ extension SQLiteJournal {
         return reader
     }
 
-    /// Replaces the records of a partition with the alerts that they leave. This is a transaction of its own
-    /// and takes a few milliseconds.
+    /// Compacts a partition: replaces its records with the alerts that result from applying them. This is a
+    /// separate transaction and takes a few milliseconds.
     func fold(_ number: UInt32) throws(JournalFailure) {
         try transact { () throws(SQLiteFailure) in
             var partition = Partition(number)

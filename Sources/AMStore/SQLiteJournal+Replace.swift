@@ -15,7 +15,8 @@ extension SQLiteJournal {
         }
         if room.isCramped {
             room.isCramped = false
-            // The old file must go to make room for the alerts, which their senders repeat.
+            // The alerts only fit once the old file is deleted. First write a file without them: if the
+            // process crashes in between, their senders repeat them.
             var lasting: [Change] = []
             write { lasting += $0.filter(\.isLasting) }
             try replaceFile { put in put(lasting) }
@@ -25,7 +26,7 @@ extension SQLiteJournal {
     }
 
     /// Writes a whole state into a new file, which then replaces the current one. After a kill or a loss of
-    /// power at any moment, the next start finds one of them.
+    /// power at any moment, the next startup finds one of them.
     func replaceFile(kept scan: JournalScan? = nil, _ write: StateSource) throws(JournalFailure) {
         var held: Int?
         do throws(OpeningFailure) {
@@ -56,8 +57,8 @@ extension SQLiteJournal {
         }
     }
 
-    /// Writes the new file, closes it, and gives it the name that marks it as complete. It is written without
-    /// a log, so that it takes its room only once.
+    /// Writes the new file, closes it, and renames it to mark it as complete. It is written without a
+    /// write-ahead log, which would double the space needed.
     private func writeReplacement(_ mode: LockingMode, _ write: StateSource) throws(JournalFailure) {
         let path = folder.path + "/" + Self.partName
         let old = file
@@ -93,7 +94,7 @@ extension SQLiteJournal {
 
     /// Deletes the old file or sets it aside, and gives the new one its name.
     private func removeOldFile(kept scan: JournalScan?) throws(JournalFailure) {
-        // Some volumes neither rename an open file nor free its room.
+        // Some volumes neither rename an open file nor free its space.
         database.setKeepsLogOnClose(true)
         database.close()
         salvage?.database.close()
@@ -111,8 +112,8 @@ extension SQLiteJournal {
         try folder.synchronize()
     }
 
-    /// Gives a complete new file that an earlier process left its final name.
-    /// Returns: the name under which the old file was set aside.
+    /// Completes a replacement that an earlier process began, by renaming its complete new file into place.
+    /// - Returns: The name under which the old file was set aside.
     static func finishReplacement(
         _ folder: StorageFolder, at now: Timestamp
     ) throws(OpeningFailure) -> String? {
@@ -129,7 +130,7 @@ extension SQLiteJournal {
 }
 
 extension Change {
-    /// Whether it is about something that no sender repeats.
+    /// Whether the change concerns data that no sender would send again.
     fileprivate var isLasting: Bool {
         switch self {
         case .alert, .details, .refresh, .membership, .dropAlert, .group, .dropGroup: false

@@ -1,26 +1,27 @@
 import AMCore
 import Glibc
 
-/// What the journal knows of the room on its volume. Unit: bytes.
+/// The journal's bookkeeping of disk space. Sizes are in bytes.
 struct Room {
     /// The size that the reserve should have.
     var reserve = 0
-    /// The size of the journal for which that was computed; nil: it never was.
+    /// The size of the journal for which that was computed, or nil if it never was.
     var reservedFor: Int?
-    /// Whether the last probe found room for the alerts only once the old file is gone.
+    /// Whether the last probe found space for the alerts only once the old file is gone.
     var isCramped = false
-    /// The factor for estimates of the state. It rises when a state did not fit that was expected to.
+    /// The safety factor for estimates of the state's size. It grows when a state unexpectedly did not fit.
     var caution = 1.0
-    /// Copies that were set aside while memory held all that they hold. They give way to the journal.
+    /// Files that were set aside while all their content was in memory. They are deleted if the journal needs
+    /// the space.
     var spareCopies: [String] = []
 }
 
 extension SQLiteJournal {
     var reserve: Reserve { Reserve(folder: folder) }
 
-    /// Adapts the reserve when the journal has grown or shrunk by an eighth. It holds the silences and the
-    /// notification log once more, and an eighth of the journal. A small journal fills no volume and has
-    /// none.
+    /// Resizes the reserve when the journal has grown or shrunk by an eighth. The reserve has space for a
+    /// second copy of the silences and the notification log, plus an eighth of the journal. A small journal
+    /// cannot fill a volume and has no reserve.
     func keepReserve() {
         let (smallest, largestShare) = (1 << 20, 64 << 20)
         let bytes = files.bytes < smallest ? 0 : files.bytes
@@ -34,8 +35,8 @@ extension SQLiteJournal {
         reserve.resize(to: room.reserve)
     }
 
-    /// Checks that a new file with a state of this size can be written, and that the journal can then go on
-    /// for a while.
+    /// Checks that a new file with a state of this size can be written, and that the journal can then
+    /// continue for a while.
     func findRoom(for size: StateSize) throws(JournalFailure) {
         let held = max(reserve.size, room.reserve)
         defer { reserve.resize(to: held) }
@@ -55,11 +56,11 @@ extension SQLiteJournal {
         if options.pageLimit > 0, size.lasting + size.alerts > options.pageLimit * 4096 { return false }
         let isDeleted = outage == nil ? defect?.kind == .outdated : !isUnread && outage?.damage == nil
         let old = Database.endings.reduce(0) { $0 + (folder.size(of: Self.fileName + $1) ?? 0) }
-        // The log and the reserve need room too. Without it the journal would fail again at once.
+        // The log and the reserve need space too. Without it the journal would fail again at once.
         let working = whole + whole / 4 + min(whole, 8 << 20) + size.growth(options)
         let least = max(lasting, working - (isDeleted ? old : 0))
         let most = folder.calls.freeBytes(folder.path).map { $0 + reserve.size } ?? .max
-        // A read-only volume may report no free space either, and the remedy is another.
+        // A read-only volume may also report no free space. Always open the file, to get the right error.
         let found = try reserve.fill(upTo: most < least ? 0 : min(most, max(least, whole)))
         room.isCramped = found >= least && found < whole
         return found >= least

@@ -3,17 +3,18 @@ import AMSystem
 package import AMText
 import Glibc
 
-/// The file `amserver.starts` counts the starts in a row that are not known to have lasted.
+/// The file `amserver.starts` detects crash loops. It counts the consecutive runs that may have ended early.
 ///
-/// It holds that number and the time of the last of them in seconds, as text of a fixed length. It is
-/// overwritten in place, which works on a full volume, and not synchronized, as it need only survive a kill.
+/// It holds that count and the time of the last startup in seconds, as fixed-length text. It is overwritten
+/// in place, which works on a full volume. It is not fsynced, because it only has to survive a killed
+/// process.
 extension SQLiteJournal {
     static let startsName = "amserver.starts"
     private static let startsLength = 40
 
-    /// Counts this start, until `close` takes that back. Call it before `load`, which may use up the memory.
-    /// - Parameter lasting: A start has lasted if the journal was written this long after it.
-    /// Returns: how many starts in a row before this one did not last.
+    /// Counts this startup. `close` resets the count. Call this before `load`, which may run out of memory.
+    /// - Parameter lasting: A run did not end early if it wrote to the journal this long after its startup.
+    /// - Returns: The number of consecutive earlier runs that ended early.
     package func countStart(lasting: GoDuration) -> Int {
         if hangs { return 0 }
         let text = (try? SystemFile.read(startsPath, limit: Self.startsLength)) ?? []
@@ -33,7 +34,7 @@ extension SQLiteJournal {
         return short
     }
 
-    /// Takes back the count of starts, after a stop in order.
+    /// Resets the count after a clean shutdown.
     func forgetStarts() {
         if hasCountedStart, folder.isLocked { writeStarts(0) }
         hasCountedStart = false
@@ -46,7 +47,7 @@ extension SQLiteJournal {
         text += repeatElement(0x20, count: Self.startsLength - 1 - text.count) + [0x0A]
         let file = folder.calls.createScratchFile(startsPath)
         defer { if file >= 0 { Glibc.close(file) } }
-        // A journal that fails has reported the same cause.
+        // If the journal has failed, the same cause is already logged.
         guard file < 0 || !Descriptor.write(text, on: file), failure == nil else { return }
         let reason = [LogField("err", SystemError.text(errno))]
         note(.warn, "Starts cannot be counted, so there will be no safe start", file: Self.startsName, reason)

@@ -4,12 +4,12 @@ extension SQLiteJournal {
     /// Whether `upkeep` has work to do.
     package var isUpkeepDue: Bool { failure == nil && (ledger.hasDue || isWasteful) }
 
-    /// Whether it cannot wait for a quiet moment any longer.
+    /// Whether upkeep can no longer wait until the writer is idle.
     package var isUpkeepOverdue: Bool { failure == nil && ledger.hasOverdue }
 
     /// Does one step of the work that keeps the file small, a transaction of a few milliseconds: folds the
     /// records of one partition, or returns free pages to the file system.
-    /// Throws: `JournalFailure`, as a commit does.
+    /// - Throws: `JournalFailure`, as a commit does.
     package func upkeep() throws(JournalFailure) {
         if let failure { throw failure }
         if let partition = ledger.takeDue() {
@@ -40,12 +40,12 @@ extension SQLiteJournal {
         return try statement.step() ? statement.integer(0) : 0
     }
 
-    /// Copies the write-ahead log into the file, so that the next commit starts the log again. Called between
+    /// Copies the write-ahead log into the file, so that the next commit restarts the log. Called between
     /// commits by the thread that commits: nothing is added meanwhile, so the copy is always complete.
-    /// Throws: `JournalFailure`. Unless another program was in the way, the file must then be replaced.
+    /// - Throws: `JournalFailure`. Unless another program held a lock, the file must then be replaced.
     package func checkpoint() throws(JournalFailure) {
         if let failure { throw failure }
-        // Changes that another process made must not be taken for this checkpoint's.
+        // Detect changes by another process now, before the checkpoint's own changes hide them.
         if let change = files.change(to: database, isAfterCommit: false) {
             let changed = Defect(.changed, change, path: path)
             defect = changed
@@ -60,9 +60,9 @@ extension SQLiteJournal {
         }
     }
 
-    /// Ends the use of the file after a checkpoint of any connection has failed. SQLite takes pages as copied
-    /// before they are synchronized, and would overwrite the log, which has the only good copy of them.
-    /// Returns: what commits fail with from now on.
+    /// Marks the file as unusable after a checkpoint on any connection has failed. SQLite treats pages as
+    /// copied before they are fsynced, and would overwrite the log, which has their only good copy.
+    /// - Returns: The error with which commits fail from now on.
     func distrust(afterCheckpoint error: SQLiteFailure) -> JournalFailure {
         let found = defect ?? Defect(outdatedBy: error.asJournalFailure(path))
         defect = found

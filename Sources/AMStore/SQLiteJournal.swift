@@ -3,15 +3,14 @@ import AMSystem
 import AMText
 import CSQLite
 
-/// The journal on SQLite: one file in the storage folder, written in transactions that are on disk when
+/// The journal on SQLite: one file in the storage directory, written in transactions that are on disk when
 /// `commit` returns. It is used by one thread at a time.
 ///
 /// Silences are rows that are replaced at once. Changes of alerts, groups and log entries are first appended
 /// as records (`SQLiteJournal+Records.swift`).
 package final class SQLiteJournal {
     package static let fileName = "amserver.db"
-    /// The name of a new file that is complete and replaces the current one. It counts from the moment at
-    /// which it has this name.
+    /// The name of a complete replacement file. Once a file has this name, it supersedes the current one.
     static let newName = "amserver.db.new"
     /// The name of the new file while it is written.
     static let partName = "amserver.db.part"
@@ -33,7 +32,7 @@ package final class SQLiteJournal {
     var ledger: FoldLedger
     /// Whether anything was deleted since the free pages were last counted.
     var mayHaveFreedPages = true
-    /// Why the file must be replaced; nil: it is sound.
+    /// Why the file must be replaced, or nil if it is intact.
     var defect: Defect?
     /// A connection to a file that is too damaged to be opened for writing, until `load` has read it.
     var salvage: (database: Database, version: Int64)?
@@ -42,12 +41,12 @@ package final class SQLiteJournal {
     var room = Room()
     /// Whether `countStart` was called.
     var hasCountedStart = false
-    /// Why there is no writable file yet; nil: there is one.
+    /// Why there is no writable file yet, or nil if there is one.
     var outage: Outage?
-    /// State that could not be read at the start and was found later, until `takeMissed` returns it.
+    /// State that could not be read at startup and was found later, until `takeMissed` returns it.
     var missed: [Change]?
 
-    /// Whether commits are taken.
+    /// Whether commits are accepted.
     package var isHealthy: Bool { failure == nil }
     /// The number of files that were set aside because they were damaged; for the metric.
     package internal(set) var damagedFiles = 0
@@ -96,7 +95,7 @@ package final class SQLiteJournal {
         }
     }
 
-    /// The path of the storage folder.
+    /// The path of the storage directory.
     package var directory: String { folder.path }
 
     /// The path of the file.
@@ -108,18 +107,18 @@ package final class SQLiteJournal {
         return notices
     }
 
-    /// The number of pages in the write-ahead log. Unit: 4 KiB.
+    /// The number of 4 KiB pages in the write-ahead log.
     package var logFrames: Int { database.logFrames }
 
     /// The number of commits that wrote to the write-ahead log of this file.
     var logCommits: UInt64 { database.logCommits }
 
-    /// Why nothing is written until `rewrite` succeeds; nil: the journal works.
+    /// Why nothing is written until `rewrite` succeeds, or nil if the journal works.
     package var failure: JournalFailure? { outage?.failure ?? defect?.failure }
 
     /// Makes all changes durable, in order, all or none. Returns when they are on disk.
-    /// Throws: `JournalFailure`. After that only a whole state is accepted, whose first change is
-    /// `.startOver` and which replaces the file.
+    /// - Throws: `JournalFailure`. After that only a whole state is accepted, whose first change is
+    ///   `.startOver` and which replaces the file.
     package func commit(_ changes: [Change]) throws(JournalFailure) { try commit(batches: [changes]) }
 
     /// Makes all batches durable as one transaction.
@@ -136,7 +135,7 @@ package final class SQLiteJournal {
 
     /// Checks whether commits work, by a commit that changes nothing. After a failure it checks whether a new
     /// file with a state of this size can be written.
-    /// Throws: the reason why not.
+    /// - Throws: The reason if the check fails.
     package func probe(for size: StateSize = StateSize()) throws(JournalFailure) {
         guard failure != nil else {
             return try transact { () throws(SQLiteFailure) in
@@ -157,8 +156,8 @@ package final class SQLiteJournal {
         }
     }
 
-    /// Copies the write-ahead log into the file, removes the log, and unlocks the folder. After a failure the
-    /// log stays, for the next start to copy. The journal cannot be used after it.
+    /// Copies the write-ahead log into the file, removes the log, and unlocks the directory. After a failure
+    /// the log stays, for the next startup to copy. The journal cannot be used after it.
     package func close() {
         // SQLite would make the copy when it closes the file, but would not report its failure.
         if database.isOpen, failure == nil {
@@ -173,8 +172,8 @@ package final class SQLiteJournal {
         folder.release()
     }
 
-    /// Runs the body as a transaction. Any error rolls it back, and ends the use of the file: Linux reports
-    /// a write that did not reach the disk once, at the next synchronization, and then forgets its pages.
+    /// Runs the body as a transaction. Any error rolls it back and marks the file as unusable: Linux reports
+    /// a failed write only once, at the next fsync, and then discards the dirty pages.
     func transact(_ body: () throws(SQLiteFailure) -> Void) throws(JournalFailure) {
         if let failure { throw failure }
         do throws(SQLiteFailure) {
@@ -193,7 +192,7 @@ package final class SQLiteJournal {
         }
     }
 
-    /// Begins a transaction and runs the body; once more if a page cannot be read.
+    /// Begins a transaction and runs the body. Retries if a page cannot be read.
     private func prepareCommit(_ body: () throws(SQLiteFailure) -> Void) throws(SQLiteFailure) {
         let before = state
         for attempt in 1...FileStatus.attempts {
@@ -211,8 +210,8 @@ package final class SQLiteJournal {
         }
     }
 
-    /// Checks that written data can be found again: before a commit, which may hide changes by others, and
-    /// after it, before it is reported.
+    /// Checks that no other process has moved or changed the files. Runs before a commit, which could hide
+    /// such a change, and after it, before success is reported.
     private func lookAtFiles(isAfterCommit: Bool) throws(SQLiteFailure) {
         if let change = files.change(to: database, isAfterCommit: isAfterCommit) {
             throw SQLiteFailure(code: SQLITE_CORRUPT, text: change)

@@ -1,16 +1,16 @@
 package import AMCore
 import AMText
 
-/// An estimate of the room that a state takes in a new journal. Unit: bytes.
+/// An estimate of the space that a state takes in a new journal, in bytes.
 package struct StateSize: Sendable {
-    /// Silences and the notification log, which nobody sends again, with the empty tables.
+    /// The silences and the notification log, which no sender repeats, plus the empty tables.
     var lasting = 96 << 10
     /// Alerts and their groups.
     var alerts = 0
     /// The number of partitions that the alerts may take.
     var partitions = 0
 
-    /// The most rows of a table that are measured.
+    /// The maximum number of rows of a table that are measured.
     private static let samples = 1000
 
     /// The size of an empty state.
@@ -43,17 +43,17 @@ package struct StateSize: Sendable {
         if view.logEntryCount > 0 { lasting += view.logEntryCount * 384 + view.alertCount * 8 }
     }
 
-    /// What the changes of the alerts add to the files: the write-ahead log, which they fill however small
-    /// they are, the recent pages, and the records that wait for a fold.
+    /// The extra space that later changes of alerts need: the write-ahead log, which even small changes fill,
+    /// the recent pages, and the records that wait for a fold.
     func growth(_ options: JournalOptions) -> Int {
         guard partitions > 0 else { return 0 }
         let pages = options.longestLog + options.recentPages
         return pages * 4096 + 4 * alerts + 2 * partitions * options.foldBytes
     }
 
-    /// The size of the alerts, from runs of neighbours at even distances, which are packed as the journal
-    /// does.
-    /// `alerts` offers each slot with a way to get its row.
+    /// Estimates the size of the alerts by packing evenly spaced runs of consecutive alerts, as the journal
+    /// would.
+    /// - Parameter alerts: Calls its argument with each slot and a closure that builds the slot's row.
     static func ofRecords(count: Int, _ alerts: (_ take: (UInt32, () -> AlertRow) -> Void) -> Void) -> Int {
         let run = AlertRecord.mostAlerts
         let distance = count / samples + 1
@@ -76,7 +76,7 @@ package struct StateSize: Sendable {
         return measured == 0 ? 0 : bytes * seen / measured
     }
 
-    /// The size of a table, from rows at even distances.
+    /// Estimates the size of a table from evenly spaced rows.
     private static func size<Row: Sendable>(of table: Chunked<some TableIndex, Row?>, _ measure: (Row) -> Int)
         -> Int
     {
@@ -92,7 +92,8 @@ package struct StateSize: Sendable {
         return measured == 0 ? 0 : bytes * count / measured
     }
 
-    /// The share of pages that a row takes: only rows longer than a page are split.
+    /// The space that a row uses, including its share of unused page space. Only rows longer than a page are
+    /// split.
     private static func room(ofRow bytes: Int) -> Int {
         let (page, usable) = (4096, 4088)
         return bytes > usable ? bytes + page / 2 : page / (usable / bytes)

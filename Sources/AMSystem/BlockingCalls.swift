@@ -1,9 +1,9 @@
 import AMText
 
-/// Makes a call that may block for good, such as reading a file or looking up a name, on threads of its own.
+/// Runs calls that may block forever, such as file reads or DNS lookups, on dedicated threads.
 ///
-/// Callers with the same argument share the call that is under way. So an argument whose call hangs takes
-/// one thread, however often it is asked for, and delays no other argument.
+/// Callers with the same argument share the call in flight. So a call that hangs occupies only one thread,
+/// however often it is requested, and does not delay calls with other arguments.
 package final class BlockingCalls<Value: Sendable>: Sendable {
     /// The maximum number of calls at a time; further ones wait.
     package static var mostThreads: Int { 256 }
@@ -14,7 +14,7 @@ package final class BlockingCalls<Value: Sendable>: Sendable {
 
     package init(_ call: @escaping @Sendable (String) -> Value) { self.call = call }
 
-    /// Starts a call, unless one with this argument is under way.
+    /// Starts a call, unless one with this argument is in progress.
     package func result(for argument: String) -> Promise<Value> {
         let (promise, isNew) = underWay.withLock { underWay -> (Promise<Value>, Bool) in
             if let known = underWay[argument] { return (known, false) }

@@ -13,8 +13,8 @@ final class Condition {
         pthread_mutex_init(mutex, nil)
         var attributes = pthread_condattr_t()
         pthread_condattr_init(&attributes)
-        // A jump of the wall clock must not move the end of a wait. A condition cannot use the clock that
-        // goes on during suspend: see `pause`.
+        // A jump of the wall clock must not move a deadline. A condition variable cannot use
+        // `CLOCK_BOOTTIME`, which keeps running during suspend: see `pause`.
         pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC)
         pthread_cond_init(condition, &attributes)
         pthread_condattr_destroy(&attributes)
@@ -33,8 +33,8 @@ final class Condition {
     @usableFromInline func broadcast() { pthread_cond_broadcast(condition) }
     @usableFromInline static func isDue(_ end: SteadyTime?) -> Bool { SystemClock.isDue(end) }
 
-    /// Waits for a change, with the lock held. `steady` is the latest end, in nanoseconds of the steady
-    /// clock. The wait may end sooner: callers check their condition again.
+    /// Waits for a change. The lock must be held. `steady` is the deadline, in nanoseconds of the steady
+    /// clock. The wait may end earlier, so callers must check their condition again.
     @usableFromInline func pause(until steady: Int64?) {
         guard let steady else {
             pthread_cond_wait(condition, mutex)
@@ -47,9 +47,9 @@ final class Condition {
     }
 }
 
-/// The length of one wait for a condition. Unit: nanoseconds. Its clock stops while the machine is suspended,
-/// so that a long wait would end too late. The time is checked again after a second, or after a minute if the
-/// end is more than half an hour away.
+/// Returns the length of one wait on a condition variable, in nanoseconds. Its clock stops while the machine
+/// is suspended, so a single long wait would end too late. The time is therefore checked again after a
+/// second, or after a minute if the deadline is more than half an hour away.
 func waitSpan(until end: Int64, from now: Int64) -> Int64 {
     let (second, rest) = (Int64(1_000_000_000), end <= now ? 0 : end &- now)
     return rest > 1_800 * second ? 60 * second : min(rest, second)

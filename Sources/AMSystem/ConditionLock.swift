@@ -17,8 +17,8 @@ package final class ConditionLock<State: Sendable>: @unchecked Sendable {
         try locked { try body(&state) }
     }
 
-    /// Holds the lock without an access to the state. An access must not last through a `pause`: it is
-    /// exclusive, so optimised code would not read what other threads write meanwhile.
+    /// Holds the lock without accessing the state. An access must not span a `pause`: Swift assumes that it
+    /// is exclusive, so optimised code would miss what other threads write meanwhile.
     @inlinable
     func locked<Value>(_ body: () throws -> Value) rethrows -> Value {
         condition.lock()
@@ -33,7 +33,7 @@ package final class ConditionLock<State: Sendable>: @unchecked Sendable {
         return withLock(body)
     }
 
-    /// Changes the state and wakes one thread, of several that wait for the same.
+    /// Changes the state and wakes one thread. All waiting threads must wait for the same condition.
     @inlinable
     package func changeForOne<Value>(_ body: (inout State) -> Value) -> Value {
         defer { condition.signal() }
@@ -51,8 +51,8 @@ package final class ConditionLock<State: Sendable>: @unchecked Sendable {
         }
     }
 
-    /// Waits until `body` returns a value, at most until a time; nil: without a limit.
-    /// Returns: nil if the time has come.
+    /// Waits until `body` returns a value or the deadline passes. If `end` is nil, there is no deadline.
+    /// - Returns: The value, or nil on timeout.
     @inlinable
     package func wait<Value>(until end: SteadyTime?, _ body: (inout State) -> Value?) -> Value? {
         locked {
@@ -75,8 +75,8 @@ extension ConditionLock where State == Void {
         try locked(body)
     }
 
-    /// Waits for `broadcast`, with the lock held. `steady` is the latest end, in nanoseconds of the steady
-    /// clock. The wait may end sooner: callers check their condition again.
+    /// Waits for `broadcast`. The lock must be held. `steady` is the deadline, in nanoseconds of the steady
+    /// clock. The wait may end earlier, so callers must check their condition again.
     package func wait(until steady: Int64?) { condition.pause(until: steady) }
 
     /// Wakes one waiting thread.

@@ -3,7 +3,7 @@ import Glibc
 /// Writes to open files and streams.
 package enum Descriptor {
     /// Writes all bytes, even if another process has made the stream non-blocking.
-    /// Returns: false if the reader is gone or no space is left; `errno` has the reason.
+    /// - Returns: False if the reader is gone or no space is left; `errno` has the reason.
     @discardableResult
     package static func write(_ bytes: [UInt8], on descriptor: Int32) -> Bool {
         var rest = bytes[...]
@@ -20,7 +20,7 @@ package enum Descriptor {
         return true
     }
 
-    /// Waits until a stream can be written; -1: without a limit.
+    /// Waits until a stream can be written. Pass -1 to wait without a timeout.
     package static func waitUntilWritable(on descriptor: Int32, milliseconds: Int32) {
         var wanted = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
         _ = poll(&wanted, 1, milliseconds)

@@ -14,7 +14,7 @@ extension FileAccess {
     }
 }
 
-/// Reads files and folders by their paths.
+/// Reads files and directories by their paths.
 package enum SystemFile {
     /// Reads a file.
     /// It returns at most `limit` + 1 bytes; the last one shows that the file is too long.
@@ -51,7 +51,7 @@ package enum SystemFile {
         return bytes
     }
 
-    /// Whether a path is a directory; nil: nothing exists there.
+    /// Whether a path is a directory, or nil if nothing exists there.
     package static func isFolder(_ path: String) -> Bool? {
         var status = stat()
         guard stat(path, &status) == 0 else { return nil }

@@ -1,6 +1,6 @@
 package import AMText
 
-/// A value that comes later, or never. Each task waits for it until a time of its own.
+/// A value that arrives later, or never. Each waiting task has its own deadline.
 package final class Promise<Value: Sendable>: Sendable {
     private struct State {
         var value: Value?
@@ -23,7 +23,8 @@ package final class Promise<Value: Sendable>: Sendable {
         for observer in before.observers { observer(value) }
     }
 
-    /// Waits for the value. Returns: nil if `end` came first, or the task was cancelled.
+    /// Waits for the value.
+    /// - Returns: Nil if `end` came first, or the task was cancelled.
     package func value(until end: SteadyTime) async -> Value? {
         if let value = state.withLock({ $0.value }) { return value }
         let number = Tasks.sleepers.newNumber()
@@ -35,7 +36,7 @@ package final class Promise<Value: Sendable>: Sendable {
         }
     }
 
-    /// Calls a closure with the value: now, or on the thread that brings it.
+    /// Calls a closure with the value: immediately, or later on the thread that fulfils the promise.
     package func observe(_ observer: @escaping @Sendable (Value) -> Void) {
         let value = state.withLock { state in
             if state.value == nil { state.observers.append(observer) }

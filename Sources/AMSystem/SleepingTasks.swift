@@ -5,12 +5,12 @@ final class SleepingTasks: Sendable {
     private struct State {
         var sleepers: [Int: (end: SteadyTime, task: CheckedContinuation<Void, Never>)] = [:]
         var lastNumber = 0
-        /// When the thread looks at the sleepers next; nil: no task sleeps.
+        /// When the thread looks at the sleepers next, or nil if no task sleeps.
         var checkAt: SteadyTime?
         var hasThread = false
     }
 
-    /// The least time between two looks, each of which visits all sleepers.
+    /// The minimum interval between two checks, each of which scans all sleepers.
     private static let resolution = GoDuration.milliseconds(10)
 
     private let state = ConditionLock(State())
@@ -32,8 +32,8 @@ final class SleepingTasks: Sendable {
     /// Returns at `end`, or as soon as the task is cancelled.
     func sleep(until end: SteadyTime) async { await sleep(as: newNumber(), until: end) { false } }
 
-    /// The same, but `resume` ends the sleep too.
-    /// - Parameter isOver: Whether `resume` may have been called before the sleep began.
+    /// Like `sleep(until:)`, but `resume` also ends the sleep.
+    /// - Parameter isOver: Returns true if `resume` may have been called before the sleep began.
     func sleep(as number: Int, until end: SteadyTime, isOver: () -> Bool) async {
         prepare()
         await withTaskCancellationHandler {

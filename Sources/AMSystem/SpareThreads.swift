@@ -1,15 +1,15 @@
 import AMText
 
-/// Threads that are started in advance, and do the work of those that cannot be started later: when the user or
-/// the container has reached its limit on processes.
+/// Threads that are started in advance. They take over when a new thread cannot be started because the user
+/// or the container has reached its process limit.
 ///
-/// Work that finds no spare thread waits for one, and tries each second to get a thread of its own.
+/// Work that finds no spare thread waits for one, and tries to start a new thread every second.
 package enum SpareThreads {
     private struct State {
         var waiting: [ThreadWork] = []
         /// The number of spare threads whose work is not brief.
         var lasting = 0
-        /// Nil: there are no spare threads.
+        /// Nil if there are no spare threads.
         var report: Report?
         var reportedAt: SteadyTime?
     }
@@ -19,11 +19,13 @@ package enum SpareThreads {
     }
 
     private static let count = 4
-    /// The others stay free for brief work, of which notifications and requests consist.
+    /// The maximum number of spare threads with long-running work. The others stay free for brief work, such
+    /// as notifications and requests.
     private static let mostLasting = 2
     private static let state = ConditionLock(State())
 
-    /// Starts them, and the threads of `Tasks`. Without this call, a thread that cannot be started ends the program.
+    /// Starts the spare threads and the threads of `Tasks`. Without this call, the process exits when a
+    /// thread cannot be started.
     /// - Parameter report: Called once a minute at most, with the name of a thread that could not be started.
     package static func start(report: @escaping @Sendable (_ thread: String, _ cause: String) -> Void) {
         Tasks.prepare()
@@ -31,7 +33,7 @@ package enum SpareThreads {
         state.withLock { $0.report = Report(send: report) }
     }
 
-    /// Takes work whose thread could not be started for this error number.
+    /// Queues work whose thread could not be started. `error` is the error number from `pthread_create`.
     static func take(_ work: ThreadWork, after error: Int32) {
         let now = SystemClock.steady()
         let (report, isDue) = state.change { state in

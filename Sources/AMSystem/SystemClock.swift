@@ -10,19 +10,19 @@ package enum SystemClock {
         return Timestamp(seconds: Int64(time.tv_sec), nanoseconds: Int32(time.tv_nsec))
     }
 
-    /// It goes on while the machine is suspended, so that timers that were due meanwhile fire when it
-    /// resumes.
+    /// The steady clock. It keeps running while the machine is suspended, so that timers that became due
+    /// meanwhile fire on resume.
     package static func steady() -> SteadyTime { SteadyTime(nanoseconds: nanoseconds(CLOCK_BOOTTIME)) }
 
-    /// The steady clock as a number. Unit: nanoseconds.
+    /// The steady clock in nanoseconds.
     package static func uptime() -> UInt64 { UInt64(steady().nanoseconds) }
 
-    /// What all threads of this process have used.
+    /// The CPU time that all threads of this process have used.
     package static func processorTime() -> GoDuration {
         GoDuration(nanoseconds: nanoseconds(CLOCK_PROCESS_CPUTIME_ID))
     }
 
-    /// Whether a time has come; nil never comes.
+    /// Whether a time has been reached. False for nil.
     package static func isDue(_ time: SteadyTime?) -> Bool { time.map { $0 <= steady() } ?? false }
 
     static func nanoseconds(_ clock: clockid_t) -> Int64 {

@@ -1,7 +1,7 @@
 import Glibc
 
-/// A thread that runs one closure. It is named after the file that starts it, unless it is given a name. If the
-/// system refuses a new thread, the closure goes to `SpareThreads`.
+/// A thread that runs one closure. By default it is named after the source file that starts it. If the system
+/// cannot create a thread, the closure goes to `SpareThreads`.
 ///
 /// Do not pass a closure written in `main`: the compiler isolates it to the main actor, and it would stop the
 /// program on another thread.
@@ -15,7 +15,7 @@ package struct SystemThread: Sendable {
         if code != 0 { SpareThreads.take(work, after: code) }
     }
 
-    /// Starts a thread whose end nobody waits for.
+    /// Starts a thread that is never joined.
     package static func detached(
         name: String = #fileID, isBrief: Bool = false, _ body: sending @escaping () -> Void
     ) {
@@ -25,8 +25,8 @@ package struct SystemThread: Sendable {
     /// Whether the system allows another thread at the moment.
     package static var canStart: Bool { ThreadWork(name: #fileID, isBrief: true) {}.start() == 0 }
 
-    /// Keeps signals from the calling thread: they are for the main thread. Those that lead to the report of a
-    /// crash stay open, because it has the frames of the thread that takes them.
+    /// Blocks signals on the calling thread, so that the main thread receives them. The signals that trigger
+    /// a crash report stay unblocked, because the report shows the stack of the receiving thread.
     package static func blockSignals() {
         var all = sigset_t()
         sigfillset(&all)
@@ -37,23 +37,24 @@ package struct SystemThread: Sendable {
     }
 
     /// Lowers the priority of the calling thread, for work that must not delay clients that send alerts. If
-    /// the system refuses this, the priority stays as it is.
+    /// that fails, the priority is unchanged.
     package static func lowerPriority() {
         // On Linux a priority belongs to a thread, and 0 is the calling one.
         _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 5)
-        // SCHED_BATCH, which Glibc lacks: waking up does not displace another thread. An operator's policy
-        // stays.
+        // With SCHED_BATCH, which Swift's Glibc does not declare, waking up does not preempt other threads. A
+        // policy that the operator has set is kept.
         let batch: CInt = 3
         var parameters = sched_param()
         if sched_getscheduler(0) == SCHED_OTHER { _ = sched_setscheduler(0, batch, &parameters) }
     }
 
-    /// SwiftNIO looks up names and shuts down on threads of Dispatch. Each tries to raise its priority, and
-    /// without root's rights writes the refusal to the system's log. Call this before any thread is started.
+    /// Disables Dispatch's logging. SwiftNIO uses Dispatch threads for DNS lookups and shutdown. Each tries
+    /// to raise its priority, and without root privileges logs the failure to syslog. Call this before any
+    /// thread is started.
     package static func silenceDispatch() { setenv("LIBDISPATCH_LOG", "NO", 0) }
 
-    /// Lets a write to a closed pipe have the effect that the program chose, whichever thread started this
-    /// one.
+    /// Unblocks SIGPIPE, so that the program's handling of it applies regardless of the signal mask that this
+    /// thread inherited.
     static func unblockBrokenPipe() {
         var signals = sigset_t()
         sigaddset(&signals, SIGPIPE)

@@ -1,5 +1,5 @@
-/// The tasks of one party. Queues share the threads of `Tasks` round-robin, so that thousands of tasks in one
-/// of them delay a task in another one by a few steps only.
+/// A group of tasks that is scheduled fairly. Queues share the threads of `Tasks` round-robin, so thousands
+/// of tasks in one queue delay a task in another queue by only a few steps.
 package final class TaskQueue: TaskExecutor {
     private struct State {
         var jobs = FIFOQueue<UnownedJob>()
@@ -30,7 +30,7 @@ package final class TaskQueue: TaskExecutor {
         if needsThread { threads.runInSteps { self.runNextJob() } }
     }
 
-    /// Returns: whether more jobs wait.
+    /// Runs one job, and returns whether more are queued.
     private func runNextJob() -> Bool {
         state.withLock { $0.jobs.popFirst() }?.runSynchronously(on: asUnownedTaskExecutor())
         return state.withLock { state in

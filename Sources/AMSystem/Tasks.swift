@@ -1,10 +1,11 @@
 package import AMText
 import Glibc
 
-/// Runs asynchronous code on threads of the project.
+/// Runs asynchronous code on this project's own thread pool.
 ///
-/// Swift's own pool opens files in /proc while it has work, and ends the process if it cannot: without /proc,
-/// or while clients use all descriptors. Its timers do the same. So no task starts or sleeps in another way.
+/// Swift's default pool opens files in /proc while it has work, and aborts the process if it cannot: when
+/// /proc is missing, or while clients use all file descriptors. Its timers do the same. So all tasks must
+/// start and sleep through this type.
 package enum Tasks {
     /// Two threads at least, so that one long computation does not stop all other tasks. No task may block:
     /// see `BlockingCalls`.
@@ -12,7 +13,7 @@ package enum Tasks {
     static let threads = ThreadPool(count: threadCount)
     static let sleepers = SleepingTasks()
 
-    /// Starts the threads without which no task runs. Later the system may refuse them.
+    /// Starts the threads that tasks need in advance, because creating them may fail later.
     static func prepare() {
         threads.run {}
         sleepers.prepare()

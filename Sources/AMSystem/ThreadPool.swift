@@ -1,13 +1,14 @@
 package import AMText
 
 /// A few threads for work that neither the engine nor the event loop should wait for. A thread is started
-/// when there is work and no thread is idle. If the system refuses it, a spare thread helps until no job waits.
+/// when there is work and no thread is idle. If that fails, a spare thread helps until the queue is empty.
 package final class ThreadPool: Sendable {
     package typealias Job = @Sendable () -> Void
-    /// Returns: whether its job has more to do, after the jobs that wait by then.
+    /// One step of a job. Returns whether the job has more steps, which are queued behind the waiting jobs.
     package typealias Step = @Sendable () -> Bool
 
-    /// Swift would wrap a bare function anew each time that it returns to the queue, until the stack overflows.
+    /// Wraps a step. Swift would add a thunk to a bare closure each time it is requeued, until the stack
+    /// overflows.
     private struct QueuedJob { let step: Step }
 
     private struct State {
@@ -24,8 +25,8 @@ package final class ThreadPool: Sendable {
     private let isBackground: Bool
     private let idleLimit: GoDuration?
 
-    /// `count` is the most threads. Background threads run with a lower priority. A thread ends after
-    /// `idleLimit` without a job; nil: it stays.
+    /// Creates a pool of at most `count` threads. Background threads run with a lower priority. A thread
+    /// exits after `idleLimit` without a job, or never if that is nil.
     package init(name: String = #fileID, count: Int, isBackground: Bool = false, idleLimit: GoDuration? = nil)
     {
         self.name = name
@@ -42,7 +43,8 @@ package final class ThreadPool: Sendable {
         }
     }
 
-    /// Runs a job that takes turns with the others. Its next step wakes no thread, because its own is free then.
+    /// Runs a job in steps that alternate with other jobs. Requeuing a step wakes no thread, because the
+    /// current thread is free then.
     package func runInSteps(_ step: @escaping Step) {
         let needsThread = state.changeForOne { state in
             state.jobs.append(QueuedJob(step: step))
@@ -77,7 +79,7 @@ package final class ThreadPool: Sendable {
         }
     }
 
-    /// Waits for a job; nil: the thread ends.
+    /// Waits for a job. Returns nil if the thread ends.
     private func next(idleLimit: GoDuration?) -> QueuedJob? {
         let end = idleLimit.map { SystemClock.steady() + $0 }
         while true {

@@ -22,7 +22,7 @@ final class ThreadWork: @unchecked Sendable {
     var isOnThisThread: Bool { thread.withLock { $0 == pthread_self() } }
 
     /// Runs it on a new thread.
-    /// Returns: 0, or the number of the error.
+    /// - Returns: 0, or the number of the error.
     func start() -> Int32 {
         let retained = Unmanaged.passRetained(self)
         var thread = pthread_t()

@@ -22,7 +22,7 @@ package enum ZoneFiles {
             file: { read($0) ?? links.target(of: $0).flatMap(read) }, path: content)
     }
 
-    /// The limit for a file; a zone takes some kilobytes, tzdata.zi about a hundred. Unit: bytes.
+    /// The maximum file size in bytes. A zone has a few kilobytes, and tzdata.zi about a hundred.
     private static let largestFile = 1 << 20
 
     private static func content(_ path: String) -> [UInt8]? {

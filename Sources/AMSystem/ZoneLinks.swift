@@ -13,13 +13,13 @@ final class ZoneLinks: Sendable {
     private static let longestChain = 8
 
     private let source: @Sendable () -> [UInt8]?
-    /// Targets by name; nil: not read yet.
+    /// Targets by name, or nil if not read yet.
     private let known = ConditionLock<[String: String]?>(nil)
 
-    /// - Parameter source: reads `tzdata.zi`.
+    /// - Parameter source: Reads `tzdata.zi`.
     init(source: @escaping @Sendable () -> [UInt8]?) { self.source = source }
 
-    /// The zone that a name stands for; nil: it is no link.
+    /// The zone that a name stands for, or nil if it is no link.
     func target(of name: String) -> String? {
         let links = known.withLock { $0 } ?? load()
         guard var target = links[name] else { return nil }

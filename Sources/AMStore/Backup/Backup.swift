@@ -3,8 +3,8 @@ import AMSystem
 import AMText
 import Glibc
 
-/// A backup of a storage folder, whose server may be running. It is made and checked in a folder of its own,
-/// and only then gets its name or leaves as an archive.
+/// A backup of a storage directory, whose server may be running. The copy is created and verified in a
+/// temporary directory, and only then renamed to the target or written as an archive.
 package struct Backup {
     package struct Report: Equatable {
         package var alerts = 0
@@ -15,19 +15,19 @@ package struct Backup {
         package var warnings: [String] = []
     }
 
-    /// The journal comes last, so that an archive that was cut unpacks to no journal that looks sound.
+    /// The journal comes last, so that a truncated archive never contains a journal that looks intact.
     private static let names = [
         HistoryFile.name, SnapshotFiles.entriesName, SnapshotFiles.silencesName, SQLiteJournal.fileName,
     ]
     private static let temporaryPrefix = BackupHold.name + "-"
 
     private let source: StorageFolder
-    /// The status of the journal's file, whose owner the copies get.
+    /// The `stat` of the journal file. The copies get the same owner.
     private let journal: stat
     /// Called with the path of a file after each piece of it was copied.
     var progress: (String) -> Void = { _ in }
 
-    /// Throws: if the folder has no journal that this process can read.
+    /// - Throws: If the directory has no journal that this process can read.
     package init(of storagePath: String) throws(FileFailure) {
         source = StorageFolder(storagePath)
         let path = source.path + "/" + SQLiteJournal.fileName
@@ -37,7 +37,7 @@ package struct Backup {
         journal = file.status
     }
 
-    /// Writes a new folder on which a server can start.
+    /// Writes a new directory on which a server can start.
     package func write(toFolder given: String) throws(FileFailure) -> Report {
         let target = StorageFolder(given).path
         let parent = target.lastIndex(of: "/").map { String(target[...$0]) } ?? "."
@@ -53,13 +53,13 @@ package struct Backup {
         return report
     }
 
-    /// Gives a complete copy its name, and waits until that is on disk.
+    /// Renames a complete copy to the target, and fsyncs the rename.
     private static func rename(
         _ copy: StorageFolder, to target: String, in parent: StorageFolder
     ) throws(JournalFailure) {
         func name(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
         try copy.synchronize()
-        // It fails if a file or a folder with content has taken the name meanwhile.
+        // It fails if a file or a directory with content has taken the name meanwhile.
         try parent.rename(name(copy.path), to: name(target))
         do throws(JournalFailure) { try parent.synchronize() } catch {
             remove(StorageFolder(target))
@@ -67,15 +67,16 @@ package struct Backup {
         }
     }
 
-    /// Writes the files of such a folder as a compressed tar archive.
-    /// - Parameter places: Folders for the copy. The first is taken that can be written and has room.
+    /// Writes the backup as a compressed tar archive.
+    /// - Parameter places: Candidate directories for the temporary copy. The first writable one with enough
+    ///   space is used.
     package func write(toArchive descriptor: CInt, using places: [String]) throws(FileFailure) -> Report {
         var files: [(name: String, file: BackupFile)] = []
         let report: Report
         do {
             let copy = try temporaryFolder(in: places)
-            // The open files stay readable, and nothing is left behind if the process ends while it sends
-            // them.
+            // Open files stay readable after removal, and nothing is left behind if the process dies while
+            // sending.
             defer { Self.remove(copy) }
             report = try make(in: copy)
             for name in Self.names {
@@ -119,7 +120,8 @@ package struct Backup {
 
     private func temporaryFolder(in places: [String]) throws(FileFailure) -> StorageFolder {
         let size = Self.names.flatMap { [$0, $0 + "-wal"] }.reduce(0) { $0 + (source.size(of: $1) ?? 0) }
-        // As much again stays free, for the logs, and for a server on the same volume.
+        // Require twice the size, to leave space for the write-ahead logs and for a server on the same
+        // volume.
         let needed = 2 * size + 8 << 20
         var causes: [String] = []
         for place in places {
@@ -135,7 +137,7 @@ package struct Backup {
         throw FileFailure("there is no place for the temporary copy: " + causes.joined(separator: "; "))
     }
 
-    /// Removes the copies of this user's backups that were killed an hour ago or earlier.
+    /// Removes this user's temporary copies that are more than an hour old. Killed backups leave them behind.
     private static func removeAbandoned(in place: String) {
         for name in FileCalls.names(in: place) where name.hasPrefix(temporaryPrefix) {
             var status = stat()
@@ -146,7 +148,7 @@ package struct Backup {
         }
     }
 
-    /// A new folder that only this user can enter.
+    /// A new directory that only this user can enter.
     private static func makeFolder(_ prefix: String) throws(FileFailure) -> StorageFolder {
         var template = Array((prefix + "XXXXXX").utf8CString)
         guard mkdtemp(&template) != nil else { throw FileFailure("mkdir", prefix + "*") }

@@ -2,7 +2,7 @@ import AMCore
 import AMSystem
 import CSQLite
 
-/// Turns each copied database and its log into one file, and reads all of it.
+/// Merges each copied database with its write-ahead log, and verifies it by reading everything.
 struct BackupCheck {
     let source: StorageFolder
     let copy: StorageFolder

@@ -3,11 +3,11 @@ import Glibc
 
 /// An open file that a backup reads or writes.
 final class BackupFile {
-    /// Unit: bytes.
+    /// In bytes.
     private static let pieceSize = 1 << 20
 
     let path: String
-    /// As of its opening.
+    /// The `stat` from when the file was opened.
     let status: stat
     private let descriptor: CInt
 
@@ -22,7 +22,7 @@ final class BackupFile {
 
     deinit { close(descriptor) }
 
-    /// nil: there is no such file.
+    /// Returns nil if there is no such file.
     static func existing(_ path: String) throws(FileFailure) -> BackupFile? {
         let descriptor = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC)
         if descriptor >= 0 { return try BackupFile(descriptor, path) }
@@ -39,7 +39,7 @@ final class BackupFile {
 
     var size: Int { Int(status.st_size) }
 
-    /// Fewer bytes than asked for mean that the file ends there.
+    /// Reads `count` bytes, or fewer at the end of the file.
     func read(_ count: Int, at offset: Int) throws(FileFailure) -> [UInt8] {
         var bytes = [UInt8](repeating: 0, count: count)
         var filled = 0
@@ -55,8 +55,8 @@ final class BackupFile {
         return bytes
     }
 
-    /// Reads as much as the file had when it was opened, while `take` returns true.
-    /// Returns: the number of bytes that were taken.
+    /// Passes the file to `take` in chunks, up to its size when it was opened, until `take` returns false.
+    /// - Returns: The number of bytes that `take` accepted.
     @discardableResult
     func readPieces(_ take: ([UInt8]) throws(FileFailure) -> Bool) throws(FileFailure) -> Int {
         var offset = 0

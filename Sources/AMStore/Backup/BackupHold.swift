@@ -2,20 +2,20 @@ import AMSystem
 import AMText
 import Glibc
 
-/// How a backup asks a running server to start no checkpoint: by an empty file in the storage folder, whose
-/// time it keeps renewing. That needs no lock, no shared mapping and no socket, and ends by itself if the
-/// backup dies or hangs. Commits go on meanwhile, and the write-ahead logs grow.
+/// Lets a backup pause the checkpoints of a running server. The backup creates an empty file in the storage
+/// directory and keeps updating its modification time. This needs no lock, shared memory or socket, and the
+/// hold expires if the backup dies or hangs. Commits continue meanwhile, and the write-ahead logs grow.
 struct BackupHold {
     static let name = "amserver.backup"
-    /// How long a hold lasts without being renewed. Unit: seconds.
+    /// How long a hold lasts without being renewed, in seconds.
     static let lifetime: Int64 = 30
 
     private let path: String
 
     init(in folder: String) { path = folder + "/" + Self.name }
 
-    /// Whether a database in a folder should put its checkpoint off. A log that has grown larger than the
-    /// free room is copied in any case: the journal is worth more than its backup.
+    /// Returns whether a database should postpone its checkpoint. The hold is ignored once the write-ahead
+    /// log is larger than the free disk space, because the journal matters more than its backup.
     static func isInForce(in folder: String, for database: String) -> Bool {
         var (hold, log) = (stat(), stat())
         guard lstat(folder + "/" + name, &hold) == 0 else { return false }
@@ -25,12 +25,12 @@ struct BackupHold {
         return log.st_size < FileCalls.freeBytes(at: folder) ?? .max
     }
 
-    /// Begins or prolongs the hold.
-    /// Returns: why that is not possible; nil: it is in force.
+    /// Starts or extends the hold.
+    /// - Returns: The error, or nil on success.
     func renew() -> FileFailure? {
         let flags = O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC
         var file = open(path, flags, 0o644)
-        // One that another user has left.
+        // Replace a file that another user left behind.
         if file < 0, errno == EACCES, unlink(path) == 0 { file = open(path, flags, 0o644) }
         guard file >= 0 else { return FileFailure("open", path) }
         defer { close(file) }
@@ -39,6 +39,6 @@ struct BackupHold {
         return futimens(file, [now, now]) == 0 ? nil : FileFailure("utimes", path)
     }
 
-    /// If this fails, the hold ends with its lifetime.
+    /// Ends the hold. If the file cannot be removed, the hold expires after `lifetime`.
     func release() { unlink(path) }
 }

@@ -1,20 +1,21 @@
-/// Copies the files of a storage folder, whether or not a server is writing them. It does not open them with
-/// SQLite and takes no lock, so the server cannot be disturbed, however it has locked them.
+/// Copies the files of a storage directory, whether or not a server is writing them. It does not open them
+/// with SQLite and takes no lock, so the server cannot be disturbed, however it has locked them.
 ///
 /// A database is copied first, and then its write-ahead log. A checkpoint may change the database meanwhile,
-/// but only by pages of the log, which keeps them until it starts again with another header. So if the header
-/// is the same before and after, the two copies are what a kill would have left, and SQLite recovers the
-/// state of one commit from them. Otherwise the copy is repeated. `BackupHold` sees to it that this ends.
+/// but it only writes pages from the log, and the log keeps those pages until it restarts with a new header.
+/// So if the header is the same before and after, the two copies are equivalent to the files after a crash,
+/// and SQLite recovers a consistent state from them. Otherwise the copy is retried. `BackupHold` ensures that
+/// a retry succeeds.
 /// Source: SQLite's file format, section 4.4.
 final class StorageCopy {
-    /// A hold lets at most the checkpoint under way disturb a copy. More attempts are for a server without
-    /// one.
+    /// `BackupHold` pauses checkpoints, so only one that is already running can invalidate a copy. The
+    /// further attempts are for a server that does not honor the hold.
     static let mostAttempts = 20
 
-    /// Identifies a database, and the run of its log since that last started again.
+    /// Identifies a database file and its write-ahead log. It changes when the log restarts.
     private struct Generation {
         var file: FileMark?
-        /// Empty: there is no log, so any change of the file shows in its mark.
+        /// Empty if there is no log. In that case any change of the file shows in its mark.
         var logHeader: [UInt8]
 
         func lasts(until later: Generation) -> Bool {
@@ -80,7 +81,8 @@ final class StorageCopy {
         return Generation(file: FileMark(path), logHeader: header)
     }
 
-    /// Copies a file as long as that is of use. Returns: the copy; nil: there is no such file.
+    /// Copies a file, and stops early if `isOfUse` returns false.
+    /// - Returns: The copy, or nil if the file does not exist.
     private func copyFile(
         _ name: String, as copy: String, while isOfUse: () throws(FileFailure) -> Bool
     ) throws(FileFailure) -> BackupFile? {

@@ -8,7 +8,7 @@ enum AlertRowCodec {
         SELECT slot, sequence, cut, times, groups, sum, body FROM alert WHERE slot >= ?1 ORDER BY slot
         """
 
-    /// Nil: the row is damaged.
+    /// Returns nil if the row is damaged.
     static func read(_ row: Statement) -> AlertRow? {
         let (rawTimes, body) = (row.bytes(3), row.bytes(6))
         var sum = RowSum(UInt64(bitPattern: row.integer(0)))

@@ -1,7 +1,7 @@
 import AMCore
 
-/// Formats 1 to 4 had a row for each alert, and records of newer times. Both have sequence numbers: the
-/// higher one gives the times, and the record if they are equal.
+/// Formats 1 to 4 had a row for each alert, and refresh records with newer times. Both have sequence numbers.
+/// The times with the higher number win, and the refresh record wins a tie.
 extension JournalScan {
     mutating func runEarlierAlerts(_ each: (Change) -> Void) throws(SQLiteFailure) {
         var newest: NewestTimes?

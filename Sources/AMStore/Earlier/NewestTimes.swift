@@ -17,7 +17,7 @@ struct NewestTimes {
 
     /// Adds one record. Records come in the order of their sequence numbers. A later record replaces earlier
     /// ones, and within a record the later entry counts.
-    /// Returns: false if the record is damaged.
+    /// - Returns: False if the record is damaged.
     mutating func take(_ bytes: UnsafeRawBufferPointer, id: Int64) -> Bool {
         guard let newEntries = RefreshRowCodec.entries(bytes, id: id) else { return false }
         for entry in newEntries {

@@ -7,7 +7,7 @@ import CSQLite
 /// instead of rows. Version 6 added only a flag, and version 7 the table of gaps.
 /// Older rows of all other tables stay as they are.
 enum Upgrade {
-    /// Throws: also if an alert is damaged. The file then stays as it is.
+    /// - Throws: On any failure, including a damaged alert. The file is then unchanged.
     static func run(_ database: Database, from version: Int64, _ options: JournalOptions)
         throws(SQLiteFailure)
     {
@@ -28,8 +28,8 @@ enum Upgrade {
                 }
             }
         }
-        // A failed write or read may have ended the transaction, and the scan goes on after a read that fails
-        // once. Nothing may be written then.
+        // A failed write or read may have rolled back the transaction, even if the scan succeeded on a retry.
+        // Nothing may be written in that case.
         guard !database.isIdle else {
             throw filer.failure ?? database.failedRead
                 ?? SQLiteFailure(code: SQLiteFailure.readCode, text: "a failed read has ended the upgrade")

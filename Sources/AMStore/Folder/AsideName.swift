@@ -2,11 +2,11 @@ import AMText
 
 /// Names for files that are set aside: `NAME.damaged-20261121T121428Z`.
 enum AsideName {
-    /// The most copies of one file that are kept.
+    /// The maximum number of copies of one file that are kept.
     static let kept = 3
 
-    /// The copies of a file that are too many once `new` is added, with their logs. The oldest one stays,
-    /// since it shows how the trouble began, and so do the newest.
+    /// Returns the copies of a file, with their logs, to delete when `new` is added. The newest copies are
+    /// kept, and also the oldest, because it shows how the problem began.
     static func surplus(of name: String, new: String, among names: [String]) -> [String] {
         func copy(_ file: String) -> String {
             String(file.dropLast(Database.endings.first { file.hasSuffix($0) }?.count ?? 0))
@@ -16,7 +16,7 @@ enum AsideName {
         return files.filter { surplus.contains(copy($0)) }
     }
 
-    /// The first free name. The second one of the same second ends with `-2`.
+    /// Returns the first unused name. A second name within the same second ends with `-2`.
     static func free(for name: String, at now: Timestamp, isTaken: (String) -> Bool) -> String {
         let wanted = name + ".damaged-" + stamp(now)
         var free = wanted

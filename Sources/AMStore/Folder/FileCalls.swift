@@ -13,16 +13,16 @@ package struct FileFailure: Error, Equatable {
     }
 }
 
-/// System calls on files and folders anywhere, for the history and for backups.
+/// System calls on files and directories anywhere, for the history and for backups.
 enum FileCalls {
-    /// The room that is left on the volume of a path; nil: the volume does not say.
+    /// The free space on the volume of a path, or nil if the volume does not report it.
     static func freeBytes(at path: String) -> Int? {
         var volume = statvfs()
         guard statvfs(path, &volume) == 0, volume.f_blocks > 0 else { return nil }
         return Int(min(Double(volume.f_bavail) * Double(volume.f_frsize), 1e18))
     }
 
-    /// The names in a folder; none if it cannot be read. Sorted.
+    /// The names in a directory; none if it cannot be read. Sorted.
     static func names(in folder: String) -> [String] {
         guard let entries = opendir(folder) else { return [] }
         defer { closedir(entries) }
@@ -36,7 +36,7 @@ enum FileCalls {
         return names.sorted()
     }
 
-    /// Waits until a file is on disk. Pipes have nothing to wait for.
+    /// Calls fsync. Succeeds for descriptors that do not support it, such as pipes.
     static func synchronize(_ descriptor: CInt, named name: String) throws(FileFailure) {
         guard fsync(descriptor) == 0 || errno == EINVAL || errno == ENOTSUP else {
             throw FileFailure("sync", name)

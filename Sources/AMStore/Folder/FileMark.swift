@@ -5,7 +5,7 @@ import Glibc
 struct FileMark: Equatable {
     private var device: UInt
     private var inode: UInt
-    /// Unit: bytes.
+    /// The file size in bytes.
     private(set) var size: Int
     private var seconds: Int
     private var nanoseconds: Int
@@ -18,14 +18,14 @@ struct FileMark: Equatable {
         nanoseconds = status.st_mtim.tv_nsec
     }
 
-    /// The file at a path; nil: there is none, or nothing is known of it (`FileStatus.isMissing`).
+    /// Returns nil if the file does not exist or `stat` fails. `FileStatus.isMissing` distinguishes the two.
     init?(_ path: String) {
         guard let status = FileStatus.of(path) else { return nil }
         self.init(status)
     }
 
-    /// A mark that need not show when the file was written. After a question for that time, Linux 6.13 and
-    /// later store the exact time of the next write, which makes a small commit half as expensive again.
+    /// Returns a mark that may lack the modification time. Once that time is queried, Linux 6.13 and later
+    /// store a fine-grained timestamp for the next write, which makes a small commit 50% more expensive.
     static func withoutTime(_ path: String) -> FileMark? {
         var found = am_file_status()
         guard am_status_without_times(path, &found) else { return FileMark(path) }
@@ -44,28 +44,29 @@ struct FileMark: Equatable {
     func isSameFile(as other: FileMark) -> Bool { device == other.device && inode == other.inode }
 }
 
-/// The open database file with its log and the log's index, to detect changes by others. What is written
-/// after such a change cannot be found again. (Measured: below 1 µs a file.)
+/// Detects when another process moves or changes the open database file, its write-ahead log or the log's
+/// index. Data written after such a change would be lost. (Measured: less than 1 µs per file.)
 struct FilesInUse {
     private struct File {
         let name: String
         let path: String
-        /// nil: it has not been seen since it was opened.
+        /// Nil if it has not been seen since it was opened.
         var mark: FileMark?
-        /// Whether the last question for it got no answer, so that the mark may be old.
+        /// Whether the last `stat` failed, so that the mark may be stale.
         var isUnknown: Bool
     }
 
     /// The file, its log, and the index if there is one.
     private var all: [File] = []
-    /// Whether the log is being copied into the file beside the commits, or was since the last one. Then the
-    /// size of the file may differ.
+    /// Whether a background checkpoint is running or has run since the last commit. If so, the size of the
+    /// file may change.
     var isCopied = false
-    /// The checksum of the log after the last commit; nil: not known. A log that has started again keeps its
-    /// size, so only this shows an older copy that was put over it.
+    /// The checksum of the log after the last commit, or nil if unknown. A restarted log keeps its size, so
+    /// only the checksum reveals that it was overwritten with an older copy.
     var logChecksum: UInt64?
-    /// The first pages of the file after the last checkpoint; nil: not known. They show an older copy of the
-    /// same size. The time of the file does not suffice: `touch` and network file systems change it too.
+    /// The checksum of the file's first pages after the last checkpoint, or nil if unknown. It reveals an
+    /// older copy of the same size. The modification time is not enough: `touch` and network file systems
+    /// change it too.
     private var firstPages: (checksum: UInt64, mark: FileMark?)?
 
     init() {}
@@ -82,10 +83,10 @@ struct FilesInUse {
     /// The size of all files when they were last seen.
     var bytes: Int { all.reduce(0) { $0 + ($1.mark?.size ?? 0) } }
 
-    /// The size of the log at the last call of `change`; nil: not known.
+    /// The size of the log at the last call of `change`, or nil if unknown.
     var logBytes: Int? { all.count > 1 && !all[1].isUnknown ? all[1].mark?.size : nil }
 
-    /// The name of a file that another one has replaced, or that is gone.
+    /// The name of a file that was replaced or removed, if any.
     var movedName: String? {
         all.first { file in
             guard let now = FileMark(file.path) else { return FileStatus.isMissing }
@@ -95,20 +96,21 @@ struct FilesInUse {
 
     static func moved(_ name: String) -> String { "\(name) was moved or removed while in use" }
 
-    /// Call when the log was copied into the file.
+    /// Records the file's first pages. Call this after a checkpoint.
     mutating func noteContent(of database: Database) {
         firstPages = database.firstPagesChecksum.map { ($0, all.first?.mark) }
     }
 
-    /// The change that another process made since the last call; nil: none that can be seen. A copy over a
-    /// file shows in its size or its first pages. After a commit the sizes are those that the commit made.
+    /// Describes the change that another process made since the last call, or returns nil if none is
+    /// detected. An overwritten file is recognized by its size or its first pages. After a commit, new sizes
+    /// are expected.
     mutating func change(to database: Database, isAfterCommit: Bool) -> String? {
         for index in all.indices {
             let (file, isMain) = (all[index], index == 0)
             guard let now = isMain ? FileMark(file.path) : .withoutTime(file.path) else {
                 if FileStatus.isMissing { return Self.moved(file.name) }
-                // The open files may work although the folder may no longer be accessed, or its server does
-                // not answer for a moment. If they do not, the commit fails.
+                // The open files may still work if the directory is no longer accessible or its file server
+                // is briefly down. If they do not work, the commit fails.
                 all[index].isUnknown = true
                 continue
             }

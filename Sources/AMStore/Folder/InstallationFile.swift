@@ -2,7 +2,8 @@ import AMCore
 import AMSystem
 import AMText
 
-/// The file `amserver.installation`, by which peers know a node that returns with another configuration.
+/// The file `amserver.installation`, by which peers recognize a node that restarts with another
+/// configuration.
 ///
 /// It holds the ID of the installation as a decimal number, and a line feed.
 package struct InstallationFile: Sendable {
@@ -12,7 +13,7 @@ package struct InstallationFile: Sendable {
 
     package init(directory: String) { self.directory = directory }
 
-    /// nil: there is no such file.
+    /// Returns nil if there is no such file.
     package func read() throws(FileFailure) -> UInt64? {
         guard StorageFolder(directory).has(Self.name) else { return nil }
         let bytes: [UInt8]

@@ -18,7 +18,8 @@ package struct JournalOwner {
         self.init(status)
     }
 
-    /// Gives files that root has written to this owner, who might be unable to read them otherwise.
+    /// Changes the owner of files that root has written to the journal's owner, so that the server can read
+    /// them.
     /// Skips paths that are missing or not root's, and does nothing unless this process is root.
     /// - Returns: The first failure, or nil if there was none.
     package func adopt(_ paths: [String]) -> FileFailure? {

@@ -4,15 +4,15 @@ import AMCore
 enum OpeningFailure: Error {
     /// The file does not hold a journal.
     case damaged(String)
-    /// This server must not use it: a running server has it open, a newer version wrote it, or the path
-    /// cannot be a folder. Nothing is changed.
+    /// This server must not use the journal: another server has it open, a newer version wrote it, or the
+    /// path cannot be a directory. Nothing is changed.
     case refused(JournalFailure)
-    /// It cannot be used now, for a reason that is not in the file.
+    /// The journal cannot be used now, for a reason other than the file's content.
     case failed(JournalFailure)
     /// A read failed, so the file may be intact.
     case unreadable(SQLiteFailure)
 
-    /// The failure as callers of the journal get it.
+    /// Converts this error to the journal's public error type.
     func asJournalFailure(_ folder: StorageFolder) -> JournalFailure {
         switch self {
         case .damaged(let text): JournalFailure(text: "\(folder.path)/\(SQLiteJournal.fileName): \(text)")

@@ -1,18 +1,18 @@
 import AMBytes
 import Glibc
 
-/// Finds the readable records in a damaged file of records, each preceded by its length in base 128. After a
-/// place that cannot be read it searches for the next record.
+/// Finds the readable records in a damaged file of records, each prefixed with its length as a varint. After
+/// a damaged region, it searches for the next record.
 struct RecordSearch {
     /// The records that were found, each preceded by its length.
     private(set) var records: [UInt8] = []
     /// The number of records that were found.
     private(set) var kept = 0
-    /// The number of places that cannot be read. One place may hold several records.
+    /// The number of damaged regions. One region may contain several records.
     private(set) var lost = 0
 
     private let bytes: [UInt8]
-    /// How many more bytes may be read, so that the time grows in proportion to the file's size.
+    /// How many more bytes may be decoded. This keeps the time linear in the file's size.
     private var budget: Int
 
     /// Searches a file. `isRecord` gets bytes that begin with the length of a record.
@@ -36,14 +36,14 @@ struct RecordSearch {
         kept += 1
     }
 
-    /// The end of the record that begins at a position; nil: there is none.
+    /// The end of the record that begins at a position, or nil if there is none.
     private func end(_ at: Int) -> Int? {
         var reader = ProtobufReader(bytes[at...])
         return (try? reader.delimited())?.endIndex
     }
 
-    /// The position at which to continue after a record that cannot be read: the one that its length names if
-    /// a record begins there, otherwise the next one at which a record begins.
+    /// Returns the position at which to continue after an unreadable record. That is the end given by its
+    /// length prefix if a record begins there, and otherwise the next position at which a record begins.
     private mutating func afterDamage(_ start: Int, _ isRecord: ([UInt8]) -> Bool) -> Int {
         if let next = end(start), begins(next, isRecord) { return next }
         var from = start + 1
@@ -54,8 +54,8 @@ struct RecordSearch {
         return bytes.count
     }
 
-    /// The next position at which a length may stand before the tag of field 1. This rules out most
-    /// positions, so that a file of other content is searched at the speed of memory.
+    /// Returns the next position that could be a length prefix followed by the tag of field 1. This rules out
+    /// most positions, so a file with unrelated content is searched at `memchr` speed.
     private func nextLength(_ start: Int) -> Int? {
         bytes.withUnsafeBytes { bytes in
             var from = start + 1

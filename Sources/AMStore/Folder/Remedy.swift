@@ -2,9 +2,9 @@ import AMCore
 import AMSystem
 import Glibc
 
-/// What an operator can do about an error of the storage folder.
+/// What an operator can do about an error of the storage directory.
 enum Remedy {
-    /// The remedy for an error number; nil: none is known.
+    /// The remedy for an error number, or nil if none is known.
     static func text(for code: CInt) -> String? {
         switch code {
         case ENOSPC, EDQUOT: "the volume is full: free space on it or enlarge it"

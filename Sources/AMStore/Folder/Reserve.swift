@@ -1,18 +1,19 @@
 import AMCore
 import Glibc
 
-/// A file without content that holds room on the volume. When the journal has filled the volume, a smaller
-/// one is written into this room, so that the old one need not be deleted first.
+/// A placeholder file that reserves disk space. When the journal has filled the volume, a smaller journal is
+/// written into this space, so that the old one does not have to be deleted first.
 struct Reserve {
     static let name = "amserver.reserve"
 
     let folder: StorageFolder
     private var path: String { folder.path + "/" + Self.name }
 
-    /// Unit: bytes.
+    /// In bytes.
     var size: Int { folder.size(of: Self.name) ?? 0 }
 
-    /// Takes or gives back room. It takes what it can get: whether the volume works shows in the commits.
+    /// Grows or shrinks the reserve, as far as space allows. Errors are ignored, because commits report a
+    /// failing volume.
     func resize(to bytes: Int) {
         guard bytes > 0 else { return folder.remove([Self.name]) }
         let file = folder.calls.createScratchFile(path)
@@ -27,9 +28,9 @@ struct Reserve {
         }
     }
 
-    /// Measures the room by writing and synchronizing up to so many bytes. The free space that a volume
-    /// reports knows nothing of quotas, nor of the pool behind a thin volume.
-    /// Returns: how many fitted.
+    /// Measures the available space by writing and fsyncing up to `bytes` bytes. The free space that a volume
+    /// reports ignores quotas and the pool behind a thin-provisioned volume.
+    /// - Returns: The number of bytes written.
     func fill(upTo bytes: Int) throws(JournalFailure) -> Int {
         let file = folder.calls.createScratchFile(path)
         guard file >= 0 else {

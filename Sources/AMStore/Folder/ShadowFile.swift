@@ -2,11 +2,11 @@ package import AMCore
 import AMSystem
 package import AMText
 
-/// The file `shadow.json` in the storage folder: the result of a shadow. That it exists tells a start without
-/// `--shadow` that it is a promotion.
+/// The file `shadow.json` in the storage directory, which holds the result of a shadow. If it exists when the
+/// server starts without `--shadow`, the shadow is being promoted.
 package struct ShadowFile: Sendable {
     package static let name = "shadow.json"
-    /// The maximum size of the file. The largest result fits, even if all its texts are escaped. Unit: bytes.
+    /// The maximum file size in bytes. The largest result fits, even if all its strings are escaped.
     private static let longest = 64 << 20
 
     private let directory: String
@@ -15,8 +15,8 @@ package struct ShadowFile: Sendable {
 
     package var exists: Bool { StorageFolder(directory).has(Self.name) }
 
-    /// nil: there is no such file.
-    /// Throws: it cannot be read, or is damaged. It is set aside then, if that is possible.
+    /// Returns nil if there is no such file.
+    /// - Throws: If the file is unreadable or damaged. It is then set aside, if possible.
     package func read(at now: Timestamp) throws(FileFailure) -> ShadowResult? {
         guard exists else { return nil }
         let cause: String
@@ -36,7 +36,7 @@ package struct ShadowFile: Sendable {
         throw FileFailure(cause + (aside.map { "; it is kept as \($0)" } ?? ""))
     }
 
-    /// Either the new file is on disk completely, or the old one stays.
+    /// Replaces the file atomically and durably.
     package func write(_ result: ShadowResult) throws(FileFailure) {
         do throws(SnapshotFiles.Failure) {
             _ = try SnapshotFiles(directory: directory).replace(

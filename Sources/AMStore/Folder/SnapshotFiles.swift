@@ -4,10 +4,10 @@ import AMSystem
 package import AMText
 import Glibc
 
-/// The two state files of Alertmanager, `nflog` and `silences`, in the storage folder or in any other. They
-/// are read when this server replaces Alertmanager, and written so that Alertmanager can replace this server.
-/// Each file is a series of records, each preceded by its length in base 128, without header, checksum or
-/// order.
+/// The two state files of Alertmanager, `nflog` and `silences`, in the storage directory or in any other.
+/// They are read when this server replaces Alertmanager, and written so that Alertmanager can replace this
+/// server. Each file is a sequence of records, each prefixed with its length as a varint, without header,
+/// checksum or order.
 /// Source: silence/silence.go and nflog/nflog.go, loadSnapshot and Snapshot.
 package struct SnapshotFiles: Sendable {
     package static let silencesName = "silences"
@@ -22,7 +22,7 @@ package struct SnapshotFiles: Sendable {
         package var names: [String] = []
         /// The damage in the new files.
         package var damages: [Damage] = []
-        /// The files that the system refused to read. They may be intact, and stay where they are.
+        /// The files whose read failed with a system error. They may be intact, and are left in place.
         package var unread: [Failure] = []
     }
 
@@ -30,13 +30,13 @@ package struct SnapshotFiles: Sendable {
     package struct Damage: Sendable, Equatable {
         /// `silences` or `nflog`.
         package var name: String
-        /// The error, with the text of Alertmanager if it has one.
+        /// The error, with Alertmanager's message if it has one.
         package var text: String
         /// The number of records that could be read.
         package var kept = 0
-        /// The number of places that could not be read. One place may hold several records.
+        /// The number of damaged regions. One region may contain several records.
         package var lost = 0
-        /// The name under which the file was set aside; nil: it was not moved.
+        /// The name under which the file was set aside, or nil if it was not moved.
         package var aside: String?
     }
 
@@ -44,18 +44,19 @@ package struct SnapshotFiles: Sendable {
     package struct Failure: Error, Sendable, Equatable {
         /// `silences` or `nflog`.
         package var name: String
-        /// The error, with the text of Alertmanager.
+        /// The error, with Alertmanager's message.
         package var text: String
-        /// Whether a synchronization failed, so that the file should be written anew.
+        /// Whether fsync failed, so that the file should be written again.
         package var isOfSync = false
-        /// The stamp of a new file that has its name already, but may lose it in a power failure.
+        /// The stamp of the new file if it was renamed into place, but the rename may not survive a power
+        /// failure.
         package var written: SnapshotFileStamps.Mark?
-        /// Whether the name is not that of a regular file, so that no later attempt can read it.
+        /// Whether the path is not a regular file, so that a retry cannot succeed.
         var isNoFile = false
     }
 
     private let directory: String
-    /// The most bytes of a file that are read.
+    /// The maximum number of bytes that are read from a file.
     private let limit: Int
     var calls = SystemCalls()
 
@@ -67,8 +68,8 @@ package struct SnapshotFiles: Sendable {
         self.limit = limit
     }
 
-    /// Reads the files whose stamps differ from the known ones; nil: there are none. A damaged file is set
-    /// aside as `NAME.damaged-TIME`, and the records that can be read are kept.
+    /// Reads the files whose stamps differ from the known ones, or returns nil if there are none. A damaged
+    /// file is set aside as `NAME.damaged-TIME`, and its readable records are kept.
     package func read(known: SnapshotFileStamps, at now: Timestamp) -> Found? {
         var found = Found(files: known)
         if let part = read(Self.entriesName, known.entries, at: now, Self.entriesForm, into: &found) {
@@ -82,10 +83,10 @@ package struct SnapshotFiles: Sendable {
         return found.names.isEmpty && found.unread.isEmpty ? nil : found
     }
 
-    /// Sets a file aside before it is overwritten, if its stamp differs from the known one: nobody has read
-    /// it.
-    /// Returns: its new name; nil: there was no such file.
-    /// Throws: also if it cannot be read. Then it must not be overwritten.
+    /// Sets a file aside before it is overwritten if its stamp differs from the known one, because its
+    /// content was never imported.
+    /// - Returns: The new name, or nil if nothing was set aside.
+    /// - Throws: If the file cannot be read or moved. It must then not be overwritten.
     package func setAsideUnknown(
         _ name: String, known: SnapshotFileStamps.Mark?, at now: Timestamp
     ) throws(Failure) -> String? {
@@ -99,7 +100,7 @@ package struct SnapshotFiles: Sendable {
         return try setAside(name, at: now)
     }
 
-    /// Writes the file of silences: either the new file is on disk completely, or the old one stays.
+    /// Replaces the silences file atomically and durably.
     package func write(_ silences: [Silence]) throws(Failure) -> SnapshotFileStamps.Mark {
         try replace(Self.silencesName, with: ClusterCodec.encode(silences))
     }
@@ -113,11 +114,11 @@ package struct SnapshotFiles: Sendable {
         var records: [Record] = []
         /// The encoded records.
         var bytes: [UInt8] = []
-        /// The stamp of the file; nil: it was set aside.
+        /// The stamp of the file, or nil if it was set aside.
         var mark: SnapshotFileStamps.Mark?
     }
 
-    /// Reads one file, and notes its name, its damage or the failure.
+    /// Reads one file, and records its name, its damage or the failure.
     private func read<Record>(
         _ name: String, _ known: SnapshotFileStamps.Mark?, at now: Timestamp, _ form: Form<Record>,
         into found: inout Found
@@ -177,7 +178,7 @@ package struct SnapshotFiles: Sendable {
     /// How the records of one of the files are decoded.
     private struct Form<Record> {
         var decode: ([UInt8]) throws(ClusterCodecError) -> [Record]
-        /// Whether a record has the field that all records have, so that other bytes are not taken for one.
+        /// Whether a record has its mandatory field. This avoids mistaking other bytes for a record.
         var isSound: (Record) -> Bool
     }
 }
@@ -196,11 +197,11 @@ extension SnapshotFiles {
     private struct Content {
         var bytes: [UInt8] = []
         var mark: SnapshotFileStamps.Mark?
-        /// Why the rest was not read; nil: all was read.
+        /// Why the rest was not read, or nil if all was read.
         var damage: String?
     }
 
-    /// Reads a file; nil: it does not exist, or its stamp is the known one.
+    /// Reads a file. Returns nil if it does not exist, or its stamp is the known one.
     private func content(of name: String, known: SnapshotFileStamps.Mark?) throws(Failure) -> Content? {
         for _ in 1..<FileStatus.attempts {
             do throws(Failure) {
@@ -215,13 +216,13 @@ extension SnapshotFiles {
     private func contentAtOneAttempt(
         of name: String, known: SnapshotFileStamps.Mark?
     ) throws(Failure) -> Content? {
-        // Even a user who may not read the file can tell that it is the known one.
+        // `stat` recognizes the known file even without permission to read it.
         if let known, let status = FileStatus.of(path(name)), known.size == Int(status.st_size),
             known.modifiedAt == Self.moment(status)
         {
             return nil
         }
-        // Opening something else than a regular file must not block the start.
+        // The open is non-blocking, so that a special file such as a FIFO cannot block startup.
         let file = calls.openForReading(path(name))
         guard file >= 0 else {
             if errno == ENOENT || errno == ENOTDIR { return nil }
@@ -256,7 +257,7 @@ extension SnapshotFiles {
     }
 
     /// Renames a file to keep it.
-    /// Returns: its new name; nil: it is gone.
+    /// - Returns: Its new name, or nil if it is gone.
     private func setAside(_ name: String, at now: Timestamp) throws(Failure) -> String? {
         do throws(JournalFailure) {
             return try StorageFolder(directory, calls: calls).setAside(name, at: now)

@@ -2,20 +2,21 @@ import AMCore
 import AMText
 import Glibc
 
-/// The folder that holds the journal. It is created if it is missing, and locked, so that two servers never
-/// share it.
+/// The directory that holds the journal. It is created if it is missing, and locked, so that two servers
+/// never share it.
 final class StorageFolder {
-    /// The path as given, without slashes at its end.
+    /// The path as given, without trailing slashes.
     let path: String
     let calls: SystemCalls
-    /// Why the volume cannot lock the folder, which is then used without a lock; nil: it can.
+    /// The error if the volume does not support locks, or nil if it does. The directory is then used
+    /// unlocked.
     private(set) var lockFailure: JournalFailure?
     private var lock: CInt = -1
     private var lockFile: FileMark?
 
     static let lockName = "amserver.lock"
 
-    /// Neither creates nor locks the folder.
+    /// Neither creates nor locks the directory.
     init(_ given: String, calls: SystemCalls = SystemCalls()) {
         var path = given
         while path.utf8.count > 1, path.hasSuffix("/") { path.removeLast() }
@@ -25,23 +26,24 @@ final class StorageFolder {
 
     deinit { release() }
 
-    /// Unlocks the folder.
+    /// Unlocks the directory.
     func release() {
         if lock >= 0 { close(lock) }
         lock = -1
         lockFile = nil
     }
 
-    /// Creates the folder if it is missing, and locks it if this value has not locked it yet.
-    /// Throws: the error of Go's `os.MkdirAll` or `os.OpenFile`, or the process that uses the folder.
+    /// Creates the directory if it is missing, and locks it if this value has not locked it yet.
+    /// - Throws: The error as Go's `os.MkdirAll` or `os.OpenFile` words it, or an error that names the
+    ///   process that holds the lock.
     func take() throws(OpeningFailure) {
         if isLocked { return }
         try create(path)
         try takeLock()
     }
 
-    /// Makes a small write and waits for the disk, only to see whether the volume answers. An error is an
-    /// answer too, and `take` meets it again.
+    /// Makes a small write with fsync, only to test whether the volume responds. Errors are ignored, because
+    /// `take` will report them.
     func touch() {
         try? create(path)
         let file = open(path + "/" + Self.lockName, O_WRONLY | O_CREAT | O_CLOEXEC | O_NONBLOCK, 0o666)
@@ -51,13 +53,13 @@ final class StorageFolder {
         close(file)
     }
 
-    /// Whether the lock file is still the one that this value locked, as far as the volume tells.
+    /// Whether the lock file is still the one that was locked. True if `stat` cannot determine that.
     var isLocked: Bool {
         guard let lockFile else { return false }
         return FileMark(path + "/" + Self.lockName)?.isSameFile(as: lockFile) ?? !FileStatus.isMissing
     }
 
-    /// Creates a folder and its parents, with all permissions that the umask leaves.
+    /// Creates a directory and its parents, with all permissions that the umask leaves.
     /// Source: Go's os.MkdirAll.
     private func create(_ path: String) throws(OpeningFailure) {
         if let status = FileStatus.of(path) {
@@ -83,7 +85,7 @@ final class StorageFolder {
         throw Self.creationFailure(path, reason)
     }
 
-    /// A path that cannot be a folder is a mistake in the options; any other error may go away.
+    /// A path that cannot be a directory is a mistake in the options; any other error may go away.
     private static func creationFailure(_ path: String, _ reason: CInt) -> OpeningFailure {
         let failure = JournalFailure(call: "mkdir \(path)", reason)
         return [ENOTDIR, ELOOP, ENAMETOOLONG].contains(reason) ? .refused(failure) : .failed(failure)
@@ -91,9 +93,9 @@ final class StorageFolder {
 
     private static func isFolder(_ status: stat) -> Bool { status.st_mode & S_IFMT == S_IFDIR }
 
-    /// Takes the lock: a file that stays, is locked by `flock` and names the process. If no file can be
-    /// created, the folder itself is locked, so that a second server that runs from memory is refused as
-    /// well.
+    /// Locks the lock file with `flock` and writes the process ID into it. The file is never removed. If it
+    /// cannot be created, the directory itself is locked, so that a second server cannot start from memory
+    /// either.
     private func takeLock() throws(OpeningFailure) {
         let name = path + "/" + Self.lockName
         var file = open(name, O_RDWR | O_CREAT | O_CLOEXEC, 0o666)
@@ -154,33 +156,33 @@ final class StorageFolder {
     }
 }
 
-/// The files in the folder.
+/// The files in the directory.
 extension StorageFolder {
-    /// Ensures that new and changed names in the folder survive a power failure.
+    /// Ensures that new and changed names in the directory survive a power failure.
     func synchronize() throws(JournalFailure) {
         let file = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         let code = file < 0 ? errno : calls.synchronize(file)
         if file >= 0 { close(file) }
-        // Some volumes cannot synchronize a folder, nor can a user who may not list it.
+        // Some volumes cannot fsync a directory, nor can a user who may not list it.
         guard code == 0 || [EINVAL, ENOSYS, EOPNOTSUPP, EBADF, EACCES].contains(code) else {
             throw JournalFailure(call: "sync \(path)", code)
         }
     }
 
-    /// Whether a name in the folder is itself a folder.
+    /// Whether a name in the directory is itself a directory.
     func hasFolder(_ name: String) -> Bool { FileStatus.of(path + "/" + name).map(Self.isFolder) ?? false }
 
-    /// The size of a file in the folder; nil if there is none. Unit: bytes.
+    /// The size in bytes of a file in the directory, or nil if it does not exist.
     func size(of name: String) -> Int? { FileStatus.of(path + "/" + name).map { Int($0.st_size) } }
 
-    /// Whether the name is known to exist in the folder.
+    /// Whether the name is known to exist in the directory.
     func has(_ name: String) -> Bool { FileStatus.of(path + "/" + name, followsLink: false) != nil }
 
     /// Whether the name certainly does not exist, not even as a file that may not be accessed.
     func lacks(_ name: String) -> Bool { !has(name) && FileStatus.isMissing }
 
-    /// Whether the name exists in the folder.
-    /// Throws: if the volume does not tell.
+    /// Whether the name exists in the directory.
+    /// - Throws: If `stat` fails for another reason than a missing file.
     func certainlyHas(_ name: String) throws(JournalFailure) -> Bool {
         if has(name) { return true }
         if FileStatus.isMissing { return false }
@@ -188,7 +190,7 @@ extension StorageFolder {
         throw JournalFailure(call: "stat \(path)/\(name)", code)
     }
 
-    /// Removes files that do no harm if they stay.
+    /// Removes files and ignores errors.
     func remove(_ names: [String]) {
         for name in names where has(name) { _ = calls.remove(path + "/" + name) }
     }
@@ -204,9 +206,9 @@ extension StorageFolder {
         guard code == 0 else { throw JournalFailure(call: "rename \(path)/\(old) \(path)/\(new)", code) }
     }
 
-    /// Renames a file to keep it, with those whose names have one of the endings, and deletes the copies of
-    /// it that are then too many.
-    /// Returns: the new name; nil: the file does not exist any more.
+    /// Sets a file aside by renaming it and its companion files, whose suffixes are `endings`. Deletes
+    /// surplus older copies.
+    /// - Returns: The new name, or nil if the file does not exist any more.
     func setAside(
         _ name: String, with endings: [String] = [""], at now: Timestamp
     ) throws(JournalFailure) -> String? {
@@ -220,7 +222,7 @@ extension StorageFolder {
         return isThere ? aside : nil
     }
 
-    /// The names in the folder, sorted; none if it cannot be listed.
+    /// The names in the directory, sorted; none if it cannot be listed.
     private var names: [String] {
         guard let folder = opendir(path) else { return [] }
         defer { closedir(folder) }

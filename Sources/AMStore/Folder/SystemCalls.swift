@@ -1,12 +1,12 @@
 import Glibc
 
-/// The calls beside SQLite's on which the journal's guarantees rest. Tests replace them. Those that change
-/// a name or wait for the disk return 0 or an error number.
+/// The system calls outside SQLite on which the journal's guarantees depend. Tests replace them. `rename`,
+/// `remove` and `synchronize` return 0 or an error number.
 struct SystemCalls: Sendable {
     /// Opens a file for writing, and creates it if it is missing.
-    /// Returns: its descriptor; negative: `errno` has the reason.
+    /// - Returns: The file descriptor, or a negative number with `errno` set.
     var create: @Sendable (_ path: String) -> CInt = { open($0, O_WRONLY | O_CREAT | O_CLOEXEC, 0o666) }
-    /// Opens a file for reading, without waiting if it is a pipe. Returns: as `create`.
+    /// Opens a file for reading, without blocking on a pipe. The result is as for `create`.
     var openForReading: @Sendable (_ path: String) -> CInt = { open($0, O_RDONLY | O_CLOEXEC | O_NONBLOCK) }
     var rename: @Sendable (_ old: String, _ new: String) -> CInt = { Glibc.rename($0, $1) == 0 ? 0 : errno }
     var remove: @Sendable (_ path: String) -> CInt = { unlink($0) == 0 ? 0 : errno }
@@ -16,7 +16,8 @@ struct SystemCalls: Sendable {
         }
         return 0
     }
-    /// The room that a path's volume reports for this user; nil: it reports none. Unit: bytes.
+    /// Returns the bytes available to this user on a path's volume, or nil if the volume does not report
+    /// them.
     var freeBytes: @Sendable (_ path: String) -> Int? = { path in
         var volume = statvfs()
         guard statvfs(path, &volume) == 0, volume.f_blocks > 0 else { return nil }
@@ -24,8 +25,8 @@ struct SystemCalls: Sendable {
         return Int(min(Double(blocks) * Double(volume.f_frsize), 1e18))
     }
 
-    /// Opens a file for writing whose content is of no value. One that another user has left is made anew.
-    /// Returns: as `create`.
+    /// Opens a file with disposable content for writing. A file that another user left behind is recreated.
+    /// The result is as for `create`.
     func createScratchFile(_ path: String) -> CInt {
         let file = create(path)
         guard file < 0, errno == EACCES || errno == EPERM else { return file }
@@ -35,12 +36,12 @@ struct SystemCalls: Sendable {
     }
 }
 
-/// Asks for the status of files. On a network file system a question may fail for a file that is there.
+/// Calls `stat` with retries. On a network file system, it may fail temporarily for a file that exists.
 enum FileStatus {
-    /// How often something is read or asked for before its failure counts.
+    /// How many times a read or a `stat` is tried before it counts as failed.
     static let attempts = 3
 
-    /// The status of a file; nil: `errno` has the reason.
+    /// Returns the status of a file, or nil with `errno` set.
     static func of(_ path: String, followsLink: Bool = true) -> stat? {
         var status = stat()
         for _ in 0..<attempts {
@@ -50,6 +51,6 @@ enum FileStatus {
         return nil
     }
 
-    /// Whether the last failure means that there is no such file, rather than that nothing is known of it.
+    /// Whether the last failure means that the file does not exist. After other errors, that is unknown.
     static var isMissing: Bool { errno == ENOENT || errno == ENOTDIR }
 }

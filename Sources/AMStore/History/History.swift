@@ -6,12 +6,12 @@ package import AMText
 package struct HistoryOptions: Sendable {
     package static let leastBytes = 1 << 20
 
-    /// Zero: there is no history.
+    /// Zero disables the history.
     package var retention = GoDuration.hours(30 * 24)
     package var maxBytes = 256 << 20
-    /// The name of SQLite's file layer (VFS); nil: the default one.
+    /// The name of SQLite's file layer (VFS), or nil for the default.
     var fileLayer: String?
-    /// How long a query or a stop waits for a disk that does not respond.
+    /// How long a query or shutdown waits for a disk that does not respond.
     var patience = GoDuration.seconds(10)
 
     package init() {}
@@ -19,8 +19,8 @@ package struct HistoryOptions: Sendable {
     var retentionOfShifts: GoDuration { max(retention, ShiftRecord.retention) }
 }
 
-/// Keeps events in `history.db` and answers queries about them. One thread of its own touches the file;
-/// whoever submits events never waits for it.
+/// Stores events in `history.db` and serves queries about them. One dedicated thread accesses the file, and
+/// submitting events never blocks.
 package final class History: Sendable {
     private typealias Answer = ConditionLock<Result<HistoryPage, HistoryFailure>?>
 
@@ -36,9 +36,9 @@ package final class History: Sendable {
         var work = Work()
         var stats = HistoryStats()
         var isClosed = false
-        /// Whether the thread has let a query wait too long, and has not finished its work since.
+        /// Whether a query has timed out, and the thread has made no progress since.
         var isStuck = false
-        /// From when the thread's present work counts as stuck; nil: it has none.
+        /// When the thread's current work counts as stuck, or nil if it is idle.
         var stuckAt: SteadyTime?
 
         var hangs: Bool { isStuck || SystemClock.isDue(stuckAt) }
@@ -50,12 +50,12 @@ package final class History: Sendable {
 
     /// How long events are collected for one transaction.
     private static let delay = GoDuration.seconds(1)
-    /// How long a query reads. The rest of its 50 ms is for the last block and the answer.
+    /// How long a query may read. The rest of its 50 ms budget is for the last block and the response.
     private static let readingTime = GoDuration.milliseconds(40)
     private static let stuck = HistoryFailure("the disk does not respond")
 
     /// Starts the thread. The file is opened when it is first needed.
-    /// - Parameter node: the name of this node in its cluster, or empty.
+    /// - Parameter node: The name of this node in its cluster, or empty.
     package init(
         folder: String, node: String, _ options: HistoryOptions, log: @escaping @Sendable (LogLine) -> Void
     ) {
@@ -106,8 +106,8 @@ package final class History: Sendable {
         return late ?? .failure(Self.stuck)
     }
 
-    /// Writes what waits, and closes the file.
-    /// - Parameter waits: false: the volume is known to hang.
+    /// Writes the queued events and closes the file.
+    /// - Parameter waits: Pass false if the volume is known to hang.
     package func close(waits: Bool = true) {
         state.change { $0.work.isLast = true }
         let end = SystemClock.steady() + (waits ? patience : .zero)
@@ -130,8 +130,8 @@ package final class History: Sendable {
             }
             for (query, answer) in work.queries {
                 let result = storage.page(query, until: SystemClock.steady() + Self.readingTime)
-                // Before the answer for whoever reads the metrics next, and after it in case the query gave
-                // up.
+                // Publish before the result, so that the caller sees current metrics. Publish again after it,
+                // to clear `isStuck` if the query timed out in between.
                 publish(storage, dropped: 0)
                 answer.change { $0 = result }
                 publish(storage, dropped: 0)

@@ -2,7 +2,7 @@ import AMCore
 import AMText
 import Glibc
 
-/// A block that `HistoryBlockWriter` wrote, in memory of its own.
+/// A block that `HistoryBlockWriter` wrote, decoded into its own buffer.
 final class HistoryBlock {
     let kind: HistoryBlockKind
     let id: Int64
@@ -11,7 +11,7 @@ final class HistoryBlock {
     private let records: UnsafeRawBufferPointer
     private let storage: UnsafeMutableRawBufferPointer
 
-    /// nil: the bytes are damaged.
+    /// Returns nil if the bytes are damaged.
     init?(_ bytes: UnsafeRawBufferPointer, kind: HistoryBlockKind, id: Int64) {
         self.kind = kind
         self.id = id
@@ -42,7 +42,7 @@ final class HistoryBlock {
         }
     }
 
-    /// Whether the bytes of a fingerprint stand anywhere in the records.
+    /// Whether the bytes of a fingerprint occur anywhere in the records.
     func mayName(_ fingerprint: Fingerprint) -> Bool {
         let wanted = fingerprint.rawValue
         guard var at = records.baseAddress, records.count >= 8 else { return false }
@@ -57,7 +57,7 @@ final class HistoryBlock {
     /// The alerts of a `HistoryAlertList`.
     var listedAlerts: RowReader { RowReader(records) }
 
-    /// The id of the `HistoryAlertList` that a record refers to; nil: it has none.
+    /// The id of the `HistoryAlertList` that a record refers to, or nil if it has none.
     func listID(_ fields: RowReader) -> Int64? {
         guard kind == .failure else { return nil }
         var fields = fields
@@ -65,7 +65,7 @@ final class HistoryBlock {
         return Int64(bitPattern: fields.fixed())
     }
 
-    /// Reads a reference to a text or a label. Returns: its offset, at most the length of the texts.
+    /// Reads a reference to a string or a label, and returns its offset, which is at most `texts.count`.
     func offset(_ fields: inout RowReader) -> Int {
         let offset = fields.number()
         if offset < texts.count { return Int(offset) }
@@ -75,7 +75,7 @@ final class HistoryBlock {
 
     func entry(at offset: Int) -> RowReader { RowReader(UnsafeRawBufferPointer(rebasing: texts[offset...])) }
 
-    /// Decodes a record, without the alerts of a list that it refers to; nil: it is damaged.
+    /// Decodes a record, without the alerts of a list that it refers to. Returns nil if it is damaged.
     func record(_ fields: RowReader, at position: HistoryPosition, maxAlerts: Int) -> HistoryRecord? {
         var fields = fields
         guard let content = content(&fields, maxAlerts: maxAlerts), fields.isWhole else { return nil }
@@ -173,7 +173,7 @@ final class HistoryBlock {
         return record
     }
 
-    /// Reads the alerts of a notification to their end. Returns: the first of them.
+    /// Consumes all alerts of a notification, and returns the first `most` of them.
     func alerts(_ fields: inout RowReader, most: Int) -> [HistoryRecord.Alert] {
         var alerts: [HistoryRecord.Alert] = []
         for number in 0..<fields.count(ofSize: 10) {

@@ -3,7 +3,7 @@ import AMText
 
 /// What a block holds: the records of one kind, with failed attempts apart from other notifications.
 enum HistoryBlockKind: String, CaseIterable {
-    /// In blocks that format 1 wrote, failed attempts are among them.
+    /// In format 1, these blocks also contain failed attempts.
     case notification
     case failure, alert, silence, config
     case node = "member"
@@ -39,10 +39,10 @@ enum HistoryBlockKind: String, CaseIterable {
 }
 
 extension Event {
-    /// The block that takes its record; nil: the history does not keep it.
+    /// The kind of block that stores this event, or nil if the history does not record it.
     func blockKind(at time: Timestamp) -> HistoryBlockKind? {
         switch self {
-        // Senders repeat an end for some time, also after the alert was forgotten.
+        // Senders repeat a resolved alert for some time, even after the server has forgotten it.
         case .alertCreated(let alert): alert.times.isResolved(at: time) ? nil : .alert
         case .alertEnded, .alertFiredAgain: .alert
         case .notification(let event):

@@ -2,17 +2,18 @@ import AMBytes
 import AMCore
 import AMText
 
-/// Collects records of one kind in a block, which is one row of `history.db`. Texts and labels are stored
+/// Collects records of one kind in a block, which is one row of `history.db`. Strings and labels are stored
 /// once in a block, and records refer to them by their offset.
-/// A block holds: `packedMark`; node, texts and records, packed by `RecordPacker`; checksum. A record is the
-/// steps in time and sequence from the record before it, and its length and fields. `HistoryBlock` reads it.
+/// A block holds: `packedMark`; the node, strings and records, compressed by `RecordPacker`; a checksum. A
+/// record holds the deltas of time and sequence from the previous record, its length and its fields.
+/// `HistoryBlock` reads this format.
 final class HistoryBlockWriter {
     /// The first byte of a notification.
     enum Outcome: UInt8 { case delivered, failed, deliveredByPeer, partial }
-    /// Stands for `SilenceEvent.Actor`.
+    /// The stored form of `SilenceEvent.Actor`.
     enum Actor: UInt8 { case user, server }
 
-    /// Stands for `MuteCause`.
+    /// The stored form of `MuteCause`.
     enum Cause: UInt8 { case unmuted, silence, inhibition, timeIntervals }
 
     let kind: HistoryBlockKind
@@ -29,11 +30,13 @@ final class HistoryBlockWriter {
     private var lists: Set<Int64> = []
     private var listBytes = 0
 
-    /// No length of a node's name is written like this, with which a block begins that is not packed.
+    /// Marks a compressed block. An uncompressed block begins with the length of the node name, which is
+    /// never encoded as these bytes.
     static let packedMark: [UInt8] = [0x80, 0]
-    /// A block ends at this size, because it is written again with every new record. Unit: bytes.
+    /// The size limit of a block, in bytes. It is small because the block is rewritten for every new record.
     private static let size = 32 * 1024
-    /// It also ends after this time, because it is deleted as a whole. Unit: milliseconds.
+    /// The maximum time span of a block, in milliseconds. It is limited because a block is deleted as a
+    /// whole.
     private var span: Int64 { (kind == .shift ? 24 : 1) * 3_600_000 }
 
     init(_ kind: HistoryBlockKind, from position: HistoryPosition) {
@@ -41,7 +44,7 @@ final class HistoryBlockWriter {
         (lowest, highest) = (position, position)
     }
 
-    /// - Parameter room: That of the file. A block and its lists must be a small part of it.
+    /// - Parameter room: The size limit of the file. A block and its lists may use only a small part of it.
     func hasRoom(at position: HistoryPosition, of room: Int) -> Bool {
         records.count + encoder.texts.bytes.count < Self.size && listBytes < room / 16
             && position.milliseconds - lowest.milliseconds < span
@@ -49,7 +52,7 @@ final class HistoryBlockWriter {
     }
 
     /// Call it in ascending order of sequence numbers.
-    /// Returns: the list of alerts that the record refers to, if no other record of the block does.
+    /// - Returns: The list of alerts that the record refers to, if no other record of the block does.
     func append(_ event: Event, at position: HistoryPosition) -> HistoryAlertList? {
         let list = encoder.encode(event)
         records.signed(position.milliseconds - previous.milliseconds)
@@ -80,9 +83,10 @@ final class HistoryBlockWriter {
 
 /// The alerts of a failed attempt. They are stored apart from its record, so that all attempts with the same
 /// alerts share them.
-/// They form a block, not packed, whose records are the alerts, as a delivered notification has them.
+/// A list is stored as an uncompressed block whose records are the alerts, encoded as in a delivered
+/// notification.
 struct HistoryAlertList {
-    /// The beginning of a digest of its content.
+    /// The first 8 bytes of the SHA-256 of the content.
     let id: Int64
     let data: [UInt8]
 }
@@ -104,16 +108,16 @@ extension HistoryAlertList {
 /// Writes the fields of records. Those that queries ask about come first.
 private struct RecordEncoder {
     private(set) var texts = HistoryTexts()
-    /// Those of the latest record.
+    /// The fields of the latest record.
     private(set) var fields = RowWriter()
     private var scratch = RowWriter()
     /// The offsets of an alert's annotations.
     private var kept: [UInt64] = []
 
-    /// The limit on the alerts of a notification of which only the fingerprint is kept.
+    /// The maximum number of a notification's further alerts for which only the fingerprint is stored.
     private static let mostFingerprints = 10_000
-    /// The maximum size of the text of a failure, that of who was not reached, the name of a user, and a
-    /// comment. Unit: bytes.
+    /// The maximum length, in bytes, of an error message, a list of unreached recipients, a user name or a
+    /// comment.
     private static let longestText = 500
     /// Whether an annotation says what an alert is about and what to do, or is an `EndAnnotation`.
     private static func isKept(_ name: UnsafeRawBufferPointer) -> Bool {
@@ -123,10 +127,10 @@ private struct RecordEncoder {
         return has("description") || has("message") || has("runbook") || has("runbook_url") || has("summary")
             || has("amserver_ended") || has("amserver_resolved_by")
     }
-    /// The maximum size of the text of one of them. Unit: bytes.
+    /// The maximum length of a stored annotation value, in bytes.
     private static let longestAnnotation = 1000
 
-    /// Returns: the list of alerts that the fields refer to.
+    /// Encodes an event into `fields`, and returns the alert list that they refer to, if any.
     mutating func encode(_ event: Event) -> HistoryAlertList? {
         fields.clear()
         switch event {
@@ -159,7 +163,7 @@ private struct RecordEncoder {
         return nil
     }
 
-    /// It ends the record, and is left out if it is not known.
+    /// Appends the actor as the last field, or nothing if the actor is unknown.
     private mutating func add(_ actor: SilenceEvent.Actor) {
         switch actor {
         case .unknown: break
@@ -188,7 +192,7 @@ private struct RecordEncoder {
         }
     }
 
-    /// Its override ends the record.
+    /// Appends a shift. Its override, if any, comes last in the record.
     private mutating func add(_ shift: ShiftRecord) {
         fields.byte(shift.isHandover ? 1 : 0)
         add(shift.receiver)
@@ -213,7 +217,7 @@ private struct RecordEncoder {
         alert.body.details.withUnsafeBytes { addAnnotations(ofDetails: $0) }
     }
 
-    /// They end the record, and are left out if there are none.
+    /// Appends the annotations as the last field, or nothing if none is kept.
     private mutating func addAnnotations(ofDetails details: UnsafeRawBufferPointer) {
         var cursor = BodyCursor(details)
         kept.removeAll(keepingCapacity: true)
@@ -309,7 +313,7 @@ private struct RecordEncoder {
         encoded.read { addLabels(ofBody: $0) }
     }
 
-    /// A body encodes each label as `HistoryTexts` does.
+    /// Appends the labels of an alert body, which encodes each label in the same way as `HistoryTexts`.
     private mutating func addLabels(ofBody body: UnsafeRawBufferPointer) {
         var cursor = BodyCursor(body)
         let count = cursor.varint() ?? 0

@@ -1,20 +1,20 @@
 import AMCore
 import AMText
 
-/// Keeps `history.db` within its retention and its room.
+/// Keeps `history.db` within its retention and its size limit.
 ///
-/// A full file loses its oldest blocks. Those of alerts go first while they are more than half of it, and
-/// those of failed attempts while they are more than a quarter. So neither a burst of alerts nor a receiver
-/// that is down displaces the record of who was notified and who silenced what. Shifts are kept for
-/// longer, and go only while they are more than an eighth.
+/// When the file is full, its oldest blocks are evicted. Alert blocks go first while they make up more than
+/// half of the file, and blocks of failed attempts while they make up more than a quarter. So neither a burst
+/// of alerts nor a failing receiver displaces the records of notifications and silences. Shifts are kept
+/// longer, and are only evicted while they make up more than an eighth.
 struct HistoryBounds {
     struct Deleted {
         var blocks: Set<Int64> = []
-        /// What went for lack of room.
+        /// The bytes evicted for lack of space.
         var evictedBytes: [HistoryShare: Int] = [:]
     }
 
-    /// The file does not grow into the last part of the disk, which the journal needs. Unit: bytes.
+    /// The disk space, in bytes, that the history leaves free for the journal.
     static let reserve = 64 << 20
 
     private let database: Database
@@ -23,7 +23,7 @@ struct HistoryBounds {
     private(set) var bytes = 0
     /// The size that the file may have now.
     private(set) var room: Int
-    /// The largest size that it has had; it may keep that on a full disk.
+    /// The largest size that the file has had. It may keep this size on a full disk.
     private var largest = HistoryOptions.leastBytes
     private(set) var oldestRecords: [HistoryShare: Timestamp] = [:]
 
@@ -41,13 +41,14 @@ struct HistoryBounds {
     }
 
     mutating func measureRoom() {
-        // Deleting whole blocks leaves the file a little smaller than its room, which must not add up.
+        // Whole blocks are evicted, which leaves the file slightly below its limit. Use the largest size, so
+        // that the limit does not shrink each time.
         largest = max(largest, bytes)
         let onVolume = FileCalls.freeBytes(at: database.path).map { max(largest, bytes + $0 - Self.reserve) }
         room = min(options.maxBytes, onVolume ?? .max)
     }
 
-    /// Deletes what is too old or has no room. Call inside a transaction.
+    /// Deletes the blocks that are too old or exceed the size limit. Call this inside a transaction.
     mutating func enforce(at now: Timestamp) throws(SQLiteFailure) -> Deleted {
         var deleted = Deleted()
         let start = HistoryPosition(now - options.retention).milliseconds
@@ -85,7 +86,7 @@ struct HistoryBounds {
         }
     }
 
-    /// The share that is furthest above its quota; nil: none is above it.
+    /// The share that is furthest above its quota, or nil if none is above it.
     private static func excessive(_ sizes: [HistoryShare: Int]) -> HistoryShare? {
         let parts: [(share: HistoryShare, size: Int)] = [(.failures, 4), (.alerts, 2), (.shifts, 8)].map {
             ($0, $1 * sizes[$0, default: 0])
@@ -93,7 +94,7 @@ struct HistoryBounds {
         return parts.filter { $0.size > max(0, sizes.values.reduce(0, +)) }.max { $0.size < $1.size }?.share
     }
 
-    /// Deletes blocks, and the lists that only they refer to. Returns: the size of all that.
+    /// Deletes blocks, and the lists that no other block refers to. Returns the freed bytes for each share.
     private func delete(
         where condition: String, noting ids: inout Set<Int64>
     ) throws(SQLiteFailure) -> [HistoryShare: Int] {
@@ -122,7 +123,8 @@ struct HistoryBounds {
         }
     }
 
-    /// A number that is safe to add up, whatever damage has done to it; 0 if there is none.
+    /// Runs a query for one number, and clamps it so that damaged data cannot overflow a sum. Returns 0 if
+    /// there is no row.
     private func sum(_ sql: String) throws(SQLiteFailure) -> Int {
         Int(min(max(0, try database.integer(sql) ?? 0), 1 << 47))
     }
@@ -133,7 +135,7 @@ struct HistoryBounds {
 }
 
 extension HistoryShare {
-    /// Selects its blocks.
+    /// The SQL condition that selects the blocks of this share.
     fileprivate var condition: String {
         switch self {
         case .alerts: "kind IN ('alert', 'mute')"

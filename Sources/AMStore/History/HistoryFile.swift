@@ -2,11 +2,11 @@ import AMCore
 import AMText
 import CSQLite
 
-/// The open file `history.db`. After an error it must be opened anew.
+/// The open file `history.db`. After an error it must be opened again.
 final class HistoryFile {
     static let name = "history.db"
-    /// The write-ahead log is synchronized and copied at this size. It is small, because the commits of the
-    /// journal wait for the same disk meanwhile. Unit: pages.
+    /// The size of the write-ahead log, in pages, at which it is fsynced and checkpointed. It is small,
+    /// because the journal's commits wait for the same disk meanwhile.
     private static let logPages = 128
 
     private let folder: StorageFolder
@@ -15,12 +15,13 @@ final class HistoryFile {
     private let node: String
     private let mark: FileMark?
     private let replace: Statement
-    /// nil: the file still has format 1. The first write upgrades it, so that a full disk can be read.
+    /// Nil while the file has an older format. Only the first write upgrades it, so that it stays readable on
+    /// a full disk.
     private var putList: Statement?
-    /// The blocks that take new records. At most one of each kind.
+    /// The blocks that accept new records. At most one of each kind.
     private var open: [HistoryBlockWriter] = []
     private var sequence: Int64
-    /// Whether the log has pages from before it was opened, whose copy may have failed.
+    /// Whether the log has pages from before the file was opened. Their checkpoint may have failed.
     private var hasOldLog: Bool
     private(set) var bounds: HistoryBounds
     /// The ids of the damaged blocks and lists that searches have met.
@@ -60,10 +61,10 @@ final class HistoryFile {
     // MARK: Writing
 
     /// Adds records and deletes those beyond the bounds, in one transaction.
-    /// Returns: what was deleted to make room. Unit: bytes.
+    /// - Returns: The evicted bytes for each share.
     @discardableResult
     func append(_ batches: [EventBatch], at now: Timestamp) throws(SQLiteFailure) -> [HistoryShare: Int] {
-        // A log that cannot be copied must not grow into the room of the journal.
+        // A log that cannot be checkpointed must not grow into the space that the journal needs.
         if hasOldLog { try checkpointIfDue() }
         bounds.measureRoom()
         try database.run("BEGIN")
@@ -103,7 +104,7 @@ final class HistoryFile {
         }
     }
 
-    /// The block that takes a record.
+    /// Returns the open block for a record, and starts a new one if necessary.
     private func block(
         of kind: HistoryBlockKind, at position: HistoryPosition
     ) throws(SQLiteFailure) -> HistoryBlockWriter {
@@ -125,8 +126,8 @@ final class HistoryFile {
     }
 
     /// Copies a long write-ahead log into the file, unless a backup is reading both.
-    /// Throws: with the log still in place. Opened anew, the file gets all its pages again, as it must after
-    /// a failed synchronization: the system drops what that covered.
+    /// - Throws: On failure, leaving the log in place. After reopening, all of its pages are copied again.
+    ///   That is necessary because the kernel discards dirty pages after a failed fsync.
     func checkpointIfDue() throws(SQLiteFailure) {
         guard hasOldLog || database.logFrames >= Self.logPages,
             !BackupHold.isInForce(in: folder.path, for: Self.name)
@@ -144,7 +145,7 @@ final class HistoryFile {
 }
 
 extension Event {
-    /// When it happened at another node; nil: it happened here.
+    /// When it happened at another node, or nil if it happened here.
     fileprivate var timeAtPeer: Timestamp? {
         switch self {
         case .notification(let event): if case .peer(let time, _, _, _) = event.origin { time } else { nil }

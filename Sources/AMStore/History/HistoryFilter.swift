@@ -17,7 +17,7 @@ struct HistoryFilter {
     private let groupKey: [UInt8]?
     private let conditions: [Condition]
     private let requiredCount: Int
-    /// By offset in the texts of the current block.
+    /// By offset in the strings of the current block.
     private var labels: [Verdict] = []
     private var receivers: [Verdict] = []
 
@@ -40,7 +40,8 @@ struct HistoryFilter {
         return (conditions.isEmpty || matchLabels(in: list.texts)) && matchesAnyAlert(&fields, list)
     }
 
-    /// Visits the records of a block that the query selects, apart from the lists that they refer to.
+    /// Visits the records of a block that match the query. The alert lists that they refer to are not
+    /// checked.
     mutating func select(in block: HistoryBlock, _ visit: (HistoryPosition, RowReader) -> Void) {
         let hasAlerts = [.alert, .mute, .notification].contains(block.kind)
         if let wanted = query.fingerprint, hasAlerts, !block.mayName(wanted) { return }
@@ -90,7 +91,7 @@ struct HistoryFilter {
         return receivers[offset] == .passes
     }
 
-    /// Reads an alert to its end.
+    /// Consumes one alert, and returns whether it matches.
     @inline(always)
     private mutating func matchesAlert(_ fields: inout RowReader, _ block: HistoryBlock) -> Bool {
         let fingerprint = fields.fixed()
@@ -108,8 +109,9 @@ struct HistoryFilter {
         return matches && missing == 0
     }
 
-    /// Matches each text that follows the name of a condition; the values of its labels are among them.
-    /// Returns: whether an alert of the block can match.
+    /// Applies each condition to every string that follows its label name. Those strings include all values
+    /// of that label.
+    /// - Returns: Whether an alert of the block can match.
     private mutating func matchLabels(in texts: UnsafeRawBufferPointer) -> Bool {
         labels = Array(repeating: .passes, count: texts.count)
         for condition in conditions {

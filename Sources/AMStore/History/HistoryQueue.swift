@@ -1,10 +1,10 @@
 import AMCore
 import AMText
 
-/// Events that wait to be written. Each share has a room of its own, so that a burst of alerts or of failed
+/// Events that wait to be written. Each share has its own capacity, so that a burst of alerts or of failed
 /// attempts cannot displace the other records.
 struct HistoryQueue: Sendable {
-    /// The maximum memory that the waiting events of one share hold. Unit: bytes.
+    /// The maximum memory that the waiting events of one share hold, in bytes.
     static let room = 32 << 20
 
     private(set) var batches: [EventBatch] = []
@@ -16,7 +16,8 @@ struct HistoryQueue: Sendable {
     /// Whether it is better to write now than to wait for more.
     var isWorthWriting: Bool { bytes.alerts + bytes.failures + bytes.others >= 1 << 20 }
 
-    /// Adds the events that the history keeps. Returns: how many of them did not fit.
+    /// Adds the events that the history keeps.
+    /// - Returns: How many of them did not fit.
     mutating func add(_ batch: EventBatch) -> Int {
         var kept = batch
         let before = dropped
@@ -53,7 +54,7 @@ struct HistoryQueue: Sendable {
         return true
     }
 
-    /// An estimate. Unit: bytes.
+    /// Estimates the memory of an event, in bytes.
     private static func size(of event: Event) -> Int {
         switch event {
         case .alertCreated(let alert), .alertEnded(let alert), .alertFiredAgain(let alert):

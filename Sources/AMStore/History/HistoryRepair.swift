@@ -3,14 +3,14 @@ import AMText
 import CSQLite
 import Glibc
 
-/// Replaces a `history.db` whose pages are damaged by a new file with every block that can be read. An empty
-/// block takes the place of each that cannot, so that searches go on saying what they lack.
+/// Replaces a damaged `history.db` with a new file that has all readable blocks. Each unreadable block is
+/// replaced with an empty one, so that searches can still report the missing time range.
 struct HistoryRepair {
     struct Outcome {
-        /// Unit: blocks.
+        /// The numbers of blocks that were kept and lost.
         var kept = 0
         var lost = 0
-        /// The new name of the damaged file; nil: the volume has no room to keep it.
+        /// The new name of the damaged file, or nil if the volume has no space to keep it.
         var aside: String?
     }
 
@@ -34,7 +34,8 @@ struct HistoryRepair {
         }
     }
 
-    /// Ends a repair during which the process died. The new file is complete when the old one is gone.
+    /// Completes a repair that a crash interrupted. The new file is known to be complete if the old one is
+    /// gone.
     func finishInterrupted() throws(SQLiteFailure) {
         guard folder.has(Self.partName) else { return }
         guard folder.lacks(Self.name) else { return folder.remove([Self.partName]) }
@@ -64,7 +65,7 @@ struct HistoryRepair {
     // MARK: Copying
 
     private func writeNewFile(at now: Timestamp) throws(SQLiteFailure) -> Outcome {
-        // The journal keeps at least half of the free room.
+        // Leave at least half of the free space to the journal.
         var room = (FileCalls.freeBytes(at: folder.path) ?? .max) / 2
         let new = try Database(path: path(Self.partName), vfs: HistorySchema.layerWithoutLocks)
         try new.run("\(HistorySchema.ofNewFile); PRAGMA journal_mode = MEMORY; \(HistorySchema.ofConnection)")
@@ -76,7 +77,7 @@ struct HistoryRepair {
         var last: Int64 = 0
         let old = try openDamaged()
         let (rows, isComplete) = try Self.rows(of: old)
-        // The newest first, in case there is not room for all.
+        // Copy the newest blocks first, in case there is not enough space for all.
         for row in rows.sorted(by: { $0.lowest.sequence > $1.lowest.sequence }) {
             guard room > 0, let old, let found = try Self.block(row, of: old) else {
                 try row.write([], with: replace)
@@ -104,7 +105,7 @@ struct HistoryRepair {
         return outcome
     }
 
-    /// nil: nothing of it can be read.
+    /// Opens the damaged file, or returns nil if none of it can be read.
     private func openDamaged() throws(SQLiteFailure) -> Database? {
         padIfCut()
         let hasLog = (folder.size(of: Self.name + "-wal") ?? 0) > 0
@@ -129,8 +130,9 @@ struct HistoryRepair {
         if size > lseek(file, 0, SEEK_END), size < 1 << 36 { _ = ftruncate(file, size) }
     }
 
-    /// The blocks that the table or its index still names. Each is read from both ends, up to its damage.
-    /// Returns: with whether these are all.
+    /// Lists the blocks that are still found in the table or its index. Both are read from each end up to the
+    /// damage.
+    /// - Returns: The rows, and whether they are complete.
     private static func rows(
         of old: Database?
     ) throws(SQLiteFailure) -> (rows: [HistoryBlockRow], isComplete: Bool) {
@@ -159,7 +161,7 @@ struct HistoryRepair {
         return (Array(rows.values), false)
     }
 
-    /// A sound block, with the row that follows from its records and the lists that they refer to.
+    /// Reads an intact block. Returns its row, recomputed from its records, and the lists that they refer to.
     private static func block(
         _ row: HistoryBlockRow, of old: Database
     ) throws(SQLiteFailure) -> (row: HistoryBlockRow, data: [UInt8], lists: [Int64])? {
@@ -195,8 +197,8 @@ struct HistoryRepair {
         }
     }
 
-    /// Returns: nil if damage is in the way. Any other failure ends the repair, which would lose sound
-    /// blocks.
+    /// Runs a read, and returns nil if it hits damaged data. Other errors are thrown and abort the repair,
+    /// which would otherwise lose intact blocks.
     private static func unlessDamaged<Value>(
         _ read: () throws(SQLiteFailure) -> Value
     ) throws(SQLiteFailure) -> Value? {
@@ -208,8 +210,9 @@ struct HistoryRepair {
 
     // MARK: Replacing
 
-    /// Only the latest damaged file is kept, and only if the journal does not need its room.
-    /// Returns: its name.
+    /// Moves the new file into place. Only the latest damaged file is kept, and only if the journal does not
+    /// need its space.
+    /// - Returns: The new name of the damaged file, or nil if it was deleted.
     private func replaceFile(at now: Timestamp) throws(SQLiteFailure) -> String? {
         folder.remove(FileCalls.names(in: folder.path).filter { $0.hasPrefix(Self.name + ".damaged-") })
         let aside = AsideName.free(for: Self.name, at: now, isTaken: folder.has)

@@ -12,8 +12,8 @@ enum HistorySchema {
     /// Settings of the file itself; they must come before the first table.
     static let ofNewFile = "PRAGMA page_size = 4096; PRAGMA auto_vacuum = FULL"
 
-    /// Only a checkpoint waits for the disk, and none runs inside a commit, where its failure would go
-    /// unseen.
+    /// Only checkpoints call fsync. Automatic checkpoints are off, because a commit would not report their
+    /// failure.
     static let ofConnection = """
         PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = \(4 << 20);
         PRAGMA secure_delete = OFF; PRAGMA cache_size = -256; PRAGMA temp_store = MEMORY;
@@ -22,9 +22,9 @@ enum HistorySchema {
 
     /// Brings an empty file or one of an earlier format to this version, inside a transaction.
     ///
-    /// Of a block, `id` and `last` are the sequences of its first and last record; times are in milliseconds.
-    /// One without `data` stands for records that were lost. Of a list, `block` is the last one that refers
-    /// to it.
+    /// In `blocks`, `id` and `last` are the sequence numbers of the first and last record, and times are in
+    /// milliseconds. A block with empty `data` marks lost records. In `lists`, `block` is the last block that
+    /// refers to the list.
     static let tables = """
         CREATE TABLE IF NOT EXISTS blocks (
             id INTEGER PRIMARY KEY, last INTEGER NOT NULL, oldest INTEGER NOT NULL, newest INTEGER NOT NULL,
@@ -38,9 +38,9 @@ enum HistorySchema {
 
     static let listByID = "SELECT data FROM lists WHERE id = ?"
 
-    /// Opens the file for this connection alone, which then needs no shared mapping. Locks keep other
-    /// programs out; a volume that has none is used without them.
-    /// Returns: with the version of the file's tables.
+    /// Opens the file in exclusive mode, which needs no shared memory. Locks keep other programs out, unless
+    /// the volume does not support them.
+    /// - Returns: The connection and the file's schema version.
     static func open(_ path: String, layer: String?) throws(SQLiteFailure) -> (Database, version: Int64) {
         do throws(SQLiteFailure) {
             return try connect(path, layer: layer)
@@ -54,7 +54,7 @@ enum HistorySchema {
         _ path: String, layer: String?
     ) throws(SQLiteFailure) -> (Database, version: Int64) {
         let database = try Database(path: path, vfs: layer)
-        // Only a checkpoint that is known to have worked lets the log go.
+        // Remove the log only after a checkpoint that is known to have succeeded.
         database.setKeepsLogOnClose(true)
         try database.run("PRAGMA busy_timeout = 0; PRAGMA locking_mode = EXCLUSIVE")
         let found = try database.integer("PRAGMA user_version") ?? 0
@@ -72,7 +72,8 @@ enum HistorySchema {
         return (database, version)
     }
 
-    /// SQLite reports a lock that the volume refuses like one that is taken.
+    /// Whether another process holds a lock. SQLite reports that and a volume without locks with the same
+    /// error.
     private static func isLockedByAnother(_ path: String) -> Bool {
         let file = Glibc.open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { return false }
@@ -104,7 +105,7 @@ struct HistoryBlockRow {
 }
 
 extension HistoryAlertList {
-    /// The data is set again, which mends a damaged list and writes no page of a sound one.
+    /// The upsert sets the data again. That repairs a damaged list, and writes no pages for an intact one.
     static let put = """
         INSERT INTO lists VALUES (?1, ?2, ?3, ?4) ON CONFLICT (id) DO UPDATE SET block = ?2, data = ?4
         """
@@ -128,8 +129,8 @@ extension Statement {
 }
 
 extension SQLiteFailure {
-    /// Only what was read and is wrong counts. A statement that SQLite does not understand means that a table
-    /// was changed.
+    /// Whether the file's content is damaged, as opposed to a failed read. An SQL error counts too, because
+    /// it means that a table was altered.
     var meansDamagedHistory: Bool { !isOfReading && (meansDamage || primary == SQLITE_ERROR) }
 
     fileprivate var concernsLocks: Bool {

@@ -1,9 +1,9 @@
 import AMCore
 import AMText
 
-/// Reads one page of a query. Blocks overlap in time, so they are read by their highest position, and a
-/// record is taken when no unread block can hold a later one. What is damaged is left out, and the page says
-/// so.
+/// Reads one page of a query's results. Blocks overlap in time, so they are read in descending order of their
+/// highest position, and a record is added when no unread block can contain a later one. Damaged data is
+/// skipped, and the page reports the gap.
 struct HistorySearch {
     private struct Candidate {
         var position: HistoryPosition
@@ -36,7 +36,7 @@ struct HistorySearch {
     }
 
     mutating func run() throws(SQLiteFailure) -> HistoryPage {
-        // A block of no known kind is read too: it may have been of any.
+        // Blocks of an unknown kind are read too, because they may replace lost records of any kind.
         let others = HistoryBlockKind.allCases.filter { !$0.isWanted(by: query) }.map { "'\($0.rawValue)'" }
         let blocks = try database.prepare(
             """
@@ -73,7 +73,8 @@ struct HistorySearch {
         found.sort { $0.position < $1.position }
     }
 
-    /// Moves records into the page. Returns: false if the page has ended.
+    /// Moves records into the page.
+    /// - Returns: False if the page has ended.
     private mutating func take(downTo lowest: HistoryPosition) throws(SQLiteFailure) -> Bool {
         while let next = found.last, next.position >= lowest {
             if let record = try record(next) { page.records.append(record) }
@@ -117,7 +118,7 @@ struct HistorySearch {
         return listVerdicts[id] == .selected
     }
 
-    /// nil: it is damaged or lost.
+    /// Returns nil if it is damaged or lost.
     private mutating func list(_ id: Int64) throws(SQLiteFailure) -> HistoryBlock? {
         let row = if let listByID { listByID } else { try database.prepare(HistorySchema.listByID) }
         listByID = row
@@ -129,7 +130,8 @@ struct HistorySearch {
         return list
     }
 
-    /// Unit: milliseconds, which damage may have made any number.
+    /// Marks a range of milliseconds as missing. The bounds are clamped, because they may come from damaged
+    /// data.
     private mutating func extendMissing(from oldest: Int64, to newest: Int64) {
         let lastYear: Int64 = 253_402_300_799_999
         let end = max(0, min(newest, query.end.milliseconds, lastYear))
@@ -138,7 +140,7 @@ struct HistorySearch {
             HistoryPosition(milliseconds: start).time...HistoryPosition(milliseconds: end).time)
     }
 
-    /// Ends the page if it is full or has taken too long, but only where the next one would begin further on.
+    /// Ends the page if it is full or has timed out, provided that the next page would make progress.
     private mutating func endPage(at position: HistoryPosition) -> Bool {
         guard position < query.end, page.records.count >= query.limit || isOutOfTime() else { return false }
         page.next = position

@@ -15,10 +15,10 @@ struct HistoryStorage {
     private var damaged: Set<Int64> = []
     /// Why the last repair failed, and when the next one may be tried.
     private var failedRepair: (failure: HistoryFailure, until: SteadyTime)?
-    /// Records that found no room in the queue and were not logged yet, and when that may be done.
+    /// The number of dropped records that are not logged yet, and the earliest time to log them.
     private var unlogged = (count: 0, from: SteadyTime(nanoseconds: 0))
 
-    /// The least time between two lines about dropped records, and after a repair that failed.
+    /// The minimum time between two lines about dropped records, and after a repair that failed.
     private static let pause = GoDuration.minutes(1)
 
     init(
@@ -39,7 +39,7 @@ struct HistoryStorage {
         return stats
     }
 
-    /// Returns: whether the events were written.
+    /// Writes the events, and returns whether that succeeded.
     mutating func write(_ batches: [EventBatch]) -> Bool {
         let evicted: [HistoryShare: Int]
         switch use({ (file) throws(SQLiteFailure) in try file.append(batches, at: SystemClock.wall()) }) {
@@ -65,7 +65,7 @@ struct HistoryStorage {
         }
     }
 
-    /// Logs that records found no room in the queue.
+    /// Logs that records were dropped because the queue was full.
     mutating func noteDropped(_ count: Int, isLast: Bool = false) {
         unlogged.count += count
         guard unlogged.count > 0, isLast || SystemClock.isDue(unlogged.from) else { return }
@@ -83,7 +83,7 @@ struct HistoryStorage {
         _ body: (HistoryFile) throws(SQLiteFailure) -> Value
     ) -> Result<Value, HistoryFailure> {
         var result = attempt(body)
-        // An error of reading may pass.
+        // A read error may be transient, so retry once.
         if case .failure(let error) = result, error.meansDamagedHistory || error.isOfReading {
             result = attempt(body)
         }
@@ -124,7 +124,7 @@ struct HistoryStorage {
         say(.error, "The history has damaged blocks, whose records are lost", fields)
     }
 
-    /// Returns: why the file is still damaged; nil: it was replaced.
+    /// Repairs the file. Returns the error if it is still damaged, or nil if it was replaced.
     private mutating func repair(_ damage: SQLiteFailure) -> HistoryFailure? {
         if let failedRepair, !SystemClock.isDue(failedRepair.until) { return failedRepair.failure }
         if failedRepair.take() == nil { known.damaged += 1 }

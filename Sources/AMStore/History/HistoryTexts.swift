@@ -1,7 +1,7 @@
 import AMCore
 
-/// The texts and labels of a block that is being written.
-/// A text is its length and its bytes; a label is two texts.
+/// The strings and labels of a block that is being written.
+/// A string is stored as its length and its bytes. A label is two strings.
 struct HistoryTexts {
     private(set) var bytes = RowWriter()
     /// By hash: the offset of the latest entry. After a collision an entry is merely stored twice.
@@ -24,7 +24,8 @@ struct HistoryTexts {
         return UInt64(offset)
     }
 
-    /// Made for short texts: eight bytes at a time, the last ones overlapping. Its upper bits are the best.
+    /// A hash for short strings. It reads eight bytes at a time, and the last read may overlap. The upper
+    /// bits are the best distributed.
     @inline(always)
     private static func hash(_ text: UnsafeRawBufferPointer) -> UInt64 {
         func mix(_ hash: UInt64, _ word: UInt64) -> UInt64 {

@@ -4,7 +4,7 @@ import AMText
 /// One change of one alert in a record. Its bytes belong to the record, or to the change that is written.
 struct AlertEntry {
     enum Kind: UInt64 {
-        /// An alert with all that is known of it. It replaces what the slot held.
+        /// A complete alert. It replaces the content of the slot.
         case whole
         case times
         /// New times, and a `DetailsPatch`.
@@ -33,7 +33,7 @@ struct AlertEntry {
         }
     }
 
-    /// The numbers of the groups in the rest of a row; nil: it is damaged.
+    /// The numbers of the groups in the rest of a row, or nil if it is damaged.
     static func groups(in row: inout RowReader) -> [UInt64]? {
         var numbers: [UInt64] = []
         var last: UInt64 = 0
@@ -44,8 +44,8 @@ struct AlertEntry {
         return row.isWhole ? numbers : nil
     }
 
-    /// Where the details of a body begin; nil: the bytes are no body. This is checked when a body is read
-    /// from disk; all later code relies on it.
+    /// Returns the offset of the details in a body, or nil if the body is invalid. Bodies are validated when
+    /// they are read from disk, and all later code relies on that.
     static func detailsOffset(ofBody bytes: UnsafeRawBufferPointer) -> Int? {
         var row = RowReader(bytes)
         guard isList(&row, allowsEmptyValues: false) else { return nil }

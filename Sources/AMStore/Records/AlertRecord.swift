@@ -1,6 +1,6 @@
 import AMCore
 
-/// Changes of alerts in their order, before they are packed. A record is read without any other.
+/// A sequence of changes of alerts, before compression. Each record can be decoded on its own.
 ///
 /// It holds for each entry one number with its kind and the difference of its slot from the previous one;
 /// then its times, groups and bytes, as far as the kind has them.
@@ -8,7 +8,7 @@ struct AlertRecord {
     /// What a record holds.
     struct Tally {
         var alerts = 0
-        /// The size of the entries of these whole alerts, and of all entries. Unit: bytes before packing.
+        /// The size of the entries of these whole alerts, and of all entries, in bytes before packing.
         var alertBytes = 0
         var bytes = 0
         /// The number of all other entries, and of the drops among them.
@@ -22,7 +22,8 @@ struct AlertRecord {
         }
     }
 
-    /// A record that can be filed as it is, like most in a burst of new alerts.
+    /// Describes a record that belongs to one partition and can be stored there unchanged, like most records
+    /// in a burst of new alerts.
     struct Sorted {
         var partition: UInt32
         var tally: Tally
@@ -40,10 +41,11 @@ struct AlertRecord {
 
     var isEmpty: Bool { row.count == 0 }
 
-    /// Whether the next entry belongs in another record. This is the most that damage of one record costs.
+    /// Whether the next entry belongs in a new record. These limits bound the data lost with one damaged
+    /// record.
     var isFull: Bool { tally.alerts >= Self.mostAlerts || row.count >= 64 << 10 || tally.changes >= 1024 }
 
-    /// nil: it has few whole alerts, or entries of several partitions.
+    /// Nil if it has few whole alerts, or entries of several partitions.
     var sorted: Sorted? {
         guard hasOnePartition, tally.alerts >= Self.mostAlerts * 3 / 4 else { return nil }
         return Sorted(partition: Partition.number(of: lastSlot), tally: tally)
@@ -68,7 +70,7 @@ struct AlertRecord {
     }
 
     /// Calls `take` with each entry of a record, until it returns false.
-    /// Returns: nil if the record is damaged or an entry was not taken.
+    /// - Returns: The tally, or nil if the record is damaged or `take` returned false.
     static func read<Failure>(
         _ bytes: UnsafeRawBufferPointer, _ take: (AlertEntry) throws(Failure) -> Bool
     ) throws(Failure) -> Tally? {

@@ -1,15 +1,15 @@
-/// How much of each partition's records a fold would save, which decides when they are folded. It is an
-/// estimate: a commit that is rolled back stays counted, which at worst causes an unnecessary fold.
+/// Estimates how much space a fold (compaction) of each partition would save, to decide when to fold it. A
+/// rolled-back commit stays counted, which at worst causes an unnecessary fold.
 struct FoldLedger {
     private struct Account {
         var alerts = 0
-        /// The size of these alerts, and of all else. Unit: bytes.
+        /// The bytes that a fold would keep (the alerts) and free (everything else).
         var kept = 0
         var spare = 0
-        /// The number of entries that a start reads besides the alerts.
+        /// The number of entries that must be read at startup in addition to the alerts.
         var changes = 0
 
-        /// Whether a fold saves enough for what it writes, this many times over.
+        /// Whether the savings of a fold exceed `factor` times the threshold.
         func isWorthFolding(times factor: Int, _ options: JournalOptions) -> Bool {
             spare > factor * (options.foldBytes + 2 * kept)
                 || changes > factor * (options.foldChanges + 16 * alerts)
@@ -18,9 +18,9 @@ struct FoldLedger {
 
     private let options: JournalOptions
     private var accounts: [UInt32: Account] = [:]
-    /// The partitions that are folded in a quiet moment.
+    /// The partitions to fold when the writer is idle.
     private var due: Set<UInt32> = []
-    /// Those of them that cannot wait for one.
+    /// The due partitions that cannot wait until the writer is idle.
     private var overdue: Set<UInt32> = []
 
     init(_ options: JournalOptions) { self.options = options }
@@ -28,7 +28,7 @@ struct FoldLedger {
     var hasDue: Bool { !due.isEmpty }
     var hasOverdue: Bool { !overdue.isEmpty }
 
-    /// Counts a record that was written, or found at the start.
+    /// Counts a record that was written, or found at startup.
     mutating func note(_ record: RecordFiler.Filed) {
         let tally = record.tally
         var account = accounts[record.partition] ?? Account()
@@ -39,7 +39,7 @@ struct FoldLedger {
         account.kept += share
         account.spare += record.size - share
         account.changes += tally.changes
-        // More alerts than slots have replaced each other.
+        // If there are more alerts than slots, the excess must have been overwritten.
         let gone = min(max(tally.drops, account.alerts - Partition.slots), account.alerts)
         let freed = account.kept * gone / max(account.alerts, 1)
         account.alerts -= gone

@@ -1,6 +1,6 @@
 import AMCore
 
-/// The alerts of neighbouring slots, as the entries that were applied so far leave them.
+/// The alerts in a range of consecutive slots, built by applying entries in order.
 struct Partition {
     /// The number of slots. It is small enough that a fold takes a few milliseconds.
     static let slots = 1024
@@ -9,7 +9,7 @@ struct Partition {
 
     static func number(of slot: UInt32) -> UInt32 { slot / UInt32(slots) }
 
-    /// The partition of a record; nil: no record has this key.
+    /// The partition of a record, or nil if no record has this key.
     static func number(ofKey key: Int64) -> UInt32? {
         UInt32(exactly: key >> countBits).flatMap { $0 <= number(of: .max) ? $0 : nil }
     }
@@ -21,7 +21,8 @@ struct Partition {
 
     let number: UInt32
     private var rows = [AlertRow?](repeating: nil, count: slots)
-    /// Whether an entry about the slot may be lost, so that later ones may mean another alert.
+    /// For each slot, whether an entry may have been lost, so that later entries may refer to a different
+    /// alert.
     private var isInDoubt = [Bool](repeating: false, count: slots)
     /// Whether entries may also be missing after any of those that are still to come.
     var hasGapsAhead = false
@@ -35,10 +36,11 @@ struct Partition {
         nextKey = Self.keys(number).lowerBound
     }
 
-    /// Whether the records before this key were all taken.
+    /// Whether this key is the next in sequence, so that no record is missing.
     func expects(_ key: Int64) -> Bool { key == nextKey }
 
-    /// Applies a record of the table `record`. Returns: nil if it is damaged.
+    /// Applies a record of the table `record`.
+    /// - Returns: The record's tally, or nil if it is damaged.
     mutating func take(_ bytes: UnsafeRawBufferPointer, key: Int64) -> AlertRecord.Tally? {
         if !expects(key) { noteLoss() }
         let row = RowReader(sealed: bytes, RowSum(UInt64(bitPattern: key)))
@@ -51,7 +53,8 @@ struct Partition {
     /// Call where entries may be missing.
     private mutating func noteLoss() { isInDoubt = Array(repeating: true, count: Self.slots) }
 
-    /// Does what `JournalContents.apply` does. Returns: false if the entry is damaged.
+    /// Does what `JournalContents.apply` does.
+    /// - Returns: False if the entry is damaged.
     mutating func apply(_ entry: AlertEntry) -> Bool {
         guard Self.number(of: entry.slot) == number else { return false }
         let index = Int(entry.slot) % Self.slots
@@ -63,8 +66,9 @@ struct Partition {
             rows[index] = AlertRow(body: body, times: entry.times, groups: groups)
             isInDoubt[index] = false
         case .times, .details:
-            // With another start it fires again or has a successor. Either guess could cause a false
-            // notification, so it is left to its sender.
+            // After lost entries, a different `startsAt` means either that the alert fires again or that
+            // another alert uses the slot. A wrong guess could cause a false notification, so drop the alert.
+            // Its sender will repeat it.
             let mayBeAnother = isInDoubt[index] || hasGapsAhead
             if mayBeAnother, rows[index]?.times.startsAt != entry.times.startsAt { rows[index] = nil }
             rows[index]?.times = entry.times
@@ -87,7 +91,7 @@ struct Partition {
     }
 
     /// Calls `body` with each alert, by slot.
-    /// Returns: the number of alerts that are left out because a patch has made their body invalid.
+    /// - Returns: The number of alerts that are left out because a patch has made their body invalid.
     func forEach(_ body: (UInt32, AlertRow) -> Void) -> Int {
         var invalid = 0
         for index in 0..<Self.slots {

@@ -4,18 +4,18 @@ struct PendingRecords {
     private var rows = RowWriter()
     /// The records that are complete.
     private(set) var records: [RecentPages.Record] = []
-    /// The most recent pages that they take.
+    /// The maximum number of recent pages that `records` need.
     private(set) var pages = 0
     private(set) var unpackedBytes = 0
     private(set) var drops = 0
-    /// Not nil: the commit passes the recent pages by, and its changes go here.
+    /// If set, the commit bypasses the recent pages, and its changes go to this filer.
     var filer: RecordFiler?
     private var packer = RecordPacker()
     private var packed = RowWriter()
 
-    /// The size at which a record of rows ends. Unit: bytes.
+    /// The size at which a record of rows ends, in bytes.
     private static let rowBytes = 16 << 10
-    /// The limit on the room that a large change leaves behind for the next. Unit: bytes.
+    /// The maximum size of a buffer that is kept for reuse, in bytes.
     private static let keptBytes = 256 << 10
 
     var hasFullRecord: Bool { alerts.isFull || rows.count >= Self.rowBytes }

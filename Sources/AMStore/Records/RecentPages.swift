@@ -5,8 +5,9 @@ import AMText
 ///
 /// When the pages are full, their changes go to the other tables, and the next round begins at page 0.
 ///
-/// Shape of a page: its sequence number, when the node last ran, a text of fragments, padding, checksum. A
-/// fragment is a byte that says whether a record begins and ends in it and of which kind it is, and a text.
+/// A page holds: its sequence number, when the node last ran, the length-prefixed fragments, padding, a
+/// checksum. A fragment holds a flag byte (the record's kind, and whether the record begins or ends here) and
+/// length-prefixed data.
 struct RecentPages {
     /// What a record holds.
     enum Kind: UInt8 {
@@ -22,7 +23,7 @@ struct RecentPages {
         var sorted: AlertRecord.Sorted?
     }
 
-    /// Unit: bytes. SQLite keeps a row of up to 4,061 in one page.
+    /// The size of a row in bytes. SQLite keeps a row of up to 4,061 bytes in one page.
     private static let size = 4050
     private static let capacity = 4000
     private static let fragmentHeader = 3
@@ -36,16 +37,16 @@ struct RecentPages {
     /// The page that is being filled, and what it holds.
     private(set) var index = 0
     private var fragments = RowWriter()
-    /// The size of this round's records before packing. Unit: bytes.
+    /// The size of this round's records before packing, in bytes.
     var unpackedBytes = 0
-    /// The number of alerts that they drop, whose room is not free yet.
+    /// The number of alerts that this round's records delete. Their space is not free yet.
     var drops = 0
-    /// For each record of this round, in order; nil: an earlier process has begun the round.
+    /// The `sorted` value of each record of this round, in order. Nil if an earlier process began the round.
     private(set) var sorted: [AlertRecord.Sorted?]?
 
     var isEmpty: Bool { index == 0 && fragments.count == 0 }
 
-    /// The most pages that a record adds.
+    /// The maximum number of pages that a record adds.
     static func pages(forBytes count: Int) -> Int { count / (capacity - fragmentHeader) + 1 }
 
     /// Writes the records of a commit. One that does not fit into the current page begins on the next.
@@ -99,7 +100,7 @@ struct RecentPages {
     struct Reader {
         static let query = "SELECT id, page FROM recent WHERE id >= ?1 ORDER BY id"
 
-        /// The state with which a writer goes on, on a new page.
+        /// The state from which a writer continues, on a new page.
         private(set) var pages = RecentPages()
         /// When the node last ran, by the newer of its row and the pages.
         private(set) var aliveAt: Timestamp?
@@ -109,7 +110,7 @@ struct RecentPages {
         /// The fragments of a record whose end has not come yet.
         private var begun: [UInt8]?
 
-        /// Begins with what the row of the node says. It tells the round if the first page is lost.
+        /// Starts with the values from the `node` row, which identify the round if the first page is lost.
         init(sequence: Int64, aliveAt: Timestamp?) {
             (nodeSequence, round, self.aliveAt) = (sequence, sequence >> writeBits, aliveAt)
         }
@@ -118,7 +119,7 @@ struct RecentPages {
         var isAtEnd: Bool { begun == nil }
 
         /// Calls `each` with the packed records that end in a page; it returns whether they can be read.
-        /// Returns: false if anything is damaged or missing.
+        /// - Returns: False if anything is damaged or missing.
         mutating func take(
             _ bytes: UnsafeRawBufferPointer, key: Int64, _ each: (Kind, UnsafeRawBufferPointer) -> Bool
         ) -> Bool {

@@ -8,12 +8,12 @@ struct RecordFiler {
     struct Filed {
         var partition: UInt32
         var tally: AlertRecord.Tally
-        /// Unit: bytes.
+        /// In bytes.
         var size: Int
     }
 
     private let statements: Statements
-    /// The records that have room left, by partition.
+    /// The records that have space left, by partition.
     private var open: [UInt32: AlertRecord] = [:]
     private var openBytes = 0
     private var packer = RecordPacker()
@@ -22,7 +22,7 @@ struct RecordFiler {
     private var filed: [Filed] = []
     private(set) var failure: SQLiteFailure?
 
-    /// The maximum size of all open records. Unit: bytes.
+    /// The maximum size of all open records, in bytes.
     private static let mostOpenBytes = 1 << 20
 
     init(_ statements: Statements) { self.statements = statements }
@@ -44,7 +44,7 @@ struct RecordFiler {
         }
     }
 
-    /// Returns: whether the record is full.
+    /// Adds an entry to a record, and returns whether the record is now full.
     private static func add(_ entry: AlertEntry, to record: inout AlertRecord, counting bytes: inout Int)
         -> Bool
     {
@@ -59,7 +59,8 @@ struct RecordFiler {
         do throws(SQLiteFailure) { try change.apply(statements) } catch { failure = error }
     }
 
-    /// Adds all of a packed record. Returns: false if it is damaged.
+    /// Adds all of a packed record.
+    /// - Returns: False if it is damaged.
     mutating func add(
         _ kind: RecentPages.Kind, packed: UnsafeRawBufferPointer, sorted: AlertRecord.Sorted?
     ) -> Bool {
@@ -78,7 +79,8 @@ struct RecordFiler {
         return tally != nil
     }
 
-    /// Writes the open records. Returns: all that were written.
+    /// Writes the open records.
+    /// - Returns: All that were written.
     mutating func finish() throws(SQLiteFailure) -> [Filed] {
         writeAll()
         if let failure { throw failure }

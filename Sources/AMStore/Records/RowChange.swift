@@ -1,7 +1,7 @@
 /// A new row of a group or of a log entry, or its removal, in a record of the recent pages. Its bytes belong
 /// to the record, or to the change that is written.
 ///
-/// It consists of: a byte for the table; the key; the row as a text.
+/// It holds: a byte for the table, the key, and the length-prefixed row.
 struct RowChange {
     enum Key {
         case group(Int64)
@@ -10,7 +10,7 @@ struct RowChange {
     }
 
     var key: Key
-    /// Empty: the row is removed.
+    /// Empty if the row is removed.
     var row = UnsafeRawBufferPointer(start: nil, count: 0)
 
     func write(to record: inout RowWriter) {
@@ -25,7 +25,8 @@ struct RowChange {
         record.piece(row)
     }
 
-    /// Calls `take` with each change of a packed record. Returns: false if it is damaged.
+    /// Calls `take` with each change of a packed record.
+    /// - Returns: False if it is damaged.
     static func read(packed: UnsafeRawBufferPointer, _ take: (RowChange) -> Void) -> Bool {
         var reader = RowReader(packed)
         guard let bytes = RecordPacker.unpack(&reader) else { return false }

@@ -1,7 +1,7 @@
 import AMCore
 import AMText
 
-/// Encodes the times in which the node received no posts as a row.
+/// Encodes the periods in which the node received no alerts as a row.
 /// The row holds: for each gap its begin, its end, and `resolve_timeout` in nanoseconds; checksum.
 enum GapsRowCodec {
     static func write(_ gaps: [Gap], to row: inout RowWriter) {
@@ -13,7 +13,7 @@ enum GapsRowCodec {
         row.seal(RowSum(0))
     }
 
-    /// nil: the bytes are damaged.
+    /// Returns nil if the bytes are damaged.
     static func read(_ bytes: UnsafeRawBufferPointer) -> [Gap]? {
         var row = RowReader(sealed: bytes, RowSum(0))
         var gaps: [Gap] = []

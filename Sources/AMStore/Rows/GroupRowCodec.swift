@@ -31,7 +31,7 @@ enum GroupRowCodec {
         row.seal(RowSum(group.number))
     }
 
-    /// The group; nil: the bytes are damaged.
+    /// The group, or nil if the bytes are damaged.
     static func read(_ bytes: UnsafeRawBufferPointer, number: UInt64) -> GroupRow? {
         var row = RowReader(sealed: bytes, RowSum(number))
         let flags = row.byte()

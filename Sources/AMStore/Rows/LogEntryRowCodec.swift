@@ -46,7 +46,7 @@ enum LogEntryRowCodec {
         return sum
     }
 
-    /// The key; nil: the bytes are damaged.
+    /// The key, or nil if the bytes are damaged.
     static func key(_ bytes: UnsafeRawBufferPointer) -> LogKey? {
         var row = RowReader(bytes)
         let groupKey = row.text()
@@ -57,7 +57,7 @@ enum LogEntryRowCodec {
         return row.isWhole ? key : nil
     }
 
-    /// The entry; nil: the bytes are damaged.
+    /// The entry, or nil if the bytes are damaged.
     static func read(_ bytes: UnsafeRawBufferPointer, key: LogKey) -> LogEntry? {
         var row = RowReader(sealed: bytes, sum(key))
         let timestamp = row.moment()

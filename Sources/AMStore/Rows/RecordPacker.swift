@@ -1,18 +1,18 @@
 import AMCore
 
-/// Shortens a record by referring to bytes that stand earlier in it: the alerts of one rule repeat nearly all
-/// of each other. (zlib takes longer for that than the server takes for all else that an alert needs.)
+/// Compresses a record with LZ77-style back-references: the alerts of one rule are almost identical. (zlib
+/// would take longer than all other processing of an alert.)
 ///
-/// A packed record begins with its unpacked length. Then literal texts alternate with the length and distance
+/// A packed record begins with its unpacked length. Then literal runs alternate with the length and distance
 /// of a repetition.
 struct RecordPacker {
-    /// By the hash of some bytes: where they last stood.
+    /// A hash table with the last position of each byte sequence.
     private var positions = [UInt32](repeating: 0, count: 1 << tableBits)
 
     private static let tableBits = 11
-    /// Unit: bytes.
+    /// The minimum length of a repetition, in bytes.
     private static let shortest = 6
-    /// The maximum length of a repetition, so that a short record cannot stand for a huge one. Unit: bytes.
+    /// The maximum length of a repetition in bytes, so that a short record cannot expand to a huge one.
     private static let longest = 1024
 
     /// The `shortest` bytes at a position, from which eight can be read.
@@ -25,7 +25,7 @@ struct RecordPacker {
         row.number(UInt64(bytes.count))
         positions.withUnsafeMutableBytes { $0.fillWithZeros() }
         positions.withUnsafeMutableBufferPointer { positions in
-            // A repetition of `shortest` bytes takes at most seven.
+            // Encoding a repetition of `shortest` bytes needs at most seven bytes.
             row.append(atMost: bytes.count + bytes.count / 4 + 2 * RowWriter.longestVarint) { room in
                 var (progress, at) = (Progress(), 0)
                 while let (text, count) = progress.next(in: bytes, positions) {
@@ -44,7 +44,7 @@ struct RecordPacker {
         private(set) var written = 0
         private(set) var distance = 1
 
-        /// Finds the next repetition. Returns: the text before it, and its length.
+        /// Finds the next repetition. Returns the literal bytes before it, and the repetition's length.
         @inline(always)
         mutating func next(
             in bytes: UnsafeRawBufferPointer, _ positions: UnsafeMutableBufferPointer<UInt32>
@@ -56,13 +56,14 @@ struct RecordPacker {
                 let bucket = Int(truncatingIfNeeded: (wanted &* 0x9E37_79B9_7F4A_7C15) &>> (64 - tableBits))
                 let seen = Int(positions[bucket])
                 positions[bucket] = UInt32(truncatingIfNeeded: at)
-                // After a value of the same length, the earlier alert goes on at the same distance.
+                // Try the previous distance first: it still matches after a differing value of the same
+                // length.
                 if key(bytes, at &- distance) == wanted { break }
                 if key(bytes, seen) == wanted {
                     distance = at &- seen
                     break
                 }
-                // Text that does not repeat is passed over ever faster.
+                // Skip faster the longer no repetition is found.
                 at &+= 1 &+ (at &- written) &>> 7
             }
             while at > written, at > distance, bytes[at &- 1] == bytes[at &- 1 &- distance] { at &-= 1 }
@@ -74,7 +75,7 @@ struct RecordPacker {
         }
     }
 
-    /// The bytes that the rest of a row stands for; nil: it is damaged.
+    /// Unpacks the rest of a row, or returns nil if it is damaged.
     static func unpack(_ row: inout RowReader) -> [UInt8]? {
         guard let length = length(in: &row) else { return nil }
         let bytes = [UInt8](unsafeUninitializedCapacity: length) { room, filled in
@@ -84,12 +85,12 @@ struct RecordPacker {
         return row.isWhole ? bytes : nil
     }
 
-    /// Reads how many bytes the rest of a row stands for; nil: it is damaged.
+    /// Reads the unpacked length, or returns nil if it is damaged.
     static func length(in row: inout RowReader) -> Int? {
         Int(exactly: row.number()).flatMap { $0 <= row.remaining * longest / 3 ? $0 : nil }
     }
 
-    /// Fills a room of that length. Returns: false if the row is damaged.
+    /// Unpacks into a buffer of the size that `length(in:)` returned. Returns false if the row is damaged.
     static func unpack(_ row: inout RowReader, into room: UnsafeMutableRawBufferPointer) -> Bool {
         let packed = row.rest()
         var (cursor, at) = (BodyCursor(packed), 0)
@@ -101,7 +102,7 @@ struct RecordPacker {
                 count <= min(longest, room.count &- at), distance > 0, distance <= at
             else { break }
             let (start, end) = (at &- distance, at &+ count)
-            // A repetition may reach into itself.
+            // A repetition may overlap its own output.
             while at < end {
                 let count = min(at &- start, end &- at)
                 let piece = UnsafeRawBufferPointer(start: room.baseAddress?.advanced(by: start), count: count)
@@ -113,7 +114,8 @@ struct RecordPacker {
         return false
     }
 
-    /// Copies a short piece as one block, together with bytes that later pieces overwrite.
+    /// Copies a piece. A short piece is copied as one 32-byte block, whose extra bytes later pieces
+    /// overwrite.
     /// - Parameter readable: How many bytes can be read from the start of the piece.
     @inline(always)
     private static func copy(

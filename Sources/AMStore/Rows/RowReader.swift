@@ -2,7 +2,7 @@ import AMCore
 import AMText
 
 /// Reads what `RowWriter` wrote. Damaged bytes never trap: after the first read error it returns zeros and
-/// empty texts, and `isWhole` is false at the end.
+/// empty strings, and `isWhole` is false at the end.
 struct RowReader {
     private let base: UnsafeRawBufferPointer
     /// The number of bytes that were read.
@@ -12,7 +12,7 @@ struct RowReader {
     /// Reads from the start of the bytes, which must outlive the reader.
     init(_ base: UnsafeRawBufferPointer) { self.base = base }
 
-    /// Reads a row that ends with its checksum, which begins with the row's key.
+    /// Reads a row that ends with a checksum, which is seeded with the row's key.
     init(sealed all: UnsafeRawBufferPointer, _ key: RowSum) {
         guard all.count >= 4 else {
             base = all
@@ -98,7 +98,7 @@ struct RowReader {
 
     mutating func hashes() -> [UInt64] { (0..<count(ofSize: 8)).map { _ in fixed() } }
 
-    /// The bytes of a text, not copied.
+    /// Reads length-prefixed bytes without copying them.
     @inline(always)
     mutating func piece() -> UnsafeRawBufferPointer {
         let length = count(ofSize: 1)

@@ -3,13 +3,14 @@ import AMText
 import Glibc
 
 /// Encodes one row. It is reused, so that writing a row allocates nothing.
-/// Numbers are LEB128 varints, signed ones in zigzag; a text is its length and its UTF-8.
+/// Numbers are LEB128 varints, signed ones in zigzag; a string is its length and its UTF-8.
 struct RowWriter {
-    /// Longer than the row. Writing a whole value into it costs as much as appending one byte to an array.
+    /// A buffer larger than the row. Writing a whole value into it costs as much as appending one byte to an
+    /// array.
     private var storage: [UInt8]
     private(set) var count = 0
 
-    /// Unit: bytes.
+    /// In bytes.
     static var longestVarint: Int { 10 }
 
     init(capacity: Int = 0) { storage = capacity == 0 ? [] : Self.zeros(capacity) }
@@ -85,7 +86,7 @@ struct RowWriter {
         }
     }
 
-    /// Ends the row with its checksum, which begins with the row's key.
+    /// Ends the row with a checksum, which is seeded with the row's key.
     mutating func seal(_ key: RowSum) {
         var sum = key
         read { sum.add($0) }
@@ -144,7 +145,7 @@ struct RowWriter {
 }
 
 extension UnsafeMutableRawBufferPointer {
-    /// Writes a number of a row. Returns: the position after it.
+    /// Writes a varint, and returns the position after it.
     @inline(always)
     func write(number: UInt64, at start: Int) -> Int {
         var (rest, at) = (number, start)
@@ -156,7 +157,7 @@ extension UnsafeMutableRawBufferPointer {
         return at &+ 1
     }
 
-    /// Writes a text of a row. Returns: the position after it.
+    /// Writes length-prefixed bytes, and returns the position after them.
     @inline(always)
     func write(piece: UnsafeRawBufferPointer, at start: Int) -> Int {
         let at = write(number: UInt64(truncatingIfNeeded: piece.count), at: start)
@@ -166,6 +167,6 @@ extension UnsafeMutableRawBufferPointer {
         return at &+ piece.count
     }
 
-    /// Unlike `initializeMemory`, this is quick in a build for tests too.
+    /// Unlike `initializeMemory`, this is also fast in debug builds.
     func fillWithZeros() { if let baseAddress { memset(baseAddress, 0, count) } }
 }

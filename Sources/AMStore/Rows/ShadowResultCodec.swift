@@ -104,7 +104,7 @@ enum ShadowResultCodec {
 
     private static func moment(_ text: String) -> Timestamp? { try? Timestamp.parseAPI(text).moment }
 
-    /// A number that can go on counting.
+    /// Decodes a counter. Rejects values that are negative or so large that counting on could overflow.
     private static func count(_ json: JSONValue?) -> Int? {
         json?.integer.flatMap { (0..<1 << 53).contains($0) ? $0 : nil }
     }

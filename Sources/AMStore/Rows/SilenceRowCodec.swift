@@ -3,7 +3,7 @@ import AMText
 
 /// Encodes a silence as a row; its id is the key.
 /// The row holds: matcher sets (of each matcher its operator with the flag `broken`, name, value), times,
-/// texts, annotations, unknown fields if there are any, checksum.
+/// strings, annotations, unknown fields if there are any, checksum.
 enum SilenceRowCodec {
     private static let broken: UInt8 = 0x80
 
@@ -39,7 +39,7 @@ enum SilenceRowCodec {
         return sum
     }
 
-    /// The silence; nil: the bytes are damaged.
+    /// The silence, or nil if the bytes are damaged.
     static func read(_ bytes: UnsafeRawBufferPointer, id: String) -> Silence? {
         var patterns = Patterns()
         return read(bytes, id: id, &patterns)

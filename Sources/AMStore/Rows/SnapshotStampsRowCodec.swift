@@ -16,7 +16,7 @@ enum SnapshotStampsRowCodec {
         row.seal(RowSum(0))
     }
 
-    /// The stamps; nil: the bytes are damaged.
+    /// The stamps, or nil if the bytes are damaged.
     static func read(_ bytes: UnsafeRawBufferPointer) -> SnapshotFileStamps? {
         var row = RowReader(sealed: bytes, RowSum(0))
         let files = SnapshotFileStamps(silences: mark(&row), entries: mark(&row))

@@ -16,12 +16,12 @@ final class Database {
     }
     private let log = UnsafeMutablePointer<Log>.allocate(capacity: 1)
 
-    /// Runs once, before SQLite is used. Its statistics of memory would take a lock of the whole process for
-    /// each allocation, of which a row needs several.
+    /// Runs once, before SQLite is used. Disables its memory statistics, which take a global lock for each
+    /// allocation. Each row needs several allocations.
     private static let configuration: Void = am_sqlite_skip_memory_statistics()
 
-    /// The endings of the names of a database's files. The file itself is last, because without its log it is
-    /// an older state that looks complete.
+    /// The suffixes of a database's files. The main file is last, because without its log it would be an
+    /// older state that looks complete.
     static let endings = ["-wal", "-shm", "-journal", ""]
 
     /// Opens a file for writing.
@@ -42,7 +42,7 @@ final class Database {
         try run("PRAGMA locking_mode = EXCLUSIVE")
     }
 
-    /// A path as a URI, the form in which SQLite takes parameters.
+    /// Converts a path to a URI, which SQLite requires for parameters.
     private static func address(of path: String) -> String {
         var bytes = Array((path.hasPrefix("/") ? "file:/" : "file:").utf8)
         for byte in path.utf8.drop(while: { $0 == 0x2F }) {
@@ -83,7 +83,7 @@ final class Database {
     var logCommits: UInt64 { log.pointee.commits }
 
     /// The checksum that the file of the write-ahead log has for the last committed page. It covers all pages
-    /// before it. Nil: there is no such page, or it cannot be read.
+    /// before it. Nil if there is no such page, or it cannot be read.
     /// Source: SQLite's file format, section 4.1.
     var logChecksum: UInt64? {
         guard logFrames > 0, let file = file(SQLITE_FCNTL_JOURNAL_POINTER) else { return nil }
@@ -94,8 +94,8 @@ final class Database {
         return code == SQLITE_OK ? checksum : nil
     }
 
-    /// A checksum of the first pages in the file itself, without the log; nil: they cannot be read. They are
-    /// the roots of all tables, and so include the time at which the node last ran.
+    /// A checksum of the first pages in the file itself, without the log, or nil if they cannot be read.
+    /// These pages are the roots of all tables, so they include the time at which the node last ran.
     var firstPagesChecksum: UInt64? {
         guard let file = file(SQLITE_FCNTL_FILE_POINTER) else { return nil }
         var pages = [UInt8](repeating: 0, count: 16 * 4096)
@@ -107,8 +107,8 @@ final class Database {
         return digest.value
     }
 
-    /// The open file of the database or of its log; nil: the connection is closed, as it is after a failed
-    /// replacement of the file.
+    /// The open file of the database or of its log, or nil if the connection is closed, as it is after a
+    /// failed replacement of the file.
     private func file(_ which: CInt) -> UnsafeMutablePointer<sqlite3_file>? {
         var file: UnsafeMutablePointer<sqlite3_file>?
         return isOpen && sqlite3_file_control(handle, "main", which, &file) == SQLITE_OK ? file : nil
@@ -135,8 +135,8 @@ final class Database {
         if !isIdle { try? run("ROLLBACK") }
     }
 
-    /// Gives back the room that a failed commit took at the end of the log. If that fails, the room stays
-    /// taken until the file is replaced.
+    /// Frees the space that a failed commit used at the end of the log. If this fails, the space stays in use
+    /// until the file is replaced.
     func truncateLog(to bytes: Int) {
         guard let file = file(SQLITE_FCNTL_JOURNAL_POINTER) else { return }
         _ = file.pointee.pMethods?.pointee.xTruncate(file, Int64(bytes))
@@ -170,8 +170,9 @@ final class Database {
         _ = am_sqlite_db_config(handle, option, on ? 1 : 0)
     }
 
-    /// The last error that the system gave this connection for its file or its log; nil: there was none.
-    /// SQLite reports `EIO` as a malformed file, and its checks report any failed read as a finding.
+    /// The last system error on this connection's file or log, or nil if there was none. This is needed
+    /// because SQLite reports `EIO` as a malformed file, and its integrity checks report any failed read as
+    /// corruption.
     var failedRead: SQLiteFailure? {
         for which in [SQLITE_FCNTL_FILE_POINTER, SQLITE_FCNTL_JOURNAL_POINTER] {
             guard let file = file(which) else { continue }
@@ -240,7 +241,7 @@ final class Database {
     }
 
     /// Copies the write-ahead log into the file without waiting for other connections.
-    /// Returns: the number of its pages, and how many of them are in the file now.
+    /// - Returns: The number of its pages, and how many of them are in the file now.
     func checkpoint() throws(SQLiteFailure) -> (held: Int, done: Int) {
         var held: CInt = 0
         var done: CInt = 0

@@ -17,9 +17,9 @@ enum LockingMode: CaseIterable {
         self == .unlocked ? options.readingLayer : options.fileLayer
     }
 
-    /// The first mode that works in a folder. It is tried on a file that nobody else knows, so a lock that is
-    /// refused is the volume's fault and not another program's.
-    /// Throws: what keeps every mode from working, such as a full volume.
+    /// Returns the first mode that works in a directory. Each is tested on a private file, so a failed lock
+    /// means that the volume lacks support, and not that another program holds it.
+    /// - Throws: An error that affects every mode, such as a full volume.
     static func find(in folder: StorageFolder, _ options: JournalOptions) throws(JournalFailure)
         -> LockingMode
     {

@@ -6,22 +6,22 @@ import Glibc
 struct SQLiteFailure: Error, Equatable {
     /// SQLite's extended result code.
     var code: CInt
-    /// SQLite's message, with the system's message if the system refused the operation.
+    /// SQLite's message, followed by the system's message if a system call failed.
     var text: String
-    /// The system's error number; 0: there is none.
+    /// The `errno`, or 0 if there is none.
     var system: CInt = 0
 
     /// The result code without its extension.
     var primary: CInt { code & 0xFF }
 
-    /// The code of a read that the system refused.
+    /// `SQLITE_IOERR_READ`.
     static let readCode = SQLITE_IOERR | 1 << 8
 
-    /// Whether the system refused a read. That says nothing about the content of the file.
+    /// Whether a read failed with a system error. The file's content may still be intact.
     var isOfReading: Bool { code == Self.readCode || code == SQLITE_IOERR | 33 << 8 }
 
-    /// Whether a read failed as it does at a bad place of a disk, but also while a whole disk fails. Other
-    /// errors, such as those of a volume that has lost its server, never lie in the file.
+    /// Whether the read error could come from a bad sector. A failing disk gives the same errors. Other
+    /// errors, such as an unreachable file server, never mean that the file is damaged.
     var mayBeBadSector: Bool {
         isOfReading && (code != Self.readCode || [0, EIO, EBADMSG, EUCLEAN].contains(system))
     }
@@ -32,10 +32,10 @@ struct SQLiteFailure: Error, Equatable {
         return mayBeBadSector || code == shortRead || primary == SQLITE_CORRUPT || primary == SQLITE_NOTADB
     }
 
-    /// Whether the volume had no room.
+    /// Whether the volume is full.
     var isFull: Bool { primary == SQLITE_FULL || system == ENOSPC || system == EDQUOT }
 
-    /// Whether a lock was refused, so that nothing was written.
+    /// Whether a lock was busy, so that nothing was written.
     var isBusy: Bool { [SQLITE_BUSY, SQLITE_LOCKED, SQLITE_PROTOCOL].contains(primary) }
 
     /// Whether a lock or a shared mapping could not be had.
@@ -45,12 +45,12 @@ struct SQLiteFailure: Error, Equatable {
         return isBusy || primary == SQLITE_PERM || (primary == SQLITE_IOERR && kinds.contains(code >> 8))
     }
 
-    /// The failure as callers of the journal get it.
+    /// Converts this error to the journal's public error type.
     func asJournalFailure(_ path: String) -> JournalFailure {
         meansDamage ? JournalFailure(text: "\(path): \(text)", needsWholeState: true) : withRemedy(path)
     }
 
-    /// The failure as one that lies outside of the file.
+    /// Converts this error to one with advice for the operator, for causes other than a damaged file.
     func withRemedy(_ path: String) -> JournalFailure {
         JournalFailure("\(path): \(text)", cause: cause(path))
     }

@@ -8,7 +8,7 @@ enum Schema {
     static let ofNewFile = "PRAGMA page_size = 4096; PRAGMA auto_vacuum = INCREMENTAL;"
 
     /// Settings of a connection that writes. Builds of SQLite differ in their defaults, so all that matter
-    /// are set. Each commit and checkpoint is synchronized; no checkpoint runs inside a commit; a large log
+    /// are set. Each commit and checkpoint is fsynced; no checkpoint runs inside a commit; a large log
     /// shrinks again; deleted rows are not overwritten; a failing disk gives an error and not a signal.
     static func ofConnection(_ options: JournalOptions) -> String {
         """

@@ -18,7 +18,7 @@ final class Statement {
     func bind(_ index: CInt, _ value: Int64) { check(sqlite3_bind_int64(handle, index, value)) }
 
     func bind(_ index: CInt, _ value: String) {
-        // An empty text has an address here, so that it never becomes NULL.
+        // An empty string has a non-null pointer here, so it is never bound as NULL.
         check(am_sqlite_bind_text(handle, index, value, CInt(clamping: value.utf8.count)))
     }
 
@@ -31,7 +31,7 @@ final class Statement {
     }
 
     /// Steps to the next row.
-    /// Returns: false at the end; the statement can run again then.
+    /// - Returns: False at the end; the statement can run again then.
     func step() throws(SQLiteFailure) -> Bool {
         let code = runBorrowing()
         if code == SQLITE_ROW { return true }
@@ -40,7 +40,7 @@ final class Statement {
     }
 
     /// Runs a statement while its borrowed bytes are valid.
-    /// Returns: SQLite's result code, for `finish`.
+    /// - Returns: SQLite's result code, for `finish`.
     func runBorrowing() -> CInt {
         precondition(database.isOpen, "a closed journal is not used")
         guard bindError == SQLITE_OK else { return bindError }
@@ -48,7 +48,7 @@ final class Statement {
     }
 
     /// Resets the statement so that it can run again.
-    /// Throws: the error, unless the code means success.
+    /// - Throws: The error for `code`, unless it is `SQLITE_DONE`.
     func finish(_ code: CInt) throws(SQLiteFailure) {
         bindError = SQLITE_OK
         guard code != SQLITE_DONE else {

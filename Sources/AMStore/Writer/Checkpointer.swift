@@ -1,13 +1,12 @@
 import AMSystem
 
-/// Copies the write-ahead log into the file beside the commits, on a thread that opens a second connection
-/// for each request. (Measured: checkpoints inside commits make the slowest percent of them ten times
-/// slower.)
+/// Runs checkpoints in the background, on a thread that opens a second connection for each pass. (Measured:
+/// checkpoints inside commits make the slowest 1% of commits ten times slower.)
 ///
 /// SQLite before 3.51.3 may lose pages if a checkpoint begins in a log that is already copied completely,
-/// while another connection starts that log again. So a pass is requested only when the log has pages that
-/// were never copied, and no other copy runs until it is finished: then no commit can restart the log during
-/// the pass.
+/// while another connection restarts that log. So a pass is requested only when the log has pages that were
+/// never copied, and no other copy runs until it is finished: then no commit can restart the log during the
+/// pass.
 final class Checkpointer: Sendable {
     struct State: Sendable {
         var isAsked = false
@@ -60,15 +59,15 @@ final class Checkpointer: Sendable {
                 hasBegun = true
                 do throws(SQLiteFailure) { _ = try database.checkpoint() } catch {
                     guard error.isBusy else { throw error }
-                    // A checkpoint gives up while a commit writes the index's header. A read waits.
+                    // A checkpoint gives up while a commit writes the WAL index header. A read waits for it.
                     try database.run("PRAGMA schema_version")
                     _ = try database.checkpoint()
                 }
-                // SQLite leaves this to the pass that copies the last page, which is the writer's.
+                // SQLite only fsyncs in the pass that copies the last page, which the writer's thread runs.
                 try database.synchronizeFile()
                 isCopied = true
             } catch {
-                // A pass that has written nothing is only counted: the writer's own copy does its work.
+                // A pass that wrote nothing is only counted: the writer's own checkpoint does its work.
                 if hasBegun, !error.isBusy { loss = error }
             }
             shared.change { state in
@@ -81,11 +80,12 @@ final class Checkpointer: Sendable {
         }
     }
 
-    /// The error of a pass after which the file may lack pages that SQLite takes as copied.
+    /// Returns and clears the error of a pass after which the file may lack pages that SQLite considers
+    /// copied.
     func takeLoss() -> SQLiteFailure? { shared.withLock { $0.loss.take() } }
 
     /// Requests a pass.
-    /// Returns: false if one is requested or running, or the last one has lost pages.
+    /// - Returns: False if one is requested or running, or the last one has lost pages.
     func request() -> Bool {
         shared.change { state in
             guard !state.isBusy, !state.isAsked, state.loss == nil else { return false }

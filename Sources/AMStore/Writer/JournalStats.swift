@@ -10,14 +10,15 @@ package struct JournalStats: Sendable {
     package var failures: UInt64 = 0
     /// Whether the last write succeeded.
     package var isHealthy = true
-    /// The durations of commits, including synchronization. Unit: seconds.
+    /// The durations of commits, including fsync, in seconds.
     package var commitSeconds = Histogram(
         bounds: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10])
-    /// The number of pages in the write-ahead log. Unit: 4 KiB.
+    /// The number of 4 KiB pages in the write-ahead log.
     package var logFrames = 0
     /// The number of copies of the write-ahead log into the file, by either thread.
     package var checkpoints: UInt64 = 0
-    /// The number of copies that failed, also those that another program only held up.
+    /// The number of failed checkpoints, including those that only failed because another program held a
+    /// lock.
     package var checkpointFailures: UInt64 = 0
     /// The number of upkeep steps: folds of refreshes, and returns of free pages.
     package var upkeeps: UInt64 = 0

@@ -2,13 +2,13 @@ package import AMCore
 import AMSystem
 package import AMText
 
-/// Runs the journal on a thread of its own: takes batches of changes with rising numbers, commits all waiting
-/// ones as one transaction, and reports up to which number everything is on disk.
+/// Runs the journal on a dedicated thread: takes batches of changes with ascending numbers, commits all
+/// waiting ones as one transaction, and reports up to which number everything is on disk.
 ///
-/// After a failed write it refuses every batch, because the state on disk may not be the one that they
-/// build on, until `rewrite` has written the whole state anew. `probe` shows whether that can succeed.
+/// After a failed write it rejects every batch, because the state on disk may not be the one that they build
+/// on, until `rewrite` has written the whole state again. `probe` shows whether that can succeed.
 package final class JournalWriter: Sendable {
-    /// Called on the writer's thread, in rising order of numbers: everything from the previously reported
+    /// Called on the writer's thread, in ascending order of numbers: everything from the previously reported
     /// number up to this one is on disk, or has failed and never will be. A failure between commits is
     /// reported with the last number again.
     package typealias Done = @Sendable (UInt64, Result<Void, JournalFailure>) -> Void
@@ -34,10 +34,10 @@ package final class JournalWriter: Sendable {
         var isStopping = false
         var hasStopped = false
         var stats = JournalStats()
-        /// State that the journal could not return at the start; nil: there is none, or `takeMissed` has
+        /// State that the journal could not return at startup, or nil if there is none, or `takeMissed` has
         /// returned it.
         var missed: [Change]?
-        /// Whether the folder may hold state that is not in memory.
+        /// Whether the directory may hold state that is not in memory.
         var isUnread = false
 
         /// Adds a command that does not wait for others.
@@ -79,8 +79,9 @@ package final class JournalWriter: Sendable {
 
     /// Submits changes under a number that is higher than all before. Returns at once, unless
     /// `JournalOptions.waitingChanges` changes wait already: then it waits for the disk, at most until `end`.
-    /// - Parameter waiters: The number of answers and notifications that wait for them.
-    /// Returns: false if they found no room in time. Then only a whole state may follow.
+    /// - Parameter waiters: The number of responses and notifications that wait for them.
+    /// - Returns: False if the queue stayed full until `end`. Only a rewrite of the whole state may follow
+    ///   then.
     @discardableResult
     package func submit(
         _ changes: [Change], number: UInt64, waiters: Int = 1, until end: SteadyTime? = nil
@@ -92,7 +93,7 @@ package final class JournalWriter: Sendable {
         return place(.changes(number, changes), number: number, weight: weight, waiters: waiters, until: end)
     }
 
-    /// Notes that more answers or notifications wait for the submitted changes.
+    /// Records that more responses or notifications wait for the submitted changes.
     package func addWaiters(_ count: Int) {
         shared.change { state in
             if !state.commands.isEmpty { _ = state.groupCommit.add(waiters: count, at: SystemClock.steady()) }
@@ -121,7 +122,7 @@ package final class JournalWriter: Sendable {
 
     private static let stopped = JournalFailure(text: "the journal is closed")
 
-    /// - Parameter waiters: nil: the command waits neither for others nor for room.
+    /// - Parameter waiters: Nil if the command must bypass both group commit and the queue limit.
     private func place(
         _ command: Command, number: UInt64, weight: Int, waiters: Int?, until end: SteadyTime?
     ) -> Bool {
@@ -133,7 +134,7 @@ package final class JournalWriter: Sendable {
                 state.lastNumber = number
                 return false
             }
-            // A command that exceeds the limit goes alone.
+            // An empty queue accepts a command even if it exceeds the limit.
             guard waiters == nil || state.commands.isEmpty || state.weight + weight <= limit else {
                 return nil
             }
@@ -164,8 +165,8 @@ package final class JournalWriter: Sendable {
         }
     }
 
-    /// Returns state that could not be read at the start; call it after a successful probe. Nil: everything
-    /// was read, or this was called before.
+    /// Returns the state that could not be read at startup. Call this after a successful probe. Returns nil
+    /// if everything was read, or if the state was already returned.
     package func takeMissed() -> [Change]? {
         shared.withLock { state in
             defer { state.missed = nil }
@@ -173,12 +174,12 @@ package final class JournalWriter: Sendable {
         }
     }
 
-    /// Whether the folder may hold state that is not in memory. Then call `takeMissed` before writing a state
-    /// over it.
+    /// Whether the directory may hold state that is not in memory. Then call `takeMissed` before writing a
+    /// state over it.
     package var isUnread: Bool { shared.withLock { $0.isUnread } }
 
-    /// Commits the waiting changes, closes the journal and ends the thread. Later submissions are refused.
-    /// Returns: when this is done, or false when `end` has come.
+    /// Commits the waiting changes, closes the journal and ends the thread. Later submissions are rejected.
+    /// - Returns: True when this is done, or false if `end` came first.
     @discardableResult
     package func stop(until end: SteadyTime? = nil) -> Bool {
         shared.change { $0.isStopping = true }

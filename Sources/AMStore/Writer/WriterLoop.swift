@@ -10,20 +10,20 @@ final class WriterLoop {
     private let checkpointer: Checkpointer
     private let done: JournalWriter.Done
     private let log: @Sendable (LogLine) -> Void
-    /// The number of the last report.
+    /// The last batch number that was reported.
     private var reported: UInt64 = 0
     /// The number of pages in the log when a copy was last made or requested.
     private var copiedFrames = 0
     /// Whether the writer has copied what the checkpointer left. It does this once, not after each commit, in
-    /// case a reader of the file keeps the log from starting again.
+    /// case a reader of the file keeps the log from restarting.
     private var isRestCopied = false
     /// Whether the log certainly has pages that were never copied: the last commit wrote some, and no copy
     /// was running since it began.
     private var hasFreshPages = false
 
-    /// How long no command must arrive before upkeep runs.
+    /// How long the writer must be idle before upkeep runs.
     private static let quiet = GoDuration(nanoseconds: 20_000_000)
-    /// The most attempts to write a whole state while another process removes the folder.
+    /// The maximum number of attempts to write a whole state while another process removes the directory.
     private static let mostAttempts = 10
 
     init(
@@ -47,7 +47,7 @@ final class WriterLoop {
         shared.change { $0.hasStopped = true }
     }
 
-    /// Waits for commands; nil: the writer stops.
+    /// Waits for commands. Returns nil if the writer stops.
     private func next() -> [JournalWriter.Command]? {
         var quietAt = journal.isUpkeepDue ? SystemClock.steady() + Self.quiet : nil
         var dueAt: SteadyTime?
@@ -170,12 +170,12 @@ final class WriterLoop {
         repeat {
             attempted = attempt { () throws(JournalFailure) in try self.journal.rewrite(snapshot) }
             attempts += 1
-            // Removing a folder takes a moment, and the new files are removed as well.
+            // Removing a directory takes a moment, during which new files in it are removed too.
         } while !journal.folder.isLocked && !attempted.isSuccess && attempts < Self.mostAttempts
         (copiedFrames, isRestCopied, hasFreshPages) = (0, false, false)
         if journal.isHealthy { journal.keepReserve() }
         publish()
-        // Writing another whole state at once would fail as well.
+        // Clear `needsWholeState`: another immediate rewrite would fail too.
         report(number, attempted.mapError { JournalFailure(text: $0.text) })
     }
 
@@ -194,19 +194,20 @@ final class WriterLoop {
         }
     }
 
-    /// Makes a failure of the checkpointer the journal's. This must come before any other copy of the log.
+    /// Marks the journal as failed if a background checkpoint may have lost pages. Call this before any other
+    /// checkpoint.
     private func adoptCheckpointFailure() {
         guard let loss = checkpointer.takeLoss() else { return }
         _ = attempt { () throws(JournalFailure) in throw self.journal.distrust(afterCheckpoint: loss) }
     }
 
-    /// Requests a copy of the log when it has grown. The checkpointer cannot copy all of it while commits go
-    /// on, and the log starts again only when all of it is copied. So when the log is long and little is
+    /// Requests a copy of the log when it has grown. The checkpointer cannot copy all of it while commits
+    /// continue, and the log restarts only when all of it is copied. So when the log is long and little is
     /// left, the writer copies the rest itself.
     private func keepLogShort() {
         let options = journal.options
         let frames = journal.logFrames
-        // The log has started again.
+        // The log has restarted.
         if frames < copiedFrames { copiedFrames = 0 }
         let grown = frames - copiedFrames
         let isLong = frames >= min(options.checkpointFrames, options.longestLog)
