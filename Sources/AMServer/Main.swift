@@ -8,11 +8,11 @@ import AMWeb
 import CCrash
 import Glibc
 
-/// The program. It is not in `main()`: the compiler isolates that function to the main actor, and a closure
-/// that is written there and called on another thread stops the process.
+/// The program's logic. It is not in `main()`, because the compiler isolates that function to the main actor:
+/// a closure defined there would crash the process when called on another thread.
 enum Program {
     /// Runs the program to its end.
-    /// Returns: the exit code.
+    /// - Returns: The exit code.
     static func run(_ arguments: [String]) -> Int32 {
         Signals.ignoreFailedWrites()
         let name = arguments.first?.split(separator: "/").last.map(String.init) ?? "amserver"
@@ -105,7 +105,7 @@ enum Program {
     }
 
     /// Writes the result of a command.
-    /// Returns: its exit code.
+    /// - Returns: Its exit code.
     private static func finish(_ result: CheckConfigCommand.CommandResult, _ program: String) -> Int32 {
         write(result.out, on: 1)
         if !result.problem.isEmpty { write("\(program): error: \(result.problem)\n\n", on: 2) }

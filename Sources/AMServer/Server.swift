@@ -10,7 +10,7 @@ import AMWeb
 final class Server: Sendable {
     private let services: Services
     private let engine: RunningEngine
-    /// nil: the server is a shadow.
+    /// Nil if the server is a shadow.
     private let ackChannels: AckChannels?
     private let reloader: Reloader
     private let handler: RequestHandler
@@ -18,19 +18,19 @@ final class Server: Sendable {
     /// The addresses on which it listens, as Go prints them.
     let addresses: [String]
 
-    /// How long a stop waits for requests in progress. Unit: milliseconds.
+    /// How long shutdown waits for requests in progress.
     private static let drainMilliseconds = 5_000
 
     /// Starts everything.
-    /// Throws: `StartFailure` with the text that Alertmanager writes. Nothing that matters is left running
-    /// then.
+    /// - Throws: `StartFailure` with Alertmanager's error message. Nothing that matters is left running then.
     init(_ given: ServerOptions, features: FeatureFlags, sink: LogSink, zones: ZoneDatabase)
         throws(StartFailure)
     {
         let started = SystemClock.now()
         let log: @Sendable (LogLine) -> Void = { sink.write($0) }
 
-        // First all that a user can get wrong. Of several mistakes, the first in this order is reported.
+        // First validate the user's settings. If there are several errors, the first in this order is
+        // reported.
         let options = try given.resolvingShadow()
         try options.checkIntervals()
         let journal = try SQLiteJournal.start(options)
@@ -87,7 +87,7 @@ final class Server: Sendable {
     /// Stops everything in order. Returns when all is written and closed.
     func stop() {
         services.log(LogLine(.info, "Shutting down gracefully"))
-        // First, so that the services send the presses to other nodes.
+        // Stop these first, so that Slack and Telegram send button presses to other nodes.
         ackChannels?.stop()
         web.stop(deadlineMilliseconds: Self.drainMilliseconds)
         handler.stop()
@@ -95,7 +95,7 @@ final class Server: Sendable {
         services.log(LogLine(.info, "Received shutdown signal, exiting gracefully..."))
     }
 
-    /// The engine needs clients and sockets to its end: it leaves the cluster, and sends its last events.
+    /// Stops the engine before the network, which it needs to leave the cluster and to send its last events.
     private static func stop(_ engine: RunningEngine, _ services: Services) {
         engine.stop()
         services.clients?.stop()

@@ -3,7 +3,8 @@ import AMCore
 import AMNotify
 import AMText
 
-/// What the listener of one app or bot may use. It hides the connection's secrets in all that is reported.
+/// The dependencies of the listener for one Slack app or Telegram bot. Redacts the connection's secrets in
+/// all errors that it reports.
 struct AckChannelContext: Sendable {
     typealias Outcome = Result<IncomingResponse, TransportFailure>
 
@@ -25,22 +26,23 @@ struct AckChannelContext: Sendable {
         http = engine.integrationContext.http
     }
 
-    /// Asks for presses. Such requests, answers and notifications each have their own owner, so that none waits
-    /// for another.
+    /// Sends a request that fetches button presses. These requests, the replies to presses and notifications
+    /// each have a different `owner` in the HTTP client, so that they do not wait for each other.
     func ask(_ request: OutgoingRequest) async -> Outcome { await send(request, as: "presses of \(name)") }
 
-    /// Sends the answer to a press.
+    /// Sends the reply to a button press.
     func answer(_ request: OutgoingRequest) async -> Outcome { await send(request, as: "answers of \(name)") }
 
     func works() { monitor.succeeded(handle) }
 
-    /// Returns: the pause before the next attempt.
+    /// Records a failure, and returns the delay before the next attempt.
     @discardableResult
     func failed(_ failure: AckChannelFailure) -> GoDuration {
         monitor.failed(handle, connection.hidingSecrets(in: failure.text), retryAfter: failure.retryAfter)
     }
 
-    /// The press stands, although the person does not learn of its result.
+    /// Logs that the reply to a press could not be sent. The press remains valid, but the user does not see
+    /// its result.
     func answerFailed(_ cause: String) {
         let cause = Truncate.runes(connection.hidingSecrets(in: cause), AckChannelHealth.longestCause).text
         let fields = [LogField("integration", name), LogField("err", cause)]

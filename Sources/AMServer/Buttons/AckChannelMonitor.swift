@@ -4,8 +4,8 @@ import AMSystem
 import AMText
 import Synchronization
 
-/// The health of the channels through which this node receives presses, for the log, the status and the
-/// metrics.
+/// Tracks the health of the channels through which this node receives button presses, for the log, the status
+/// and the metrics.
 final class AckChannelMonitor: Sendable {
     /// One app, bot or account.
     struct Handle: Sendable, Hashable {
@@ -23,8 +23,8 @@ final class AckChannelMonitor: Sendable {
 
     init(log: @escaping @Sendable (LogLine) -> Void) { self.log = log }
 
-    /// Begins to report on a channel.
-    /// - Parameter name: The first entry that uses it, such as `team/slack[0]`.
+    /// Starts to track a channel.
+    /// - Parameter name: The first integration that uses the channel, such as `team/slack[0]`.
     func open(_ channel: AckChannel, name: String) -> Handle {
         state.withLock { state in
             state.last += 1
@@ -36,7 +36,7 @@ final class AckChannelMonitor: Sendable {
 
     func rename(_ handle: Handle, to name: String) { state.withLock { $0.entries[handle]?.name = name } }
 
-    /// This node no longer uses the channel. Later reports about it are ignored.
+    /// Stops tracking a channel. Later reports about it are ignored.
     func close(_ handle: Handle) { state.withLock { $0.entries[handle] = nil } }
 
     func succeeded(_ handle: Handle) {
@@ -50,7 +50,7 @@ final class AckChannelMonitor: Sendable {
 
     /// Logs the failure, unless it repeats the last one.
     /// - Parameter cause: It must contain no secrets.
-    /// Returns: the pause before the next attempt.
+    /// - Returns: The pause before the next attempt.
     @discardableResult
     func failed(_ handle: Handle, _ cause: String, retryAfter: GoDuration = .zero) -> GoDuration {
         let now = SystemClock.steady()
@@ -67,7 +67,8 @@ final class AckChannelMonitor: Sendable {
         return pause
     }
 
-    /// What the other nodes have to learn about a channel that only one of them may use; nil: nothing.
+    /// Returns the input that informs the peers about the health of a channel that only one node may use at a
+    /// time, or nil if there is nothing to report.
     func news(about handle: Handle, for fetchers: PressFetchers) -> Input? {
         guard let entry = state.withLock({ $0.entries[handle] }), entry.channel != .slack,
             entry.health.hasSucceeded || !entry.health.isUp
@@ -76,13 +77,13 @@ final class AckChannelMonitor: Sendable {
             about: entry.name, brokenFor: entry.health.brokenSince.map { SystemClock.steady() - $0 })
     }
 
-    /// Whole sentences, sorted.
+    /// The warnings for the status, as complete sentences, sorted.
     var warnings: [String] {
         let now = SystemClock.steady()
         return entries.compactMap { $0.health.warning(about: $0.name, at: now) }.sorted()
     }
 
-    /// By kind of integration, whether all of its channels work.
+    /// For each kind of integration, whether all of its channels work.
     var states: [String: Bool] {
         Dictionary(entries.map { ($0.channel.integration, $0.health.isUp) }) { $0 && $1 }
     }

@@ -5,13 +5,13 @@ import AMSystem
 import AMText
 import Synchronization
 
-/// Holds the sockets and polls through which the presses in Slack and Telegram come back. Nothing runs unless
-/// an entry has such a button, and nobody waits for what runs.
+/// Manages the WebSockets and long polls that receive button presses from Slack and Telegram. They run in the
+/// background, and only if an integration has such a button.
 final class AckChannels: Sendable {
     private struct Running {
         let handle: AckChannelMonitor.Handle
         let obstacle: String?
-        /// nil: there is an obstacle.
+        /// Nil if `obstacle` prevents the listener from running.
         var task: Task<Void, Never>?
     }
 
@@ -21,9 +21,9 @@ final class AckChannels: Sendable {
         var isStopped = false
     }
 
-    /// How often the node's place in the cluster is checked.
+    /// How often the node checks which channels it is responsible for in the cluster.
     private static let interval = GoDuration.seconds(1)
-    /// The files of tokens are read again after so many checks.
+    /// The number of checks after which the token files are read again.
     private static let checksPerReading = 10
 
     private let state = Mutex(State())
@@ -37,7 +37,7 @@ final class AckChannels: Sendable {
         acknowledger = Acknowledger(engine)
     }
 
-    /// Follows the configuration that is in force now. Connections whose settings are the same stay.
+    /// Applies the current configuration. Connections whose settings have not changed stay open.
     func update() {
         state.withLock { state in
             let generation = engine.views.bareView.generation
@@ -66,12 +66,12 @@ final class AckChannels: Sendable {
             }
             if let fetchers = await fetchers() {
                 let wanted = sources.wanted(hasSettled: fetchers.hasSettled, fetches: fetchers.isOwn)
-                // It is cancelled under the same lock, so an earlier configuration cannot undo a later one.
+                // The task is cancelled under the same lock, so an old configuration cannot undo a newer one.
                 let handles = state.withLock { state in
                     if !Task.isCancelled { hold(wanted, &state) }
                     return wanted.compactMap { state.running[$0.connection]?.handle }
                 }
-                // If the engine is too busy to take it, the next check finds the same news.
+                // If the engine is too busy to accept the input, the next check submits it again.
                 for news in handles.compactMap({ monitor.news(about: $0, for: fetchers) }) {
                     _ = engine.inbox.submit(news)
                 }
@@ -81,7 +81,7 @@ final class AckChannels: Sendable {
         }
     }
 
-    /// nil: the engine does not answer.
+    /// Returns which node fetches which presses, or nil if the engine does not respond.
     private func fetchers() async -> PressFetchers? {
         guard engine.cluster != nil else { return PressFetchers() }
         return await acknowledger.view().map { PressFetchers($0, at: SystemClock.wall()) }

@@ -2,14 +2,14 @@ import AMCore
 import AMSystem
 import AMText
 
-/// Takes the presses that tasks receive from services to the engine.
+/// Submits button presses from external services to the engine as acknowledgements.
 struct Acknowledger: Sendable {
-    /// The longest wait for the engine and its disk.
+    /// The timeout for the engine's reply, which includes the write to disk.
     private static let patience = GoDuration.seconds(30)
 
     private let views: ViewPublisher
     private let inbox: Inbox
-    /// That of silences. Unit: bytes; 0: none.
+    /// The maximum size of a silence in bytes, or 0 for no limit.
     private let sizeLimit: Int
 
     init(_ engine: RunningEngine) {
@@ -17,20 +17,20 @@ struct Acknowledger: Sendable {
         sizeLimit = max(0, engine.services.options.maxSilenceBytes)
     }
 
-    /// A current view; nil: the task was cancelled, or the engine is stuck. Do not keep it while waiting for
-    /// something: what changes meanwhile is copied.
+    /// Returns a current view, or nil if the task was cancelled or the engine is stuck. Do not keep the view
+    /// across a wait: while it exists, the engine must copy each table that it changes.
     func view() async -> AlertmanagerView? {
         let view = Promise<AlertmanagerView>()
         views.read { view.fulfil($0) }
         return await view.value(until: SystemClock.steady() + Self.patience)
     }
 
-    /// Returns when the acknowledgement is on disk, or it is known that there will be none.
+    /// Acknowledges a press. Returns when the acknowledgement is on disk, or when it has failed.
     func acknowledge(_ press: ButtonPress) async -> PressResult {
         await perform(view().map { press.decide(in: $0, at: SystemClock.wall(), sizeLimit: sizeLimit) })
     }
 
-    /// The same for a press that a receipt reports.
+    /// Acknowledges a press that a Pushover receipt reports.
     func acknowledge(_ receipt: ButtonReceipt) async -> PressResult {
         await perform(view().map { receipt.press(in: $0, at: SystemClock.wall(), sizeLimit: sizeLimit) })
     }

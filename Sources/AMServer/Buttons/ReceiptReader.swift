@@ -4,15 +4,15 @@ import AMSystem
 import AMText
 import Synchronization
 
-/// Makes the requests of `ReceiptRounds` for the integrations whose presses this node fetches. Its task begins
-/// with the first configuration in which Pushover has a button.
+/// Polls Pushover's receipts, as scheduled by `ReceiptRounds`, for the integrations whose button presses this
+/// node fetches. The task starts with the first configuration in which Pushover has a button.
 final class ReceiptReader: Sendable {
     /// How often the notification log is compared with the receipts.
     private static let reviewInterval = GoDuration.seconds(2)
 
     private let task = Mutex<Task<Void, Never>?>(nil)
 
-    /// Call it when a configuration is in force.
+    /// Starts the task if the configuration needs it. Call this after each configuration takes effect.
     func start(ifNeededBy configuration: LoadedConfiguration, _ engine: RunningEngine) {
         guard engine.services.clients != nil, !configuration.receiptSources.isEmpty else { return }
         task.withLock { task in
@@ -36,7 +36,7 @@ private struct Rounds {
     private let engine: RunningEngine
     private let acknowledger: Acknowledger
     private var rounds = ReceiptRounds()
-    /// The entries with a button, and those that a reload has removed while their messages sound.
+    /// The integrations with a button, and those that a reload has removed while their messages still ring.
     private var sources: [IntegrationID: Source] = [:]
 
     init(_ engine: RunningEngine) { (self.engine, acknowledger) = (engine, Acknowledger(engine)) }
@@ -68,7 +68,7 @@ private struct Rounds {
             if !fetchers.isOwn(id.name) {
                 rounds.forget(id)
             } else if let news = monitor.news(about: source.channel, for: fetchers) {
-                // If the engine is too busy to take it, the next review finds the same news.
+                // If the engine is too busy to accept the input, the next review submits it again.
                 _ = engine.inbox.submit(news)
             }
         }
@@ -93,7 +93,7 @@ private struct Rounds {
         guard let (receipts, channel) = sources[request.receipt.integration] else { return .over }
         let answer = await receipts.send(request, over: engine.integrationContext)
         if case .failed(let cause, let retryAfter) = answer {
-            // Each receipt has its own pauses, so that one that fails does not hold up the others.
+            // Each receipt has its own backoff, so that a failing receipt does not delay the others.
             if !Task.isCancelled { monitor.failed(channel, cause) }
             return .failed(retryAfter: retryAfter)
         }

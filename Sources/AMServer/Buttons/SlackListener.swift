@@ -10,7 +10,7 @@ import Synchronization
 final class SlackListener: Sendable {
     private struct Line {
         let opening: Task<Void, Never>
-        /// Its first messages may come before `connect` has returned it.
+        /// A promise, because the first messages may arrive before `connect` has returned the socket.
         let socket: Promise<WebSocket>
     }
 
@@ -99,8 +99,8 @@ final class SlackListener: Sendable {
         line?.socket.observe { $0.close() }
     }
 
-    /// Presses are handled one at a time, so that the second of two finds the acknowledgement of the first.
-    /// One that was confirmed is finished even if its socket is closed meanwhile.
+    /// Handles presses one at a time, so that a second press sees the acknowledgement of the first. A press
+    /// whose receipt was confirmed to Slack is completed even if its socket closes in the meantime.
     private func acknowledge(_ press: SlackPress) {
         state.withLock { state in
             state.lastPress = Tasks.start { [self, earlier = state.lastPress] in

@@ -6,7 +6,8 @@ import AMText
 
 /// Drives a `TelegramPoll` until its task is cancelled.
 struct TelegramListener {
-    /// The least time for a round that confirms nothing, in case a server does not hold the poll.
+    /// The minimum duration of a poll that brings no updates. Prevents a busy loop if the server responds at
+    /// once instead of long polling.
     private static let shortestIdleRound = GoDuration.seconds(1)
 
     let context: AckChannelContext
@@ -32,7 +33,7 @@ struct TelegramListener {
             var result: PressResult?
             if let press = update.press { result = await context.acknowledger.acknowledge(press) }
             guard let request = try poll.finish(update, result) else { continue }
-            // An answer that hangs must not delay the next press.
+            // A reply that hangs must not delay the next press.
             Tasks.start { [context] in
                 let outcome = await context.answer(request)
                 TelegramPoll.failure(ofAnswer: outcome, at: SystemClock.wall()).map(context.answerFailed)

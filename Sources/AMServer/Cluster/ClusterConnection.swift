@@ -7,11 +7,11 @@ import AMText
 import AMWeb
 import Synchronization
 
-/// Connects the engine to the cluster: sockets, name lookups, and a thread that encodes and decodes full
-/// states, so that no ping waits behind ten thousand silences. What arrives goes to the inbox.
+/// Connects the engine to the cluster. Owns the sockets, the DNS lookups, and a thread that encodes and
+/// decodes full states, so that a large state does not delay pings. Incoming data goes to the inbox.
 final class ClusterConnection: Sendable {
-    /// The most bytes of peers' states that wait to be decoded. A peer whose state is dropped exchanges it
-    /// again a minute later.
+    /// The maximum total size of the peer states that wait to be decoded, in bytes. A state that is dropped
+    /// is exchanged again a minute later.
     private static let mostWaitingBytes = 64 << 20
 
     private let transport: GossipTransport
@@ -26,7 +26,7 @@ final class ClusterConnection: Sendable {
     struct Options {
         /// The address that peers connect to.
         var advertised: Endpoint
-        /// The longest time for looking up the names of peers.
+        /// The timeout for resolving the host names of peers.
         var resolveTimeout: GoDuration
         var usesTLS: Bool
     }
@@ -41,10 +41,10 @@ final class ClusterConnection: Sendable {
         self.log = log
     }
 
-    /// Starts to pass on what arrives.
+    /// Starts to forward incoming gossip to the inbox.
     func start() { transport.start { [inbox] in inbox.submit(.gossip($0)) } }
 
-    /// Closes everything. Must not be called on a thread of the sockets.
+    /// Closes everything. Must not be called on an event loop thread.
     func stop() {
         resolver.stop()
         transport.stop()
@@ -54,13 +54,13 @@ final class ClusterConnection: Sendable {
     /// Sends, connects, replies or closes.
     func perform(_ action: GossipAction) { transport.perform(action) }
 
-    /// Reports how many more of the packets that were passed on are handled.
+    /// Reports to the transport that the engine has handled `count` more packets.
     func tookPackets(_ count: Int) { transport.tookPackets(count) }
 
-    /// The counters of gossip over TLS; nil: TLS is not used.
+    /// The counters of gossip over TLS, or nil if TLS is not used.
     var gossipTLS: GossipTLSSnapshot? { options.usesTLS ? GossipTLSSnapshot(transport.counts) : nil }
 
-    /// Looks the names of peers up.
+    /// Resolves the host names of peers.
     func lookUp(_ lookup: PeerLookup) {
         var request = PeerResolver.Request(peers: lookup.peers)
         request.own = [options.advertised]

@@ -11,11 +11,11 @@ import AMWeb
 /// The cluster that the flags describe. Its sockets are open, but nothing has been sent yet.
 struct ClusterSetup {
     let connection: ClusterConnection
-    /// For the engine.
+    /// The cluster settings for the engine.
     let settings: ClusterSettings
 
-    /// Opens the sockets; nil: the flags ask for no cluster.
-    /// Throws: `StartFailure` with the text that Alertmanager writes.
+    /// Opens the sockets. Returns nil if the flags disable clustering.
+    /// - Throws: `StartFailure` with Alertmanager's error message.
     /// Source: cluster/cluster.go Create.
     static func open(
         _ options: ClusterOptions, _ inbox: Inbox, at started: Timestamp,
@@ -107,8 +107,8 @@ struct ClusterSetup {
         return NodeName(options.namePrefix + name)
     }
 
-    /// The address that peers connect to. A node without peers that finds no such address stays reachable on
-    /// its own machine.
+    /// Returns the address that peers connect to. If none can be determined and the node has no peers, falls
+    /// back to 127.0.0.1.
     private static func advertised(
         _ options: ClusterOptions, _ addresses: GossipAddresses, _ transport: GossipTransport,
         _ log: (LogLine) -> Void

@@ -3,8 +3,8 @@ import AMStore
 import AMSystem
 import AMText
 
-/// Keeps the ID of the installation over restarts. Without it, a node is still known by its configuration or its
-/// list of peers, so a failure is only logged.
+/// Persists the installation ID across restarts. A failure is only logged, because peers can also recognize a
+/// node by its configuration or its peer list.
 final class InstallationStorage: Sendable {
     private let file: InstallationFile
     private let log: @Sendable (LogLine) -> Void
@@ -25,7 +25,7 @@ final class InstallationStorage: Sendable {
         }
     }
 
-    /// Returns at once.
+    /// Writes the ID in the background.
     func save(_ id: UInt64) {
         guard unwritten.withLock({ exchange(&$0, with: id) }) == nil else { return }
         SystemThread.detached(name: "Installation", isBrief: true) { [self] in
@@ -40,7 +40,7 @@ final class InstallationStorage: Sendable {
         }
     }
 
-    /// Waits a moment for a write that is under way.
+    /// Waits up to one second for a write in progress.
     func close() { _ = unwritten.wait(until: SystemClock.steady() + .seconds(1)) { $0 == nil ? true : nil } }
 
     private func warn(_ verb: String, _ failure: FileFailure) {

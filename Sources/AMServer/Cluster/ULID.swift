@@ -1,7 +1,7 @@
 import AMBytes
 import AMText
 
-/// The name of a node that was given none: unique, and sorted by the time at which it was made.
+/// Generates the default name of a node: unique, and sortable by creation time.
 /// It has 26 characters of Crockford's base 32: 48 bits of milliseconds, 80 random bits.
 /// Source: oklog/ulid.
 enum ULID {

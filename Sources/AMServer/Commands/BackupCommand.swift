@@ -11,14 +11,15 @@ struct BackupCommand {
         var temporaryPath = ""
     }
 
-    /// What to write on standard error, which is free whatever the target is, and the exit code.
+    /// The exit code and the messages. They go to standard error, because standard output may carry the
+    /// archive.
     struct Outcome: Equatable {
         var lines: [String]
         var code: Int32
     }
 
     let options: Options
-    /// Where an archive goes.
+    /// The file descriptor to which an archive is written.
     var output: Int32 = 1
 
     static func flagSet(program: String) -> FlagSet<Options> {
@@ -74,7 +75,8 @@ struct BackupCommand {
         return isatty(output) == 1 ? "standard output is a terminal; redirect it, and use no -t" : nil
     }
 
-    /// In a container only the storage folder may be writable.
+    /// The candidate directories for the temporary copy. In a container, only the storage directory may be
+    /// writable.
     private var temporaryPlaces: [String] {
         guard options.temporaryPath.isEmpty else { return [options.temporaryPath] }
         let usual = getenv("TMPDIR").map { String(cString: $0) } ?? ""

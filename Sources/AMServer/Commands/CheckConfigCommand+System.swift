@@ -17,7 +17,7 @@ extension CheckConfigCommand.Environment {
             },
             standardInput: {
                 var status = stat()
-                // A terminal has no end, and a closed input cannot be read.
+                // Reading a terminal would block, and a closed input cannot be read.
                 guard fstat(0, &status) == 0, status.st_mode & S_IFMT != S_IFCHR else { return nil }
                 // The reason does not matter: there is nothing to check.
                 return try? SystemFile.readStandardInput(limit: ConfigLimits.documentBytes)

@@ -25,7 +25,7 @@ struct CheckConfigCommand {
     /// The output of a command and its exit code.
     struct CommandResult: Equatable {
         var out: [UInt8] = []
-        /// For standard error; empty: nothing.
+        /// The message for standard error, or empty if there is none.
         var problem = ""
         var code: Int32 = 0
     }
@@ -36,9 +36,9 @@ struct CheckConfigCommand {
         var zones: ZoneDatabase
         /// The current year.
         var year: Int
-        /// Whether a path is a directory; nil: nothing exists there.
+        /// Returns whether a path is a directory, or nil if it does not exist.
         var isFolder: (String) -> Bool?
-        /// All of standard input; nil: it cannot be read to its end.
+        /// All of standard input, or nil if it cannot be read to its end.
         var standardInput: () -> [UInt8]?
     }
 

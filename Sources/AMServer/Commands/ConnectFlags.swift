@@ -1,7 +1,7 @@
 import AMCore
 import AMText
 
-/// The limits of Alertmanager's experimental Connect API. AMServer lacks that API, but starts with its flags.
+/// The flags of Alertmanager's experimental Connect API. AMServer has no such API, but accepts the flags.
 enum ConnectFlags {
     static let warning = LogLine(.warn, "The flags --api.connect.* have no effect: there is no Connect API")
 

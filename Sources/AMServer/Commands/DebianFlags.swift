@@ -1,8 +1,9 @@
 import AMCore
 import AMText
 
-/// Debian's build of Alertmanager has other default paths and one more flag. So has this program when it is
-/// called by Debian's name, so that units and arguments that were written for that build go on working.
+/// Debian's build of Alertmanager has different default paths and one more flag. This program behaves the
+/// same way when it is run under Debian's program name, so that existing systemd units and arguments keep
+/// working.
 enum DebianFlags {
     static let program = "prometheus-alertmanager"
     static let uiPathWarning = LogLine(.warn, "--web.ui-path has no effect: the web interface is built in")

@@ -80,7 +80,7 @@ struct ExportStateCommand {
         }
     }
 
-    /// Empty unless an acknowledgement is running.
+    /// Returns a warning if there are unexpired acknowledgements, and otherwise an empty string.
     private func warning(about silences: [Silence]) -> String {
         let count = silences.count { $0.acknowledgesUpTo != nil && $0.state(at: now) != .expired }
         guard count > 0 else { return "" }
@@ -91,8 +91,9 @@ struct ExportStateCommand {
             """
     }
 
-    /// Merges the storage folder's own files if the journal may lack what they hold, as it does after damage.
-    /// Throws: if one cannot be read, since the export would lack its content, and may replace it.
+    /// Merges the `silences` and `nflog` files of the storage directory if the journal may lack their
+    /// content, for example after corruption.
+    /// - Throws: If a file cannot be read, because the export would lack its content and might overwrite it.
     private func addSnapshotFiles(
         known: SnapshotFileStamps, to silences: inout [Silence], _ entries: inout [LogEntry]
     ) throws(JournalFailure) {

@@ -1,17 +1,17 @@
 import AMNet
 import AMText
 
-/// Why the server does not start.
+/// An error that prevents the server from starting.
 struct StartFailure: Error {
     var text: String
     init(_ text: String) { self.text = text }
 }
 
-/// The checks of flags at a start.
+/// Validation of the flags at startup.
 extension ServerOptions {
     var hasCluster: Bool { !cluster.listenAddress.isEmpty }
 
-    /// Why Alertmanager would refuse the flags for the memory of Go's runtime; nil: it would not.
+    /// Alertmanager's error for invalid `--auto-gomemlimit.*` flags, or nil if they are valid.
     var goMemoryFault: String? {
         guard memoryRatio > 0, memoryRatio <= 1 else {
             return "--auto-gomemlimit.ratio must be greater than 0 and less than or equal to 1."
@@ -19,7 +19,7 @@ extension ServerOptions {
         return memoryRefresh < .zero ? "--auto-gomemlimit.refresh-interval must not be negative." : nil
     }
 
-    /// Refuses a limit on open files that is too low to run or even to start.
+    /// Rejects a limit on open files that is too low to run or even to start.
     func checkDescriptors() throws(StartFailure) {
         let least = DescriptorBudget.least(hasPeers: hasCluster)
         let allowed = DescriptorBudget.allowed
@@ -36,8 +36,7 @@ extension ServerOptions {
         ])
     }
 
-    /// Refuses times that are not positive. Each has the name that Alertmanager uses in the error, and its
-    /// flag.
+    /// Rejects durations that are not positive. `name` is the name in Alertmanager's error message.
     static func checkPositive(
         _ times: [(name: String, flag: String, value: GoDuration)], _ condition: String = ""
     ) throws(StartFailure) {

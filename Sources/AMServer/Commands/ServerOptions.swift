@@ -19,7 +19,7 @@ struct ServerOptions {
     var alertGCInterval = GoDuration.zero
     var resolveGrace = GoDuration.zero
     var perAlertnameLimit = 0
-    /// nil: it follows from the memory limit.
+    /// Nil if the limit is derived from the memory limit.
     var totalAlertLimit: Int?
     var dispatchMaintenance = GoDuration.zero
     var dispatchDelay = GoDuration.zero
@@ -27,7 +27,7 @@ struct ServerOptions {
     var usesSystemdSocket = false
     var webConfigFile = ""
     var accessFile = ""
-    /// nil: `--web.cors.origin` was not given.
+    /// Nil if `--web.cors.origin` was not given.
     var corsOrigin: Regexp?
     var ackKeyFile = ""
     var ackURL = ""
@@ -55,9 +55,9 @@ struct ServerOptions {
     var logForm = LogSink.Form.logfmt
     /// The limits of the journal. No flag sets them.
     var journal = JournalOptions()
-    /// How often a failed journal is tried again. No flag sets it.
+    /// How often a failed journal is retried. No flag sets it.
     var journalProbe = GoDuration.seconds(5)
-    /// When a start is a safe one. No flag sets it.
+    /// The thresholds for a safe start. No flag sets them.
     var overload = OverloadLimits()
 }
 
@@ -123,7 +123,7 @@ extension ServerOptions {
         .value(name, path, default: text, help: help) { try whole($0, name) }
     }
 
-    /// Reads an integer; fractions are cut off, as in Alertmanager.
+    /// Parses an integer. A fraction is truncated, as in Alertmanager.
     private static func whole(_ text: String, _ name: String) throws(FlagError) -> Int {
         let value: Double
         do throws(GoNumber.Failure) {

@@ -5,7 +5,7 @@ import AMSystem
 import AMText
 
 extension TestReceiverCommand.Environment {
-    /// This machine. Log lines of integrations go to standard error, as in the server.
+    /// The real environment. Log lines of integrations go to standard error, as in the server.
     static func system() -> TestReceiverCommand.Environment {
         let zones = ZoneFiles.database()
         let local = zones.local

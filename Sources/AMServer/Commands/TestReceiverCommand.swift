@@ -15,7 +15,7 @@ struct TestReceiverCommand {
         var configFile = ""
         var additions = ConfigAdditions.ofProcess
         var receiver = ""
-        /// `KIND` or `KIND[INDEX]`; empty: all integrations.
+        /// `KIND` or `KIND[INDEX]`, or empty for all integrations.
         var integration = ""
         /// Each has the form `NAME=VALUE`.
         var labels: [String] = []
@@ -42,7 +42,7 @@ struct TestReceiverCommand {
 
     /// How long after the timeout an outcome is still awaited.
     private static let grace = GoDuration.seconds(2)
-    /// How long it asks what became of a call or a message. Carriers refuse most within seconds.
+    /// How long to poll for the delivery status of a call or an SMS. Carriers reject most within seconds.
     private static let longestInquiry = GoDuration.seconds(10)
 
     static func flagSet(program: String) -> FlagSet<Options> {
@@ -212,9 +212,10 @@ extension TestReceiverCommand {
     /// A notification for one integration.
     private struct Run {
         var notification: Notification
-        /// Records the messages; nil: they are sent.
+        /// Records the messages instead of sending them. Nil if they are really sent.
         var dryRun: DryRun?
-        /// How to ask whether it has arrived, once a service that can say so has accepted it.
+        /// The delivery status query. Set once a service that supports such queries has accepted the
+        /// notification.
         let question = ConditionLock<StatusQuestion?>(nil)
 
         var isReported: Bool {
@@ -223,7 +224,7 @@ extension TestReceiverCommand {
     }
 
     /// Sends all notifications at the same time, as the server does.
-    /// It returns one outcome for each run; nil: none came in time, or nothing is sent.
+    /// - Returns: One outcome for each run. It is nil if the attempt timed out or nothing was sent.
     private func send(
         _ runs: [Run], by configuration: LoadedConfiguration, in context: IntegrationContext,
         until end: SteadyTime
@@ -246,7 +247,7 @@ extension TestReceiverCommand {
         }
     }
 
-    /// Asks the services at the same time what became of the notifications that they have accepted.
+    /// Polls the services concurrently for the delivery status of the notifications that they accepted.
     private func inquire(_ runs: [Run], in context: IntegrationContext, until end: SteadyTime)
         -> [DeliveryID: MessageStatus]
     {

@@ -9,7 +9,7 @@ import CMemory
 
 /// The configuration file of the server. Loads it and logs what is wrong with it.
 struct ConfigurationFile: Sendable {
-    /// The length of a configuration from which loading it takes megabytes. Unit: bytes.
+    /// The configuration size, in bytes, above which loading allocates megabytes of memory.
     private static let largeSize = 16 << 10
 
     private let options: ServerOptions
@@ -40,13 +40,13 @@ struct ConfigurationFile: Sendable {
     }
 
     /// Reads the file and its templates, and creates the integrations.
-    /// Throws: `LoadFailure` with the text that Alertmanager writes.
+    /// - Throws: `LoadFailure` with Alertmanager's error message.
     /// Source: config/coordinator.go Reload, app/reloader.go.
     func load(isReload: Bool) throws(LoadFailure) -> LoadedConfiguration {
         do throws(LoadFailure) {
             if isReload { logProgress("Loading configuration file") }
             let loaded = try load()
-            // The next load runs on another thread, and could not use the heap that this one has left free.
+            // The next load runs on another thread, which could not reuse the memory that this thread freed.
             if loaded.size > Self.largeSize { am_release_free_heap() }
             if isReload { logProgress("Completed loading of configuration file") }
             return loaded
@@ -56,7 +56,7 @@ struct ConfigurationFile: Sendable {
                 case .reading: "Loading configuration file failed"
                 case .applying: "one or more config change subscribers failed to apply new config"
                 }
-            // A start that cannot read its file logs the error when it exits.
+            // At startup, a read error is logged when the process exits.
             if isReload || error.step == .applying {
                 let fields = [LogField("file", options.configFile), LogField("err", error.text)]
                 log(LogLine(.error, words, component: "configuration", fields))
@@ -84,7 +84,7 @@ struct ConfigurationFile: Sendable {
         let problems = logProblems(of: configuration, templates)
         let loaded: LoadedConfiguration
         do throws(LoadedConfiguration.ReceiverError) {
-            // A server that refuses acknowledgements must offer no link in its messages.
+            // A server that rejects acknowledgements must not put acknowledgement links in its messages.
             loaded = try LoadedConfiguration(
                 configuration,
                 IntegrationResources(
@@ -117,7 +117,8 @@ struct ConfigurationFile: Sendable {
         }
     }
 
-    /// Returns: what costs notifications or acknowledgements, although the configuration is valid.
+    /// Logs and returns the problems of a valid configuration that can lose notifications or
+    /// acknowledgements.
     private func logProblems(
         of configuration: Configuration<any Integration>, _ templates: TemplateCache
     ) -> [ReviewFinding] {
@@ -144,8 +145,8 @@ struct ConfigurationFile: Sendable {
         }
     }
 
-    /// A shadow may lack the files with secrets. One that is there is meant for the promoted server, which
-    /// could not read it either.
+    /// Warns about files that exist but cannot be read. A shadow does not need the secret files, but after
+    /// its promotion the server would fail to read them.
     private func warnOfUnreadable(_ paths: [String]) {
         for path in Set(paths).sorted() where !path.isEmpty {
             do throws(FileAccess.Failure) {
@@ -159,8 +160,8 @@ struct ConfigurationFile: Sendable {
         }
     }
 
-    /// A shadow needs keys to render buttons. Without their file they are made up. A file with a wrong
-    /// key is refused, as it will be at the promotion.
+    /// Returns the keys that a shadow needs to render buttons. If the key file cannot be read, a random key
+    /// is used. An invalid key is rejected, as it would be after the promotion.
     private func ackKeysOfShadow() throws(LoadFailure) -> AckKeys {
         let hasFile = (try? FileAccess.system.read(options.ackKeyFile)) != nil
         if hasFile, let keys = try readAckKeys() { return keys }
@@ -172,7 +173,7 @@ struct ConfigurationFile: Sendable {
         }
     }
 
-    /// Without keys, nothing could sign the token of a button.
+    /// Rejects a configuration with `ack_button`. Call this if there are no keys to sign the button's token.
     private func refuseButtons(_ settings: Settings) throws(LoadFailure) {
         for receiver in settings.receivers {
             guard let entry = receiver.integrations.first(where: { $0.ackDuration != nil }) else { continue }
@@ -204,8 +205,8 @@ struct ConfigurationFile: Sendable {
         }
     }
 
-    /// Logs which templates of receivers and routes cannot work; with `--config.strict-templates` it refuses
-    /// them.
+    /// Logs the templates of receivers and routes that cannot work. With `--config.strict-templates`, rejects
+    /// the configuration instead.
     private func checkTemplates(
         _ configuration: Configuration<any Integration>, _ templates: TemplateCache
     ) throws(LoadFailure) {
@@ -228,10 +229,10 @@ struct LoadFailure: Error, Equatable {
     enum Step { case reading, applying }
 
     var step: Step
-    /// The text that Alertmanager writes.
+    /// Alertmanager's error message.
     var text: String
 
-    /// The error of a start with this configuration.
+    /// This error as a startup failure.
     var asStartFailure: StartFailure {
         switch step {
         case .reading: StartFailure("error loading configuration file: \(text)")

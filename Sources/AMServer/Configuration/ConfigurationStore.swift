@@ -5,8 +5,8 @@ import AMText
 import AMWeb
 import Synchronization
 
-/// The loaded configurations by generation. Which one is in force is the engine's decision: readers and
-/// decoders ask by the generation of their view, and each notification carries its own.
+/// The loaded configurations, by generation. The engine decides which one is active: readers and decoders use
+/// the generation of their view, and each notification carries its own generation.
 final class ConfigurationStore: Sendable {
     private struct Entry {
         let generation: Int
@@ -33,8 +33,8 @@ final class ConfigurationStore: Sendable {
     /// Starts with generation 0.
     init(_ first: LoadedConfiguration) { entries = Mutex([Entry(first, generation: 0)]) }
 
-    /// Adds a configuration that the engine has not taken yet.
-    /// Returns: its generation.
+    /// Adds a configuration that the engine has not applied yet.
+    /// - Returns: Its generation.
     func add(_ configuration: LoadedConfiguration) -> Int {
         entries.withLock { entries in
             let generation = entries[entries.count - 1].generation + 1
@@ -44,7 +44,7 @@ final class ConfigurationStore: Sendable {
         }
     }
 
-    /// Records that the file could not be loaded again. It shows until a later configuration is in force.
+    /// Records a failed reload. The status shows it until a later configuration takes effect.
     func loadFailed(_ text: String) {
         entries.withLock {
             $0[$0.count - 1].status.isCurrent = false
@@ -52,7 +52,7 @@ final class ConfigurationStore: Sendable {
         }
     }
 
-    /// A configuration; nil: it is too old.
+    /// Returns the configuration of a generation, or nil if it is no longer kept.
     func configuration(of generation: Int) -> LoadedConfiguration? {
         entries.withLock { entries in entries.last { $0.generation == generation }?.configuration }
     }

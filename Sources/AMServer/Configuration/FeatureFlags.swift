@@ -12,7 +12,7 @@ struct FeatureFlags {
     /// Log lines about the enabled features.
     var lines: [LogLine] = []
 
-    /// Throws: `StartFailure` with the text that Alertmanager writes.
+    /// - Throws: `StartFailure` with Alertmanager's error message.
     init(_ list: String) throws(StartFailure) {
         var isClassic = false
         var isStrict = false

@@ -15,8 +15,8 @@ final class Reloader: Sendable {
     private let state = Mutex(State())
     private let load: @Sendable (_ users: [String]) -> ReloadOutcome
 
-    /// `load` runs on a thread of its own and returns when the new configuration is in force. It gets the
-    /// known users who have asked for it, sorted.
+    /// - Parameter load: Runs on a separate thread and returns when the new configuration is active. It
+    ///   receives the sorted names of the users who requested the reload, as far as they are known.
     init(_ load: @escaping @Sendable (_ users: [String]) -> ReloadOutcome) { self.load = load }
 
     /// Requests a reload. `done` gets the outcome, on any thread.

@@ -8,7 +8,8 @@ import AMSystem
 import AMText
 
 extension IntegrationContext {
-    /// The context in which integrations run on this machine. Without clients, no request or mail can leave it.
+    /// Creates the context in which integrations really run. If `clients` is nil, no HTTP request or email
+    /// can be sent.
     init(
         _ clients: NetworkClients?, _ fallbacks: TemplateFallbacks, _ refusedRecipients: RefusedRecipients,
         externalURL: String, ackBaseURL: String? = nil, zone: Zone,

@@ -6,26 +6,27 @@ import AMSystem
 import AMText
 import AMWeb
 
-/// The clients that send notifications: HTTP and mail.
+/// The clients that send notifications: HTTP and email.
 struct NetworkClients: Sendable {
     let http: HTTPClient
     let mail: MailClient
-    /// They end with the mail client.
+    /// Stopping the mail client also closes these WebSockets.
     let sockets: WebSocketClient
 
-    /// Clients that use the proxies and certificate authorities that the environment names, and no more
-    /// descriptors than the budget gives them.
+    /// Creates clients that use the proxies and CAs from the environment variables, and stay within the file
+    /// descriptor budget.
     init(environment: [String: String], budget: DescriptorBudget = .current()) {
         http = HTTPClient(limits: budget.clientLimits, environment: environment)
         mail = MailClient(environment: environment, connections: budget.mails, files: http.files)
         sockets = WebSocketClient(beside: mail, environment: environment)
     }
 
-    /// Returns when both have opened the descriptors that they need. Later there may be none left.
+    /// Waits until the HTTP and mail clients have opened the file descriptors that they need. Later, none may
+    /// be left.
     func prepare() {
         mail.prepare()
         let ready = Latch()
-        // A request without a URL is sent nowhere: the client's thread refuses it as soon as it runs.
+        // A request without a URL is sent nowhere: the client's thread rejects it as soon as it runs.
         http.send(OutgoingRequest(method: "GET", url: "")) { _ in ready.open() }
         ready.wait()
     }
@@ -42,7 +43,7 @@ struct NetworkClients: Sendable {
         }
     }
 
-    /// Stops both at once and cancels what is in progress.
+    /// Stops the clients immediately and cancels requests in flight.
     func stop() {
         http.stop(graceMilliseconds: 0)
         mail.stop()

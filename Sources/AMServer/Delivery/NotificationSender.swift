@@ -11,11 +11,11 @@ final class NotificationSender: Sendable {
         @Sendable (LoadedConfiguration, Notification, IntegrationContext) async -> DeliveryAttempt.Ending
 
     private struct State {
-        /// The attempts whose outcome is expected; nil: its task is being started.
+        /// The attempts whose outcome is expected. A value is nil while its task is being started.
         var tasks: [DeliveryID: Task<Void, Never>?] = [:]
         /// Integrations share the threads round-robin, so that slow templates delay only their own.
         var queues: [IntegrationID: (tasks: TaskQueue, attempts: Int)] = [:]
-        /// The highest number of a notification so far. None with a lower number follows.
+        /// The highest notification ID so far. IDs arrive in ascending order.
         var newest: DeliveryID?
         /// Notifications that were cancelled before they arrived.
         var cancelled: Set<DeliveryID> = []
@@ -29,7 +29,7 @@ final class NotificationSender: Sendable {
     private let follow: @Sendable (StatusQuestion, Notification) -> Void
     private let report: @Sendable (DeliveryOutcome) -> Void
 
-    /// - Parameter follow: Gets a notification that was accepted, if its service can say what became of it.
+    /// - Parameter follow: Called with each accepted notification whose service can report a delivery status.
     init(
         _ configurations: ConfigurationStore, in context: IntegrationContext, spans: SpanExporter? = nil,
         attempt: Attempt? = nil,
@@ -56,7 +56,7 @@ final class NotificationSender: Sendable {
             return queue.tasks
         }
         guard let queue else { return }
-        // Outside the lock: starting a task wakes a thread, and attempts that end would spin meanwhile.
+        // Start the task outside the lock: it wakes a thread, and finishing attempts would spin on the lock.
         let task = Tasks.start(in: queue) { await self.send(notification) }
         let isExpected = state.withLock { state in
             state.tasks[id] != nil && state.tasks.updateValue(task, forKey: id) != nil

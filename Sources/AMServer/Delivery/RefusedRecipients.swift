@@ -3,7 +3,7 @@ import AMNotify
 import AMText
 import Synchronization
 
-/// Counts and logs recipients that a mail server refused while it accepted others.
+/// Counts and logs recipients that a mail server rejected while it accepted others.
 final class RefusedRecipients: Sendable {
     private let counted = Atomic<UInt64>(0)
     private let log: @Sendable (LogLine) -> Void
@@ -12,7 +12,7 @@ final class RefusedRecipients: Sendable {
 
     var count: UInt64 { counted.load(ordering: .relaxed) }
 
-    /// Records one, with the server's reply.
+    /// Records a rejected recipient, with the mail server's reply.
     func note(_ notification: Notification, _ recipient: String, _ reply: String) {
         counted.add(1, ordering: .relaxed)
         let integration = notification.integration

@@ -4,13 +4,13 @@ import AMSystem
 import AMText
 import Synchronization
 
-/// Asks what became of the calls and messages that this node has sent: one task for each.
+/// Polls the delivery status of the calls and SMS that this node has sent, with one task for each.
 final class StatusInquiries: Sendable {
-    /// The limit on the inquiries of one integration at a time, so that a storm of text messages neither
-    /// floods the service with questions nor leaves a call without them.
+    /// The maximum number of concurrent inquiries for each integration. A burst of SMS then neither floods
+    /// the service with requests nor prevents inquiries about the calls of another integration.
     static let mostAtOnce = 32
 
-    /// nil: the server has stopped.
+    /// Nil if the server has stopped.
     private let tasks = Mutex<[IntegrationID: [DeliveryID: Task<Void, Never>]]?>([:])
     private let context: IntegrationContext
     private let report: @Sendable (FinalStatus) -> Void
@@ -35,7 +35,7 @@ final class StatusInquiries: Sendable {
         for task in tasks.withLock({ $0.take() })?.values.flatMap(\.values) ?? [] { task.cancel() }
     }
 
-    /// Asks about several notifications at the same time, and blocks the calling thread meanwhile.
+    /// Polls the status of several notifications concurrently. Blocks the calling thread.
     static func wait(
         for questions: [(DeliveryID, StatusQuestion)], over context: IntegrationContext,
         atMost limit: GoDuration
@@ -50,7 +50,7 @@ final class StatusInquiries: Sendable {
         return statuses.wait { $0.count == questions.count ? $0 : nil }
     }
 
-    /// Asks until the inquiry is over, or the task is cancelled.
+    /// Polls until the inquiry is finished or the task is cancelled.
     private static func inquire(
         _ question: StatusQuestion, over context: IntegrationContext,
         for limit: GoDuration = StatusInquiry.longest

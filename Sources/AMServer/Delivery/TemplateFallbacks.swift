@@ -2,7 +2,7 @@ import AMCore
 import AMNotify
 import Synchronization
 
-/// Counts and logs message fields whose template failed. The message was sent all the same.
+/// Counts and logs message fields whose template failed. The message is sent anyway.
 final class TemplateFallbacks: Sendable {
     private let counted = Mutex<[String: UInt64]>([:])
     private let log: @Sendable (LogLine) -> Void

@@ -1,26 +1,27 @@
 import AMCore
 import AMText
 
-/// Tells when the engine has waited too long for the disk. It measures from the last progress, so it covers
-/// whatever holds the writer up: a commit, a checkpoint, or the check after a failure.
+/// Detects when the engine has waited too long for the disk. The time is measured from the last progress, so
+/// it covers anything that blocks the writer: a commit, a checkpoint, or the probe after a failure.
 struct CommitDeadline {
-    /// A whole state gets the usual time once more for each of these. Unit: rows.
+    /// A rewrite of the whole state gets one extra timeout period for each this many rows.
     static let rowsOfWholeState = 100_000
-    /// A process that is later than this has stood still, and its writer with it.
+    /// If the deadline is noticed later than this, the whole process was probably paused, including the
+    /// writer. The deadline is then extended once.
     private static let standstill = GoDuration.seconds(1)
 
     private let usual: GoDuration
     private var submitted: UInt64 = 0
     private var durable: UInt64 = 0
-    /// The turn that writes a whole state, and the time for that.
+    /// The turn that rewrites the whole state, and its timeout.
     private var wholeState: (turn: UInt64, time: GoDuration)?
     private var isExtended = false
-    /// nil: nothing waits for the disk.
+    /// Nil if nothing waits for the disk.
     private(set) var dueAt: SteadyTime?
 
     init(_ usual: GoDuration) { self.usual = usual }
 
-    /// The time that the disk has for what waits now.
+    /// The timeout for the pending changes.
     var time: GoDuration { wholeState?.time ?? usual }
 
     mutating func submit(_ changes: [Change], turn: UInt64, at now: SteadyTime) {
@@ -33,7 +34,7 @@ struct CommitDeadline {
         }
     }
 
-    /// Notes the last turn that is on disk.
+    /// Records the last turn that is on disk.
     mutating func advance(to turn: UInt64, at now: SteadyTime) {
         guard turn > durable else { return }
         durable = turn

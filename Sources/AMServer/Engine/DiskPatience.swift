@@ -2,23 +2,24 @@ import AMCore
 import AMSystem
 import AMText
 
-/// Bounds how late a slow disk makes a page. A notification waits for a second at most. Prometheus sends one
-/// batch after the other, so the waits of its posts add up for the last one, and their sum has a bound too.
+/// Limits how long a slow disk can delay a page. A notification waits for one second at most. Prometheus
+/// sends its batches sequentially, so the waits of its POST requests add up, and their sum is limited too.
 struct DiskPatience {
     static let ofNotifications = GoDuration.seconds(1)
     static let ofPosts = GoDuration.seconds(3)
-    /// For how long posts do not wait after that, so that their senders catch up.
+    /// How long POST requests skip the wait for the disk after `ofPosts` is reached, so that senders catch
+    /// up.
     static let respite = GoDuration.seconds(10)
-    /// So much of each commit does not count. A full queue of Prometheus has at most 157 batches.
+    /// This part of each commit does not count as delay. A full Prometheus queue has at most 157 batches.
     private static let usualCommit = GoDuration.milliseconds(10)
-    /// The disk is reported when commits in a row have each taken the first time, and together the second.
+    /// The disk is reported as slow when consecutive commits take at least `each`, and `together` in total.
     private static let slow = (each: GoDuration.milliseconds(250), together: GoDuration.seconds(2))
 
     /// Sorted by turn.
     private var unwritten = FIFOQueue<(turn: UInt64, since: SteadyTime)>()
     private var writtenAt = SteadyTime(nanoseconds: 0)
     private var slowCommits = GoDuration.zero
-    /// How far the disk had put the senders behind at `countedAt`, and whether one has waited since.
+    /// The delay that the disk had caused the senders by `countedAt`.
     private var arrears = GoDuration.zero
     private var countedAt = SteadyTime(nanoseconds: 0)
     private var hasWaitingSender = false
@@ -43,7 +44,7 @@ struct DiskPatience {
         hasWaitingSender = turn.hasWaitingSender
     }
 
-    /// Notes the last turn that is on disk, and since when it is.
+    /// Records the last turn that is on disk, and when it was written.
     mutating func advance(to turn: UInt64, at time: SteadyTime) {
         guard let oldest = unwritten.first, oldest.turn <= turn else { return }
         while let first = unwritten.first, first.turn <= turn { _ = unwritten.popFirst() }
@@ -55,7 +56,8 @@ struct DiskPatience {
         (arrears, hasWaitingSender) = (max(.zero, arrears - Self.usualCommit), false)
     }
 
-    /// Call before each turn. Returns: the new lag; nil: it is the same.
+    /// Call before each turn.
+    /// - Returns: The new lag, or nil if it is the same.
     mutating func review(at now: SteadyTime) -> DiskLag? {
         count(until: now)
         if arrears >= Self.ofPosts { (arrears, respiteEnd, wasSlow) = (.zero, now + Self.respite, true) }
@@ -64,10 +66,11 @@ struct DiskPatience {
         return exchange(&lag, with: found) == found ? nil : found
     }
 
-    /// Whether the disk has been slow since the last call.
+    /// Returns whether the disk has been slow since the last call.
     mutating func takeFinding() -> Bool { exchange(&wasSlow, with: false) }
 
-    /// Between two posts a sender may be busy and not idle, so only half of that time counts as caught up.
+    /// Updates `arrears`. A sender may be busy between two requests, so only half of that time reduces its
+    /// delay.
     private mutating func count(until time: SteadyTime) {
         guard time > countedAt else { return }
         let span = time - exchange(&countedAt, with: time)

@@ -4,7 +4,7 @@ import AMSystem
 import AMText
 
 extension EngineOptions {
-    /// The options that the flags give.
+    /// Creates the options from the flags.
     init(_ services: Services, cluster: ClusterSettings?, events: EventScope) {
         let options = services.options
         self.init(dispatchAt: services.started.steady + options.dispatchDelay)
@@ -29,7 +29,8 @@ extension EngineOptions {
 }
 
 extension ServerOptions {
-    /// The limit on all alerts. The memory of a running container or service can be resized.
+    /// The current limit on the total number of alerts. It is recomputed, because the memory limit of a
+    /// running container or service can change.
     var alertLimitNow: Int { totalAlertLimit ?? MemoryLimit.alerts(within: MemoryLimit.ofProcess()) }
 }
 

@@ -3,26 +3,26 @@ import AMStore
 import AMSystem
 import AMText
 
-/// Runs the engine on a thread of its own: takes inputs from the inbox, runs a turn, hands the changes to the
+/// Runs the engine on a dedicated thread: takes inputs from the inbox, runs a turn, hands the changes to the
 /// journal and performs the effects. All decisions are the engine's.
 final class EngineLoop {
     private let engine: RunningEngine
     private var value: Alertmanager
-    /// The last turn whose changes, and those of all turns before it, are on disk.
+    /// The last turn up to which all changes are on disk.
     private var durableUpTo: UInt64 = 0
     /// The last turn that had changes.
     private var lastSubmitted: UInt64 = 0
-    /// Turns that took a part of a large request, and whose changes are not on disk yet.
+    /// The turns that processed a part of a large request, and whose changes are not on disk yet.
     private var unwrittenParts: [UInt64] = []
     private var deadline: CommitDeadline
     private var patience = DiskPatience()
     private var hasLeft = false
 
-    /// The longest time for leaving the cluster, a little longer than the cluster's own limit. After that the
-    /// loop ends all the same.
+    /// The timeout for leaving the cluster, slightly longer than the cluster's own timeout. After it, the
+    /// loop ends anyway.
     private static let longestGoodbye = GoDuration.seconds(12)
-    /// The most parts of large requests that wait for the disk at a time, so that the changes of a small
-    /// request need not wait for all of a large one.
+    /// The maximum number of parts of large requests that wait for the disk at a time, so that the changes of
+    /// a small request need not wait for all of a large one.
     private static let mostUnwrittenParts = 3
 
     init(_ value: Alertmanager, _ engine: RunningEngine) {
@@ -95,13 +95,13 @@ final class EngineLoop {
         return patience.dueAt.map { min($0, turn.wakeAt ?? $0) } ?? turn.wakeAt
     }
 
-    /// Takes a disk that does not answer for one that has failed.
+    /// Treats an unresponsive disk as failed.
     private func stopWaiting() -> SteadyTime? {
         turn([.journal(failure: engine.journal.giveUp(after: deadline.time))])
     }
 
-    /// Writes what is not on disk yet, closes the journal and performs the last effects. A disk that does not
-    /// answer is left as a kill would leave it.
+    /// Writes the pending changes, closes the journal and performs the last effects. If the disk does not
+    /// respond, the files are left as they would be after SIGKILL.
     private func finish() {
         var answers = engine.journal.settle(until: endOfPatience)
         // A disk that failed a moment ago may work again without anyone having noticed.
@@ -122,7 +122,7 @@ final class EngineLoop {
         engine.inbox.close()
     }
 
-    /// The end of a wait for the disk that a stop begins now.
+    /// The deadline for a wait for the disk that starts now, during shutdown.
     private var endOfPatience: SteadyTime { SystemClock.steady() + deadline.time * 2 }
 
     private func perform(_ effect: Effect) {

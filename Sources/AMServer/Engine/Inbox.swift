@@ -2,8 +2,8 @@ import AMCore
 import AMSystem
 import AMText
 
-/// What the engine has to handle, and the requests that wait for its replies. It is created before all parts
-/// that submit to it, and the engine loop takes everything from here.
+/// The engine's input queue, and the requests that wait for its replies. It is created before the components
+/// that submit to it, and it is the engine loop's only source of inputs.
 final class Inbox: Sendable {
     private enum Phase { case open, stopping, closed }
 
@@ -13,14 +13,14 @@ final class Inbox: Sendable {
         var lastRequest: UInt64 = 0
         var replies: [RequestID: @Sendable (Reply) -> Void] = [:]
         var written: (turn: UInt64, at: SteadyTime) = (0, SteadyTime(nanoseconds: 0))
-        /// Whether the engine loop is wanted for something that is not an input.
+        /// Whether the engine loop must wake up even if there is no input.
         var isWoken = false
-        /// The number of inputs that all turns so far have taken, without those of the cluster.
+        /// The number of inputs that finished turns have consumed, excluding cluster inputs.
         var finished: UInt64 = 0
     }
 
     private let state = ConditionLock(State())
-    /// The most inputs that wait before requests are refused.
+    /// The number of waiting inputs at which requests are rejected.
     private let limit: Int
 
     init(limit: Int = Limits().waitingInputs) { self.limit = limit }
@@ -28,10 +28,10 @@ final class Inbox: Sendable {
     /// The number of waiting inputs.
     var count: Int { state.withLock { $0.queue.count } }
 
-    /// Submits inputs, even if many others wait: they are rare, or limited by the caller, and must not be
-    /// lost. Inputs of the cluster do not wait behind others.
-    /// Returns: false if one was dropped because the node is stopping. Until it has left the cluster, only
-    /// inputs of cluster and journal are accepted.
+    /// Submits inputs that must not be lost, regardless of the queue limit. They must be rare, or limited by
+    /// the caller. Cluster inputs have priority over others.
+    /// - Returns: False if an input was dropped because the node is shutting down. While it leaves the
+    ///   cluster, only cluster and journal inputs are accepted.
     @discardableResult
     func submit(_ inputs: Input...) -> Bool {
         state.change { state in
@@ -43,16 +43,16 @@ final class Inbox: Sendable {
         }
     }
 
-    /// Submits a request. The reply comes on the engine's thread, once everything that it promises is on
-    /// disk.
-    /// Returns: false if too many inputs wait, or the node is stopping.
+    /// Submits a request. `reply` is called on the engine's thread, once the changes that the reply confirms
+    /// are on disk.
+    /// - Returns: False if too many inputs wait, or the node is stopping.
     func submit(_ make: (RequestID) -> Input, reply: @escaping @Sendable (Reply) -> Void) -> Bool {
         let id = state.withLock { state in
             state.lastRequest += 1
             return RequestID(number: state.lastRequest)
         }
         let input = make(id)
-        // Made outside the lock, since it takes a while.
+        // Created outside the lock, because it sorts the alerts.
         let post = LargePost(input)
         return state.change { state in
             guard state.phase == .open, state.queue.count < limit else { return false }
@@ -80,7 +80,7 @@ final class Inbox: Sendable {
     /// Wakes the engine loop.
     func wake() { state.change { $0.isWoken = true } }
 
-    /// Reports that the changes of a turn, and those of all turns before it, are on disk.
+    /// Reports that all changes up to this turn are on disk.
     func journalAdvanced(to turn: UInt64) {
         state.change { state in
             state.written = (turn, SystemClock.steady())
@@ -115,9 +115,9 @@ extension Inbox {
     /// Ends the turn that took the inputs of `next`.
     func finishTurn() { state.change { $0.finished = $0.queue.handedOut } }
 
-    /// Refuses everything from now on.
+    /// Rejects everything from now on.
     func close() { state.change { $0.phase = .closed } }
 
-    /// The last turn whose changes, and those of all turns before it, are on disk, and since when.
+    /// The last turn up to which all changes are on disk, and when it was written.
     var written: (turn: UInt64, at: SteadyTime) { state.withLock { $0.written } }
 }

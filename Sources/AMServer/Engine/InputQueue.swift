@@ -2,23 +2,24 @@ import AMCore
 import AMGossip
 import AMSystem
 
-/// The inputs that wait for the engine. Those of the cluster go before all others, since a node that does not
-/// answer pings counts as failed. Of the others each turn takes a limited number, so that none waits long: a
-/// request with many alerts is taken in parts, and inputs that arrive meanwhile go between them, in turns of
-/// their own.
+/// The inputs that wait for the engine.
+///
+/// Cluster inputs have priority, because peers consider a node failed if it does not respond to pings. Each
+/// turn consumes a limited number of the other inputs, which keeps latency low. A request with many alerts is
+/// split into parts, and the inputs that arrive meanwhile get their own turns between those parts.
 struct InputQueue {
-    /// The most alerts and other inputs of one turn, parts of large requests aside.
+    /// The maximum number of alerts and other inputs in one turn, not counting parts of large requests.
     private static let turnLimit = 4096
 
     private var ofCluster: [Input] = []
     private var others = FIFOQueue<Input>()
     private var posts = LargePosts()
-    /// Whether the last turn took other inputs while a large request was waiting: the next one takes a part
-    /// of it.
+    /// Whether the last turn consumed other inputs while a large request was waiting. If so, the next turn
+    /// processes a part of that request.
     private var owesPart = false
     /// Whether the node stops after all other inputs.
     private var isClosing = false
-    /// The numbers of other inputs that were ever added and handed out.
+    /// The total numbers of inputs that were added to and removed from `others`.
     private(set) var accepted: UInt64 = 0
     private(set) var handedOut: UInt64 = 0
 
@@ -51,7 +52,7 @@ struct InputQueue {
         accepted += 1
     }
 
-    /// Adds a request that is taken in parts.
+    /// Adds a large request, which is processed in parts.
     mutating func put(_ post: LargePost) {
         var post = post
         post.predecessors = accepted

@@ -8,11 +8,11 @@ final class JournalMonitor: Sendable {
     private struct State {
         /// A failure that `run` has not handled yet.
         var failure: (cause: JournalFailure, isOfWholeState: Bool)?
-        /// Whether the journal refuses commits, as it does from a failure until the whole state is written.
+        /// Whether the journal rejects commits, as it does from a failure until the whole state is written.
         var isRefusing = false
         /// The turn whose changes are the whole state, while they are being written.
         var wholeState: UInt64?
-        /// The failure that was logged last; nil: the whole state has been written since.
+        /// The last logged failure, or nil if the whole state has been rewritten since.
         var logged: String?
         /// The last write that failed, and until when the status mentions it.
         var failedWrite: (text: String, until: SteadyTime)?
@@ -20,10 +20,10 @@ final class JournalMonitor: Sendable {
         var slowUntil = SteadyTime(nanoseconds: 0)
         /// Whether the engine has stopped waiting for the disk, and `run` has not handled that yet.
         var isOverdue = false
-        /// How often it has stopped waiting.
+        /// How many times the engine has stopped waiting for the disk.
         var timeouts: UInt64 = 0
         var isClosing = false
-        /// Whether the stop has left the journal open, because the disk did not answer.
+        /// Whether shutdown left the journal open because the disk did not respond.
         var isAbandoned = false
     }
 
@@ -33,12 +33,12 @@ final class JournalMonitor: Sendable {
     private let views: ViewPublisher
     private let exporter: SnapshotExporter
     private let log: @Sendable (LogLine) -> Void
-    /// How often a failed journal is tried again.
+    /// How often a failed journal is retried.
     private let retryInterval: GoDuration
     private let directory: String
     private let deadline: GoDuration
 
-    /// Takes the journal over. One that cannot be written now is tried again, like one that fails later.
+    /// Takes ownership of the journal. If it is not writable now, it is retried like after any later failure.
     init(
         _ journal: sending SQLiteJournal, _ inbox: Inbox, _ views: ViewPublisher,
         _ exporter: SnapshotExporter,
@@ -65,10 +65,10 @@ final class JournalMonitor: Sendable {
         return stats
     }
 
-    /// Whether the stop has found that the disk does not answer.
+    /// Whether the disk did not respond during shutdown.
     var isAbandoned: Bool { state.withLock { $0.isAbandoned } }
 
-    /// For the status.
+    /// The warnings for the status.
     var warnings: [String] {
         let isSlow = !SystemClock.isDue(state.withLock { $0.slowUntil })
         return (isSlow ? ["the disk is slow: " + Self.slowness] : []) + recentFailures
@@ -85,7 +85,7 @@ final class JournalMonitor: Sendable {
         log(LogLine(.warn, "The disk is slow: " + Self.slowness, component: "journal", fields))
     }
 
-    /// A write that failed within the last hour, once it has been made good.
+    /// A warning about a write that failed within the last hour, shown after the journal has recovered.
     private var recentFailures: [String] {
         state.withLock { state in
             guard !state.isRefusing, state.logged == nil, let (text, end) = state.failedWrite,
@@ -96,8 +96,8 @@ final class JournalMonitor: Sendable {
     }
 
     /// Submits the changes of a turn.
-    /// - Parameter waiters: The number of answers and notifications that wait for them.
-    /// Returns: false if so many changes wait that these found no room before `end`.
+    /// - Parameter waiters: The number of responses and notifications that wait for them.
+    /// - Returns: False if the writer's queue stayed full until `end`.
     func submit(_ changes: [Change], number: UInt64, waiters: Int, until end: SteadyTime?) -> Bool {
         guard case .startOver? = changes.first else {
             return writer.submit(changes, number: number, waiters: waiters, until: end)
@@ -113,9 +113,9 @@ final class JournalMonitor: Sendable {
         return true
     }
 
-    /// Notes that the engine has stopped waiting for the disk. When the disk answers again, the whole state
-    /// is written, as after any failure.
-    /// Returns: the failure for the engine.
+    /// Records that the engine has stopped waiting for the disk. When the disk responds again, the whole
+    /// state is written, as after any failure.
+    /// - Returns: The failure for the engine.
     func giveUp(after time: GoDuration) -> String {
         let failure = JournalFailure.hanging(directory, after: time)
         report(failure)
@@ -128,29 +128,29 @@ final class JournalMonitor: Sendable {
         return failure.text
     }
 
-    /// Notes that more answers or notifications wait for the submitted changes.
+    /// Records that more responses or notifications wait for the submitted changes.
     func addWaiters(_ count: Int) { writer.addWaiters(count) }
 
     /// The number of changes of a whole state that are handed to the journal at a time.
     private static let rewriteBatch = 4096
 
     /// Waits until everything that was submitted is written or has failed.
-    /// Returns: false if `end` came first.
+    /// - Returns: False if `end` came first.
     func settle(until end: SteadyTime) -> Bool {
         let isSettled = ConditionLock(false)
         writer.probe { _ in isSettled.change { $0 = true } }
         return isSettled.wait(until: end) { $0 ? true : nil } ?? false
     }
 
-    /// After `settle`: whether the whole state must be written. A folder with state that was never read is
-    /// not overwritten.
+    /// Returns whether the whole state must be rewritten. Call this after `settle`. A directory with state
+    /// that was never read is not overwritten.
     /// - Parameter isFromMemory: Whether the engine has stopped writing its changes.
     func needsWholeState(isFromMemory: Bool) -> Bool {
         (isFromMemory || !writer.stats.isHealthy) && !writer.isUnread
     }
 
     /// Writes what was submitted and closes the journal.
-    /// Returns: false if `end` came first.
+    /// - Returns: False if `end` came first.
     func close(until end: SteadyTime) -> Bool {
         state.change { $0.isClosing = true }
         if writer.stop(until: end) { return true }
@@ -181,7 +181,7 @@ final class JournalMonitor: Sendable {
         state.change { state in
             let isOfWholeState = turn == state.wholeState
             if isOfWholeState { state.wholeState = nil }
-            // A refused commit is not a new failure.
+            // A rejected commit is not a new failure.
             if !state.isRefusing || isOfWholeState { state.failure = (failure, isOfWholeState) }
             if !state.isRefusing { state.failedWrite = (failure.text, SystemClock.steady() + .hours(1)) }
             state.isRefusing = true
@@ -198,7 +198,7 @@ final class JournalMonitor: Sendable {
             }
             var failure = cause
             if isOfWholeState {
-                // The effects have waited for it, however long it took. They must not wait for another one.
+                // The effects have already waited for one rewrite. They must not wait for another.
                 nextTry = SystemClock.now().steady + retryInterval
             } else if failure.needsWholeState || SystemClock.isDue(nextTry) {
                 // The files were removed or replaced, or one write failed, but the disk may work. Then the
@@ -221,11 +221,11 @@ final class JournalMonitor: Sendable {
 
     private enum Trouble {
         case failure(JournalFailure, isOfWholeState: Bool)
-        /// The engine goes on from memory already.
+        /// The engine has timed out and already runs from memory.
         case overdue
     }
 
-    /// Waits for the next failure; nil: the journal is closed.
+    /// Waits for the next failure. Returns nil if the journal is closed.
     private func nextTrouble() -> Trouble? {
         state.wait { state -> Trouble?? in
             if state.isClosing { return .some(nil) }
@@ -241,7 +241,7 @@ final class JournalMonitor: Sendable {
         report(failure)
     }
 
-    /// Logs a failure, unless it is the last one again.
+    /// Logs a failure, unless it repeats the last one.
     private func report(_ failure: JournalFailure) {
         guard state.withLock({ exchange(&$0.logged, with: failure.text) }) != failure.text else { return }
         let words =
@@ -249,14 +249,14 @@ final class JournalMonitor: Sendable {
         log(LogLine(.error, words, component: "journal", [LogField("err", failure.text)]))
     }
 
-    /// Has the engine write its whole state, which makes good all that has gone wrong so far.
+    /// Makes the engine rewrite its whole state, which recovers from all failures so far.
     private func resume() {
         state.withLock { ($0.isOverdue, $0.failure) = (false, nil) }
         inbox.submit(.journal(failure: nil))
     }
 
-    /// Tries the journal until it works or is closed, and has the whole state written then. The first try is
-    /// at once, but never sooner than `retryInterval` after the end of the one before.
+    /// Probes the journal until it works or is closed, and then has the whole state rewritten. The first
+    /// probe runs immediately, unless the previous one ended less than `retryInterval` ago.
     private func recover(_ nextTry: inout SteadyTime) {
         while true {
             let isClosing: Bool? = state.wait(until: nextTry) { $0.isClosing ? true : nil }
@@ -264,8 +264,9 @@ final class JournalMonitor: Sendable {
             let size = stateSize
             let dueAt = SystemClock.steady() + deadline
             let result = test(size)
-            // The disk has just woken up, or takes too long for each commit. The next test tells. (That of a
-            // failed journal writes much more than a commit.)
+            // A slow success means that the disk has just recovered, or that every commit is too slow, so
+            // probe again. This does not apply to a failed journal, whose probe writes much more than a
+            // commit.
             if result == nil, SystemClock.isDue(dueAt), writer.stats.isHealthy { continue }
             nextTry = SystemClock.now().steady + retryInterval
             guard let failure = result else { break }
@@ -276,8 +277,7 @@ final class JournalMonitor: Sendable {
         resume()
     }
 
-    /// Submits what the storage folder held, but could not be read at the start, as if it came from peers and
-    /// clients.
+    /// Submits the stored state that could not be read at startup, as if it came from peers and clients.
     private func submit(missed: [Change]) {
         let view = waitForResult { views.read($0) }
         var late = LateState(view, now: SystemClock.now().wall)
@@ -286,11 +286,11 @@ final class JournalMonitor: Sendable {
         exporter.importFiles()
     }
 
-    /// The room that the state in memory needs. The engine's thread must not ask for it.
+    /// The disk space that the in-memory state needs. Reading this on the engine's thread would deadlock.
     private var stateSize: StateSize { StateSize(waitForResult { views.read($0) }) }
 
     /// Tests whether commits work, or a state of this size can be written.
-    /// Returns: the failure; nil: it works.
+    /// - Returns: The failure, or nil on success.
     private func test(_ size: StateSize) -> JournalFailure? {
         let result = waitForResult { writer.probe(for: size, $0) }
         if case .failure(let failure) = result { return failure }

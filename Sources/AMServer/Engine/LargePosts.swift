@@ -1,8 +1,8 @@
 import AMCore
 import AMSystem
 
-/// Requests with so many alerts that they are taken in parts, and small requests that must not overtake them
-/// because they update the same alerts.
+/// Queues the requests with so many alerts that they are processed in parts, and the small requests that must
+/// not overtake them because they update the same alerts.
 struct LargePosts {
     /// A small request that waits for all large ones that came before it.
     private struct Late {
@@ -16,14 +16,14 @@ struct LargePosts {
 
     private var large = FIFOQueue<LargePost>()
     private var waiting = FIFOQueue<Late>()
-    /// How often the waiting small requests name each alert.
+    /// For each alert, how many times it occurs in the waiting small requests.
     private var lateAlerts: [Fingerprint: Int] = [:]
-    /// The numbers of large requests that were ever added and finished.
+    /// The total numbers of large requests that were added and finished.
     private var begun: UInt64 = 0
     private var done: UInt64 = 0
 
-    /// The most large requests that are searched for the alerts of a small one. If there are more, it waits
-    /// for all of them.
+    /// The maximum number of large requests that are searched for the alerts of a small request. If more are
+    /// queued, the small request waits for all of them.
     private static let searched = 8
 
     var count: Int { large.count + waiting.count }
@@ -34,9 +34,9 @@ struct LargePosts {
         begun += 1
     }
 
-    /// Takes a small request if it must wait; `predecessors` is the number of other inputs that came before
-    /// it.
-    /// Returns: false if it need not wait; it is not taken then.
+    /// Queues a small request if it must wait for a large one.
+    /// - Parameter predecessors: The number of other inputs that came before the request.
+    /// - Returns: Whether the request was queued.
     mutating func hold(_ intake: AlertBatch, _ request: RequestID, predecessors: UInt64) -> Bool {
         guard !isEmpty, large.count > Self.searched || intake.alerts.contains(where: isAwaited) else {
             return false
@@ -53,8 +53,9 @@ struct LargePosts {
     /// Whether a small request no longer has to wait for large ones.
     var hasReadyLate: Bool { waiting.first.map { $0.after <= done } ?? false }
 
-    /// The next small request that no longer has to wait, neither for a large one nor for the other inputs
-    /// that came before it; `handedOut` is the number of those that were handed out.
+    /// Removes and returns the next small request that no longer waits for a large request or an earlier
+    /// input.
+    /// - Parameter handedOut: The number of other inputs that the engine has received.
     mutating func nextLate(handedOut: UInt64) -> Input? {
         guard let first = waiting.first, first.after <= done, first.predecessors <= handedOut else {
             return nil
@@ -81,7 +82,7 @@ struct LargePosts {
     }
 }
 
-/// A request whose alerts are taken in parts, in their order.
+/// A request whose alerts are processed in parts, in order.
 struct LargePost {
     /// The number of alerts in a part.
     static let partSize = 1024
@@ -101,7 +102,7 @@ struct LargePost {
     /// The number of other inputs that came before it. It does not overtake them.
     var predecessors: UInt64 = 0
 
-    /// Takes the request of an input; nil: it is not large. For a large one this takes some time.
+    /// Returns nil unless the input is a large request. Sorts the alerts, which takes some time.
     init?(_ input: Input) {
         guard case .alerts(let intake, let request) = input, intake.alerts.count > Self.partSize else {
             return nil

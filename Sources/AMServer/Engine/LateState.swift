@@ -1,13 +1,13 @@
 import AMCore
 import AMText
 
-/// Turns the content of a journal that could not be read at the start into inputs for the running server:
-/// silences and notification log as from a peer, alerts that still fire as from a client.
+/// Converts the content of a journal that could not be read at startup into inputs for the running server.
+/// Silences and log entries are submitted as if from a peer, and firing alerts as if from a client.
 struct LateState {
     private var mesh = PeerState()
     private var silences: [Silence] = []
     private var intake = AlertBatch()
-    /// Alerts that arrived meanwhile: their updates are newer.
+    /// The alerts received since startup. They are newer than the journal's copies.
     private var known: Set<Fingerprint> = []
     private let now: Timestamp
 

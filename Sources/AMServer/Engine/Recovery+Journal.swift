@@ -7,14 +7,15 @@ extension Recovery {
     private struct Queue {
         var pieces = FIFOQueue<[Change]>()
         var isComplete = false
-        /// Pieces that are restored. The decoding thread frees them, as it has less to do.
+        /// Batches that have been restored. The decoding thread frees them, because it has less work.
         var used: [[Change]] = []
     }
 
-    /// The changes of a piece, and the most pieces that wait.
+    /// The number of changes in a batch, and the maximum number of queued batches.
     private static let limits = (changes: 256, pieces: 8)
 
-    /// The engine with all that can be read. A second thread builds it while this one decodes the rows.
+    /// Restores the engine from everything that can be read. A second thread builds the engine while this
+    /// thread decodes the rows.
     func engine(from journal: SQLiteJournal) -> Alertmanager {
         let queue = ConditionLock(Queue())
         return waitForResult { report in
@@ -35,7 +36,7 @@ extension Recovery {
 
     private static func fill(_ queue: ConditionLock<Queue>, from journal: SQLiteJournal) {
         var piece: [Change] = []
-        // The journal keeps its failure, and the engine receives it when it takes the journal.
+        // The journal stores the error, and `JournalMonitor` later reports it to the engine.
         try? journal.load { change in
             piece.append(change)
             guard piece.count == limits.changes else { return }

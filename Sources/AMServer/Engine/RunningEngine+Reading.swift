@@ -6,9 +6,10 @@ import AMText
 import AMWeb
 import Glibc
 
-/// What responses show of the engine.
+/// The engine's data for HTTP responses.
 extension RunningEngine {
-    /// The context of a response now. The configuration is the one that the view was made with.
+    /// Returns the context for a response at the current time, with the configuration that belongs to the
+    /// view.
     func context(of view: AlertmanagerView) -> ResponseContext {
         let now = SystemClock.now()
         return ResponseContext(
@@ -45,7 +46,7 @@ extension RunningEngine {
         return reader
     }
 
-    /// The numbers for the metrics that are counted outside of the value.
+    /// The metric values that are counted outside the `Alertmanager` value.
     var snapshot: ServerSnapshot {
         var server = ServerSnapshot()
         server.waitingInputs = inbox.count

@@ -8,13 +8,13 @@ import AMText
 import AMWeb
 import Synchronization
 
-/// What an engine has once: its configuration, its storage, and all that carries its inputs and effects. The
-/// value `Alertmanager` itself belongs to the `EngineLoop`.
+/// The components around the engine: its configuration, its storage, and everything that carries its inputs
+/// and effects. The `Alertmanager` value itself is owned by `EngineLoop`.
 final class RunningEngine: Sendable {
     let services: Services
     let inbox: Inbox
     let views: ViewPublisher
-    /// nil: the node runs alone.
+    /// Nil if clustering is disabled.
     let cluster: ClusterConnection?
 
     private let file: ConfigurationFile
@@ -35,7 +35,8 @@ final class RunningEngine: Sendable {
     let events: EventConsumers
     let spans: SpanExporter
 
-    /// Restores the state from the storage folder, and starts the journal's writer, the cluster and the loop.
+    /// Restores the state from the storage directory, and starts the journal's writer, the cluster and the
+    /// loop.
     /// - Parameter configuration: What was loaded from `file`.
     init(
         _ services: Services, _ inbox: Inbox, _ database: sending SQLiteJournal, _ cluster: ClusterSetup?,
@@ -74,7 +75,7 @@ final class RunningEngine: Sendable {
             SnapshotFiles(directory: database.directory, database.options), files: value.stateFiles, inbox,
             retryInterval: services.options.journalProbe, isShadow: services.options.isShadow, log: log)
         if database.hangs {
-            // A volume that takes no writes may still be read.
+            // A volume that hangs on writes may still be readable.
             exporter.importFiles(until: SystemClock.steady() + database.options.deadline)
         } else {
             exporter.importFiles()
@@ -91,7 +92,7 @@ final class RunningEngine: Sendable {
         receipts.start(ifNeededBy: configuration, self)
     }
 
-    /// Reads the journal and logs the result. Unreadable state does not stop the start: without a running
+    /// Reads the journal and logs the result. Unreadable state does not prevent startup: without a running
     /// server there would be no notifications at all.
     private static func restore(
         _ options: EngineOptions, _ settings: Settings, from database: SQLiteJournal, log: (LogLine) -> Void
@@ -106,9 +107,9 @@ final class RunningEngine: Sendable {
         return value
     }
 
-    /// Loads the file and returns when the new configuration is in force: the notifications of the generation
-    /// before it have all been started then. Nothing changes unless the whole configuration can be loaded.
-    /// Call it through a `Reloader`, which runs one reload at a time.
+    /// Reloads the configuration file. Returns when the new configuration is active, and all notifications of
+    /// the previous generation have been started. Nothing changes unless the whole configuration loads.
+    /// Call this through a `Reloader`, which runs one reload at a time.
     /// - Parameter prepare: Runs first; if it fails, so does the reload.
     func reload(by users: [String], after prepare: () throws(LoadFailure) -> Void) -> ReloadOutcome {
         do throws(LoadFailure) {

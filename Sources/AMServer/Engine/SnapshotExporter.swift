@@ -4,7 +4,7 @@ import AMSystem
 import AMText
 import AMWeb
 
-/// Writes the state files of Alertmanager on a thread of its own, and reads those that another Alertmanager
+/// Writes the state files of Alertmanager on a dedicated thread, and reads those that another Alertmanager
 /// left. It always writes the latest state; states that arrive during a write replace each other.
 final class SnapshotExporter: Sendable {
     typealias Tallies = (silences: SnapshotTally, entries: SnapshotTally)
@@ -14,12 +14,13 @@ final class SnapshotExporter: Sendable {
         var isRunning = false
         /// The stamps of the files as last written or read.
         var files: SnapshotFileStamps
-        /// The stamps that the engine did not accept any more; nil: it knows them all.
+        /// The stamps that the engine no longer accepted because it was shutting down, or nil if it has the
+        /// latest.
         var unreported: SnapshotFileStamps?
         var tallies: Tallies = (SnapshotTally(), SnapshotTally())
         /// The files that could not be read. They are not written either.
         var unread: [SnapshotFiles.Failure] = []
-        /// Whether the files are being read, and whether a thread repeats that.
+        /// Whether the files are being read, and whether a thread is retrying the read.
         var isImporting = false
         var isRetrying = false
         var isClosed = false
@@ -27,10 +28,10 @@ final class SnapshotExporter: Sendable {
 
     private let state: ConditionLock<State>
     private let folder: SnapshotFiles
-    /// A shadow leaves the files alone, because its folder may be that of a running Alertmanager.
+    /// A shadow does not touch the files, because it may share the directory with a running Alertmanager.
     private let isShadow: Bool
     private let inbox: Inbox
-    /// How often a file that cannot be read is tried again.
+    /// How often a file that cannot be read is retried.
     private let retryInterval: GoDuration
     private let log: @Sendable (LogLine) -> Void
 
@@ -50,7 +51,7 @@ final class SnapshotExporter: Sendable {
     /// The counters of writing the silences and the notification log.
     var tallies: Tallies { state.withLock { $0.tallies } }
 
-    /// Has the files written; does not wait for it.
+    /// Writes the files in the background.
     func export(_ snapshot: ClusterSnapshot) {
         if isShadow { return }
         let isFirst = state.withLock { state in
@@ -64,7 +65,7 @@ final class SnapshotExporter: Sendable {
     /// The stamps of the files, if the engine does not know them.
     var unreported: SnapshotFileStamps? { state.withLock { $0.unreported } }
 
-    /// For the status: one for each file that cannot be read.
+    /// A warning for the status about each file that cannot be read.
     var warnings: [String] {
         state.withLock { $0.unread }.map {
             "the file \($0.name) cannot be read, so what it holds is not in force: \($0.text); make it "
@@ -72,12 +73,13 @@ final class SnapshotExporter: Sendable {
         }
     }
 
-    /// Waits until everything is written. Returns: false if `end` came first.
+    /// Waits until everything is written.
+    /// - Returns: False if `end` came first.
     func finish(until end: SteadyTime) -> Bool {
         state.wait(until: end) { $0.isRunning ? nil : true } ?? false
     }
 
-    /// Waits for the last files, and tries no file again.
+    /// Waits for the last write, and stops retrying unreadable files.
     func close(until end: SteadyTime) {
         state.change { $0.isClosed = true }
         if finish(until: end) { return }
@@ -85,7 +87,7 @@ final class SnapshotExporter: Sendable {
     }
 
     /// Reads the files that another Alertmanager wrote, logs what it finds, and submits their content. A file
-    /// that cannot be read is tried again in the background.
+    /// that cannot be read is retried in the background.
     func importFiles() {
         if isShadow { return }
         let known = state.wait { state -> SnapshotFileStamps? in
@@ -109,7 +111,7 @@ final class SnapshotExporter: Sendable {
         if needsThread { SystemThread.detached { [self] in retryImport() } }
     }
 
-    /// The same for a volume that may hang: it returns at `end` at the latest.
+    /// Like `importFiles()`, but returns by `end` even if the volume hangs.
     func importFiles(until end: SteadyTime) {
         let isDone = ConditionLock(false)
         SystemThread.detached(isBrief: true) { [self] in
@@ -189,7 +191,7 @@ final class SnapshotExporter: Sendable {
         }
     }
 
-    /// Writes one file and updates its stamp. After a failed synchronization it is written once more.
+    /// Writes one file and updates its stamp. If fsync fails, the file is written once more.
     private func write(
         _ name: String, _ mark: inout SnapshotFileStamps.Mark?,
         _ tally: WritableKeyPath<Tallies, SnapshotTally>,

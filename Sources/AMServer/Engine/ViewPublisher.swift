@@ -2,12 +2,12 @@ import AMCore
 import AMWeb
 import Synchronization
 
-/// Gives readers a view of the engine's state. It is made after a turn, and only if someone wants it.
+/// Gives readers a view of the engine's state. Views are created on demand, between turns.
 final class ViewPublisher: Sendable {
     typealias Reader = @Sendable (AlertmanagerView) -> Void
 
     private struct State {
-        /// The view after the last turn; nil: nobody has wanted it yet.
+        /// The view after the last turn, or nil if no reader has requested it yet.
         var current: AlertmanagerView?
         var readers: [Reader] = []
         /// A view with the settings of a generation and empty tables.
@@ -23,8 +23,8 @@ final class ViewPublisher: Sendable {
         self.inbox = inbox
     }
 
-    /// Calls `use` with a view that includes every request that was answered so far: at once if there is such
-    /// a view, otherwise on the engine's thread. `use` must be short: it only passes the view on.
+    /// Calls `use` with a view that reflects every completed request: immediately if such a view exists, and
+    /// otherwise on the engine's thread. `use` must return quickly, and should only pass the view on.
     func read(_ use: @escaping Reader) {
         let ready: AlertmanagerView? = state.withLock { state in
             if state.current == nil { state.readers.append(use) }

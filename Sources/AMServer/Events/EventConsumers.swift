@@ -12,7 +12,7 @@ struct EventConsumers: Sendable {
     private(set) var history: History?
     private(set) var recorder: EventRecorder?
 
-    /// Starts the history and the event recorder, as far as the flags ask for them.
+    /// Starts the history and the event recorder, if the flags enable them.
     init(_ services: Services, _ cluster: ClusterSettings?, _ configuration: LoadedConfiguration) {
         let options = services.options
         if options.history.retention > .zero {
@@ -34,7 +34,7 @@ struct EventConsumers: Sendable {
         recorder?.submit(batch)
     }
 
-    /// Each user who has asked for a shared reload gets a record.
+    /// Records a configuration event in the history, with one record for each user who requested the reload.
     func note(_ action: ConfigurationEvent, by users: [String] = []) {
         let events = users.map { Event.configuration(action, user: $0) }
         history?.submit(

@@ -6,16 +6,17 @@ import AMText
 
 /// A destination of the event recorder. Only the thread of its `OutputWorker` calls it, so it may block.
 protocol EventOutput: AnyObject {
-    /// Whether it takes another event. Until it does, events wait in the `EventQueue`, which decides what to
-    /// drop.
+    /// Whether the output can accept another event. Until it can, events wait in the `EventQueue`, which
+    /// decides what to drop.
     var hasRoom: Bool { get }
-    /// Writes or queues an event. Returns: the number of its bytes.
+    /// Writes or queues an event, and returns its size in bytes.
     func send(_ event: RecordedEvent) throws(TextFailure) -> Int
-    /// Does what is due. Returns: when to call it again; nil: after the next events.
+    /// Performs the work that is due.
+    /// - Returns: When to call this again, or nil if that is only needed after new events.
     func poll(at now: SteadyTime) -> SteadyTime?
-    /// Sends what it has held back. Returns: whether nothing is under way any more.
+    /// Sends the buffered events, and returns whether none remains in flight.
     func finish() -> Bool
-    /// Ends its work. Returns: the number of events that it has taken and not delivered.
+    /// Stops the output, and returns the number of events that it accepted but did not deliver.
     func abandon() -> Int
 }
 
@@ -23,7 +24,7 @@ protocol EventOutput: AnyObject {
 struct OutputContext: Sendable {
     let schema: EventSchema
     let client: HTTPClient
-    /// The variables that name the certificate authorities to trust.
+    /// The environment variables that name the trusted CAs.
     let environment: [String: String]
 }
 
@@ -59,7 +60,7 @@ enum OutputSettings: Equatable, Sendable {
         return [kind, name.isEmpty ? destination : name].filter { !$0.isEmpty }.joined(separator: ":")
     }
 
-    /// The log does not get the path of a URL, which is often a secret.
+    /// The name for the log. It omits the path of a URL, which is often a secret.
     var loggedName: String {
         guard case .webhook(let webhook) = self, webhook.name.isEmpty, let url = webhook.url?.url else {
             return name
@@ -67,7 +68,7 @@ enum OutputSettings: Equatable, Sendable {
         return "webhook:\(url.scheme)://\(url.host)"
     }
 
-    /// - Parameter wake: the output calls it, on any thread, when it has room again or has become idle.
+    /// - Parameter wake: Called by the output, on any thread, when it has capacity again or becomes idle.
     func open(_ context: OutputContext, _ report: OutputReport, wake: @escaping @Sendable () -> Void)
         throws(TextFailure) -> any EventOutput
     {

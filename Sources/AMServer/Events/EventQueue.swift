@@ -2,8 +2,8 @@ import AMNotify
 import AMSystem
 import AMText
 
-/// The events that wait for one output. They leave in their order while the output keeps up. When it does
-/// not, rare events, such as notifications, go before the frequent ones and take their room.
+/// The events that wait for one output. They are sent in order while the output keeps up. Otherwise rare
+/// events, such as notifications, overtake frequent events and evict them.
 struct EventQueue: Sendable {
     /// Numbers of events, by kind.
     typealias Losses = [RecordedEvent.Kind: Int]
@@ -30,10 +30,10 @@ struct EventQueue: Sendable {
         }
     }
 
-    /// The maximum memory of all events. Unit: bytes.
+    /// The maximum memory of all events, in bytes.
     static let room = 64 << 20
-    /// Frequent events may use all the room for a burst, but an output that is down keeps only this much of
-    /// them. Unit: bytes.
+    /// The bytes of frequent events that are kept for longer than `longestBurst`, as when an output is down.
+    /// During a burst, they may use the whole capacity.
     static let lastingRoom = 8 << 20
     static let longestBurst = GoDuration.seconds(30)
     /// How long a rare event waits for earlier frequent ones.
@@ -46,7 +46,7 @@ struct EventQueue: Sendable {
     var count: Int { rare.entries.count + frequent.entries.count }
     var bytes: Int { rare.bytes + frequent.bytes }
 
-    /// Adds events. The oldest frequent ones make room for them. Returns: what was dropped.
+    /// Adds events, and evicts the oldest frequent events if necessary. Returns what was dropped.
     mutating func add(_ events: [QueuedEvent], at now: SteadyTime) -> Losses {
         var lost: Losses = [:]
         for event in events {

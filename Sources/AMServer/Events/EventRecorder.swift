@@ -8,21 +8,21 @@ import AMText
 import AMWeb
 import Synchronization
 
-/// The feature `event-recorder`: gives each event to the workers of all outputs. Whoever submits events never
-/// waits.
+/// The feature `event-recorder`: passes each event to the workers of all outputs. Submitting never blocks.
 final class EventRecorder: Sendable {
     private struct State {
         var current: [OutputWorker] = []
-        /// Those that a reload has replaced, and that may still have events to send.
+        /// The workers that a reload has replaced, and that may still have events to send.
         var retired: [OutputWorker] = []
         /// By the name of the output.
         var reports: [String: OutputReport] = [:]
-        /// Of this node in the cluster, at the latest event.
+        /// This node's position in the cluster at the latest event.
         var position = 0
         var isClosed = false
     }
 
-    /// How long the outputs may take for their last events: at a stop, and after a reload has replaced them.
+    /// How long the outputs may take for their last events: at shutdown, and after a reload has replaced
+    /// them.
     private static let stopTime = GoDuration.seconds(5)
     private static let replacementTime = GoDuration.seconds(30)
     /// How long a reload waits to learn whether the new outputs can be created.
@@ -53,7 +53,7 @@ final class EventRecorder: Sendable {
         var stats = EventRecorderStats()
         stats.queueLength = workers.map(\.queueLength).max() ?? 0
         stats.outputs = reports.mapValues { report in report.counts.withLock { $0 } }
-        // A rule sees the first loss only in a counter that was there before it.
+        // Export zeros too: an alerting rule only sees the first loss if the counter existed before it.
         for kind in RecordedEvent.Kind.allCases {
             let type = kind.names.label
             stats.dropped[type] = stats.outputs.values.reduce(0) { $0 + ($1.droppedFromQueue[type] ?? 0) }
@@ -70,8 +70,8 @@ final class EventRecorder: Sendable {
         for worker in workers { worker.submit(events) }
     }
 
-    /// Later events go to the outputs of this section. Those that have not changed go on. If a new one cannot
-    /// be created, all stay as they are, unless none of them works. Call it from one thread at a time.
+    /// Switches to the outputs of this section. Unchanged outputs keep running. If a new output cannot be
+    /// created, the old outputs are kept, unless none of them works. Call this from one thread at a time.
     func configure(_ section: EventRecorderSettings) {
         let before = state.withLock { $0.current }
         var unused = before
@@ -125,7 +125,7 @@ final class EventRecorder: Sendable {
         return OutputWorker(settings, context, report)
     }
 
-    /// Does what the thread of an output cannot do while it hangs.
+    /// Cleans up retired workers and logs losses, which the thread of a hanging output cannot do itself.
     private func watch() {
         while state.wait(until: SystemClock.steady() + .seconds(1), { $0.isClosed ? true : nil }) == nil {
             let now = SystemClock.steady()

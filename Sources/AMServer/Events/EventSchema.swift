@@ -38,7 +38,7 @@ struct EventSchema: Sendable {
         envelope(.alertmanagerShutdownEvent, EventMessage(), time)
     }
 
-    /// nil: the schema has no such event.
+    /// Returns nil if the schema has no such event.
     func translate(_ event: Event, at time: Timestamp) -> RecordedEvent? {
         guard let kind = RecordedEvent.Kind(event), let data = data(of: event, time) else { return nil }
         return envelope(kind, data, time)
@@ -107,7 +107,7 @@ struct EventSchema: Sendable {
 }
 
 extension EventAlert {
-    /// Unlike in a notification, a firing alert keeps its end.
+    /// Decodes the alert. Unlike in a notification, a firing alert keeps its `endsAt`.
     fileprivate func decoded(at time: Timestamp) -> NotifiedAlert {
         body.bytes.withUnsafeBytes { bytes in
             var cursor = BodyCursor(bytes)
@@ -133,7 +133,7 @@ extension EventSchema.Version {
         (1, self == .one ? "hash" : "fingerprint", .uint64(id))
     }
 
-    /// The alerts of a notification. Version two also has the texts of those that were not sent.
+    /// The alerts of a notification. Version two also has the details of the alerts that were not sent.
     fileprivate func lists(of sent: [NotifiedAlert], in flush: NotificationEvent.FlushDetails)
         -> [EventMessage.Field]
     {

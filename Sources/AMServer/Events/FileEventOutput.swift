@@ -6,7 +6,7 @@ import Glibc
 /// Writes events as lines of JSON to a file or to the standard output.
 final class FileEventOutput: EventOutput {
     let hasRoom = true
-    /// nil: the standard output.
+    /// Nil for standard output.
     private let path: String?
     /// The file is open only while events keep coming, so that it can be renamed or removed at any time.
     private var descriptor: Int32?
@@ -29,7 +29,7 @@ final class FileEventOutput: EventOutput {
 
     func poll(at now: SteadyTime) -> SteadyTime? {
         var status = stat()
-        // The reader of a named pipe would take its closing for the end.
+        // Keep a named pipe open: its reader would see end of file.
         if let descriptor, fstat(descriptor, &status) != 0 || status.st_mode & S_IFMT != S_IFIFO {
             closeFile()
         }

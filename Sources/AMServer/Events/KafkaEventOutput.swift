@@ -7,22 +7,22 @@ import AMText
 import AMWeb
 import Synchronization
 
-/// Sends events to a Kafka topic. Their key is the machine's name, so that those of a node share a partition.
+/// Sends events to a Kafka topic. The key is the host name, so that a node's events share a partition.
 ///
-/// librdkafka gets one batch at a time, which fits one request. With more, it would send the next request
-/// before it repeats one that failed, even if only one may be in flight. The batch is kept until it is
-/// settled, so that a new producer can take it over.
+/// librdkafka gets one batch at a time, which fits in one request. With more, it would send the next request
+/// before it retries a failed one, even with `max.in.flight` set to 1. The batch is kept until it is
+/// delivered or lost, so that a new producer can resend it.
 final class KafkaEventOutput: EventOutput {
-    /// Alertmanager's client holds this many events beside `buffer_size`.
+    /// Alertmanager's client buffers this many events in addition to `buffer_size`.
     private static let clientBuffer = 10_000
-    /// The maximum size of the events that wait. Unit: bytes.
+    /// The maximum size of the events that wait, in bytes.
     private static let mostWaiting = 32 << 20
-    /// The maximum size of a batch, unless it is one event. Brokers take 1 MiB by default.
+    /// The maximum size of a batch with more than one event. Brokers accept 1 MiB by default.
     private static let largestBatch = (events: 4096, bytes: 512 << 10)
-    /// The maximum size of one event, if the broker takes it. Unit: bytes.
+    /// The maximum size of one event, in bytes. The broker's own limit also applies.
     private static let largestEvent = 64 << 20
     private static let deliveryTime = GoDuration.minutes(5)
-    /// The time between two looks at the files of `tls_config`, and between two producers that fail.
+    /// The interval for checking the files of `tls_config`, and for replacing a producer that keeps failing.
     static let renewalPause = GoDuration.seconds(5)
 
     private let report: OutputReport
@@ -30,7 +30,7 @@ final class KafkaEventOutput: EventOutput {
     private let tls: HTTPClientOptions.TLS?
     private let environment: [String: String]
     private let key: [UInt8]
-    /// nil: it has failed for good, and there is no new one yet.
+    /// Nil after a fatal error, until a new producer is created.
     private var producer: KafkaProducer?
     private var renewalDueAt: SteadyTime?
     private var waiting = FIFOQueue<[UInt8]>()
@@ -121,7 +121,7 @@ final class KafkaEventOutput: EventOutput {
                 try producer.send(value, key: key)
                 return false
             } catch {
-                // What a failed producer refuses stays for the next one.
+                // If the producer has failed, keep the event for its replacement.
                 guard producer.fatalFailure == nil else { return false }
                 count([error])
                 return true
@@ -137,12 +137,12 @@ final class KafkaEventOutput: EventOutput {
         endBatch()
     }
 
-    /// Replaces a producer that has failed, or whose certificates have changed. If that fails, as between the
-    /// writes of a certificate and of its key, the old one stays.
+    /// Replaces a producer that has failed, or whose certificates have changed. If that fails, for example
+    /// because the certificate is written but its key is not yet, the old producer stays.
     private func renewProducer(at now: SteadyTime) {
         if let renewalDueAt, now < renewalDueAt { return }
         guard producer == nil || tls != nil else { return }
-        // A batch that is just under way would arrive twice.
+        // A batch that is in flight would be delivered twice.
         if isBatchSent, let batchBegin, now < batchBegin + Self.renewalPause { return }
         renewalDueAt = now + Self.renewalPause
         guard producer?.hasOldCertificates ?? true else { return }

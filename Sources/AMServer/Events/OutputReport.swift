@@ -37,13 +37,13 @@ final class OutputReport: Sendable {
     private let name: String
     private let log: @Sendable (LogLine) -> Void
 
-    /// - Parameter name: what the log calls the output.
+    /// - Parameter name: The name of the output in the log.
     init(name: String, log: @escaping @Sendable (LogLine) -> Void) {
         self.name = name
         self.log = log
     }
 
-    /// Logs a failure, which may have cost some events.
+    /// Logs a failure, and the number of events that it lost.
     func warn(_ message: String, _ cause: String, losing events: Int = 0, types: [String] = []) {
         let now = SystemClock.steady()
         let fields: [LogField]? = notices.withLock { notices in
@@ -62,14 +62,14 @@ final class OutputReport: Sendable {
     /// Logs an error at once.
     func error(_ message: String, _ cause: String) { write(.error, message, [LogField("err", cause)]) }
 
-    /// Notes events that the output had taken.
+    /// Records the loss of events that the output had already accepted.
     func drop(_ count: Int, because cause: String) {
         guard count > 0 else { return }
         counts.withLock { $0.dropped += UInt64(count) }
         warn(Self.dropMessage, cause, losing: count)
     }
 
-    /// Notes events that the output's queue has lost.
+    /// Records events that the output's queue has lost.
     func drop(_ lost: EventQueue.Losses, because cause: String) {
         guard !lost.isEmpty else { return }
         let total = lost.values.reduce(0, +)

@@ -13,9 +13,9 @@ final class OutputWorker: Sendable {
         var last: QueuedEvent?
         /// The kind of the event that the thread is handing over.
         var inHand: RecordedEvent.Kind?
-        /// Of the latest attempt to create the output; nil: the first one has not ended.
+        /// The result of the latest attempt to create the output, or nil until the first attempt ends.
         var creation: Result<Void, TextFailure>?
-        /// When the output has to be closed; nil: it is in use.
+        /// When the output has to be closed, or nil if it is in use.
         var end: SteadyTime?
         var isWoken = false
         var takesEvents = true
@@ -24,10 +24,10 @@ final class OutputWorker: Sendable {
         var isEmpty: Bool { queue.count == 0 && last == nil }
     }
 
-    /// The longest time between two calls of `EventOutput.poll` while events keep coming.
+    /// The maximum time between two calls of `EventOutput.poll` while events keep coming.
     private static let pollInterval = GoDuration.milliseconds(100)
     private static let creationPause = GoDuration.seconds(5)
-    /// This time before the end is kept for rare events.
+    /// The last part of the time before the deadline, in which only rare events are sent.
     private static let reserve = GoDuration.seconds(1)
     private static let closed = "the output was closed"
 
@@ -53,7 +53,8 @@ final class OutputWorker: Sendable {
 
     var queueLength: Int { state.withLock { $0.queue.count } }
 
-    /// Why the output cannot be created; nil: it was created, or is still being created at that time.
+    /// Waits until `time` for the output to be created.
+    /// - Returns: The error, or nil if creation succeeded or is still in progress.
     func creationFailure(by time: SteadyTime) -> String? {
         guard case .failure(let failure) = state.wait(until: time, { $0.creation }) else { return nil }
         return failure.text
@@ -70,7 +71,7 @@ final class OutputWorker: Sendable {
         }
     }
 
-    /// Gives the output until a time for the events that wait, and for a last one.
+    /// Closes the output once it has sent the queued events and `last`, or at `end` at the latest.
     func retire(by end: SteadyTime, last: QueuedEvent? = nil) {
         state.change { state in
             state.end = min(state.end ?? end, end)
@@ -79,8 +80,9 @@ final class OutputWorker: Sendable {
         }
     }
 
-    /// Waits for the end of a retired output, at most until a time. One that hangs beyond its own time loses
-    /// its events. Returns: whether it is over.
+    /// Waits until `time` for a retired output to finish. An output that hangs past its own deadline loses
+    /// its events.
+    /// - Returns: Whether the output has finished or was abandoned.
     @discardableResult
     func awaitEnd(until time: SteadyTime) -> Bool {
         guard let end = state.withLock({ $0.end }) else { return false }
@@ -91,7 +93,7 @@ final class OutputWorker: Sendable {
         return true
     }
 
-    /// Tries until it succeeds; nil: the output was retired first.
+    /// Creates the output, retrying until it succeeds. Returns nil if the worker is retired first.
     private func create() -> (any EventOutput)? {
         while true {
             do throws(TextFailure) {

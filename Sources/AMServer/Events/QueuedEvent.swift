@@ -7,15 +7,15 @@ struct QueuedEvent: Sendable {
     let kind: RecordedEvent.Kind
     /// An estimate of the memory that it holds.
     let bytes: Int
-    /// nil: the start or the stop of the server.
+    /// Nil for the startup and shutdown events.
     private let event: Event?
     private let time: Timestamp
     private let position: Int
 
-    /// What an event needs beside its texts: its place in a queue, and allocations. Unit: bytes.
+    /// The bytes that an event needs in addition to its strings: its queue entry and allocation overhead.
     private static let overhead = 256
 
-    /// nil: the recorder has no such event.
+    /// Returns nil if the recorder has no such event.
     init?(_ event: Event, of batch: EventBatch) {
         guard let kind = RecordedEvent.Kind(event) else { return nil }
         self.kind = kind
@@ -25,7 +25,7 @@ struct QueuedEvent: Sendable {
         position = batch.position
     }
 
-    /// The start or the stop of the server.
+    /// Creates a startup or shutdown event.
     init(_ kind: RecordedEvent.Kind, at time: Timestamp, position: Int) {
         self.kind = kind
         self.time = time
@@ -34,7 +34,7 @@ struct QueuedEvent: Sendable {
         bytes = Self.overhead
     }
 
-    /// Whether there is one for each alert, so that they come by the thousand.
+    /// Whether such an event occurs for each alert, so that thousands can arrive at once.
     var isFrequent: Bool {
         switch kind {
         case .alertCreated, .alertResolved, .alertGrouped, .silenceMutedAlert, .inhibitionMutedAlert: true
@@ -81,7 +81,7 @@ struct QueuedEvent: Sendable {
         }
     }
 
-    /// Names are few and shared.
+    /// Counts only the values, because label names are few and shared.
     private static func size(of set: LabelSet) -> Int {
         set.labels.reduce(0) { $0 + MemoryLayout<Label>.stride + $1.value.utf8.count }
     }

@@ -10,7 +10,7 @@ struct RecordedEvent {
         case alertmanagerShutdownEvent, alertCreated, alertResolved, alertGrouped, notification
         case silenceCreated, silenceUpdated, silenceMutedAlert, inhibitionMutedAlert
 
-        /// nil: the schema has no such event.
+        /// Returns nil if the schema has no such event.
         init?(_ event: Event) {
             switch event {
             case .alertCreated: self = .alertCreated

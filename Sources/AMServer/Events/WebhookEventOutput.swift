@@ -76,7 +76,7 @@ final class WebhookEventOutput: EventOutput {
     }
 }
 
-/// Sends the requests of one output, `workers` at a time, and repeats those that fail.
+/// Sends the requests of one output, `workers` at a time, and retries those that fail.
 private final class EventPoster: Sendable {
     struct Body {
         var bytes: [UInt8] = []
@@ -113,7 +113,7 @@ private final class EventPoster: Sendable {
 
     var isIdle: Bool { state.withLock { $0.workers.isEmpty } }
 
-    /// One request waits for each worker.
+    /// Whether another request can be queued. The queue holds one request for each worker.
     var hasRoom: Bool { state.withLock { $0.waiting.count < settings.workers } }
 
     func submit(_ body: Body) {
@@ -128,7 +128,7 @@ private final class EventPoster: Sendable {
         }
     }
 
-    /// Ends all requests. Returns: the number of their events.
+    /// Cancels all requests, and returns the number of events in them.
     func cancel() -> Int {
         let last = state.withLock { exchange(&$0, with: State()) }
         for worker in last.workers.values { worker.cancel() }
@@ -147,7 +147,7 @@ private final class EventPoster: Sendable {
         }
     }
 
-    /// nil: the worker ends.
+    /// Returns the next body, or nil if none is left and the worker ends.
     private func next(for worker: Int) -> Body? {
         defer { wake() }
         return state.withLock { state in
@@ -157,7 +157,7 @@ private final class EventPoster: Sendable {
         }
     }
 
-    /// Returns: why the last attempt failed; nil: the body was delivered.
+    /// Sends a body, with retries. Returns the error of the last attempt, or nil on success.
     private func post(_ body: Body) async -> String? {
         var request = request
         request.body = body.bytes

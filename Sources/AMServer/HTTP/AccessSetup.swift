@@ -5,9 +5,9 @@ import AMSystem
 import AMText
 import AMWeb
 
-/// Keeps the file of `--web.access-file` in force.
+/// Loads and reloads the file of `--web.access-file`.
 struct AccessSetup: Sendable {
-    /// Empty: there is none.
+    /// Empty if there is no access file.
     private let path: String
     private let file: AccessFile
     private let control: WebAccessControl
@@ -34,8 +34,8 @@ struct AccessSetup: Sendable {
         }
     }
 
-    /// Reads the file again. If it is wrong, the old rules stay. New ones do not wait for the configuration
-    /// to load: a mistake in a route must not keep a leaked token valid.
+    /// Reads the file again. If it is invalid, the old rules stay. New rules apply even if the configuration
+    /// then fails to load: a mistake in a route must not keep a leaked token valid.
     func reload() throws(LoadFailure) {
         do throws(LoadFailure) {
             try load()

@@ -5,8 +5,8 @@ import AMText
 import AMWeb
 import Synchronization
 
-/// A request until the last byte of its response is made. A streamed response is counted in the metrics
-/// when its last part was made or the client disconnected.
+/// Tracks a request until the last byte of its response is generated. A streamed response is counted in the
+/// metrics after its last chunk, or when the client disconnects.
 final class ActiveRequest: Sendable {
     private struct State {
         var wasRefused = false
@@ -36,15 +36,15 @@ final class ActiveRequest: Sendable {
         if let streamed = state.withLock({ $0.streamed }) { count(streamed.status, bytes: streamed.bytes) }
     }
 
-    /// Records that the limit has refused the request.
+    /// Records that the concurrency limit rejected the request.
     func refuse() { state.withLock { $0.wasRefused = true } }
 
-    /// Keeps a permit for as long as the request is active, or until it is taken.
+    /// Holds a permit until the request ends or `takePermit` is called.
     func hold(_ permit: Permit) { state.withLock { $0.permit = permit } }
 
     func takePermit() -> Permit? { state.withLock { $0.permit.take() } }
 
-    /// Counts the response and returns it, or the one that replaces it if it is too late.
+    /// Counts the response and returns it. After the timeout, uses the timeout response instead.
     func finished(_ original: HTTPResponse, within timeout: RequestTimeout?) -> HTTPResponse {
         let isLate = timeout.map { SystemClock.now().steady > $0.deadline(from: begun) } ?? false
         var response = isLate ? timeout?.response ?? original : original

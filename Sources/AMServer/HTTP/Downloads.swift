@@ -2,32 +2,32 @@ import AMSystem
 import AMText
 import Synchronization
 
-/// Bounds the responses that are made while they are sent. Each keeps a view of the alerts in memory for as
-/// long as its client takes.
+/// Limits the number of streamed responses. Each keeps a view of the alerts in memory until its client has
+/// read everything.
 ///
-/// A download that gets a place here gives back the permit of its request, so that slow clients do not stand
-/// in the way of other requests. If all places are taken it keeps the permit, until a download ends or one
-/// whose client has stalled is broken off.
+/// A download that gets a slot releases the concurrency permit of its request, so that slow clients do not
+/// block other requests. If all slots are in use, it keeps the permit until another download ends or a
+/// stalled one is aborted.
 final class Downloads: Sendable {
     private struct Download {
         var number: Int
-        /// When its client last made room for a piece.
+        /// When the client was last ready for a chunk.
         var progressAt: SteadyTime
-        /// Nil: it has a place.
+        /// Nil if the download has a slot.
         var permit: Permit?
         var abort: @Sendable () -> Void
     }
 
     private struct State {
-        /// In the order of their arrival; the first ones have the places.
+        /// In order of arrival. The first ones have the slots.
         var downloads: [Download] = []
         var lastNumber = 0
         var isWatched = false
     }
 
-    /// The limit on the downloads that have a place.
+    /// The number of slots.
     static let places = 64
-    /// After this time without a piece, a client counts as stalled.
+    /// A client that reads no chunk for this long counts as stalled.
     static let patience = GoDuration.seconds(5)
 
     private let places: Int
@@ -45,7 +45,8 @@ final class Downloads: Sendable {
         self.startThread = startThread
     }
 
-    /// Adds a download. It ends when the returned closure is released, which takes the place of `next`.
+    /// Adds a download.
+    /// - Returns: A closure to call instead of `next`. The download ends when this closure is released.
     func add(
         _ next: @escaping @Sendable () -> [UInt8]?, permit: Permit?, abort: @escaping @Sendable () -> Void
     ) -> @Sendable () -> [UInt8]? {
@@ -85,7 +86,7 @@ final class Downloads: Sendable {
         }
     }
 
-    /// Breaks off the downloads that have stalled for longest, as far as others need their places.
+    /// Aborts as many stalled downloads as others wait for a slot, starting with those stalled the longest.
     func abortStalled() {
         let now = clock()
         let stalled = state.withLock { state -> [Download] in
@@ -99,7 +100,7 @@ final class Downloads: Sendable {
         }
     }
 
-    /// Runs on a thread of its own while a download has no place.
+    /// Runs on a separate thread while any download waits for a slot.
     private func watch() {
         let timer = ConditionLock(false)
         var isWatched = true

@@ -3,8 +3,8 @@ import Glibc
 
 /// The URL under which users reach this server.
 enum ExternalURL {
-    /// The URL for links, without a slash at its end, and its path, which is the default route prefix.
-    /// Throws: `StartFailure` with the text that Alertmanager writes.
+    /// The URL for links, without a trailing slash, and its path, which is the default route prefix.
+    /// - Throws: `StartFailure` with Alertmanager's error message.
     /// Source: cmd/alertmanager extURL.
     static func determine(_ given: String, listen: String) throws(StartFailure) -> (url: String, path: String)
     {
@@ -32,8 +32,8 @@ enum ExternalURL {
         return (url.description, path)
     }
 
-    /// The base of signed links, without a slash at its end.
-    /// - Parameter given: The value of `--web.ack-url`; empty: the external URL is the base.
+    /// The base of signed links, without a trailing slash.
+    /// - Parameter given: The value of `--web.ack-url`. If it is empty, the external URL is used.
     static func baseOfLinks(_ given: String, external: String) throws(StartFailure) -> String {
         guard !given.isEmpty else { return external }
         guard let url = try? GoURL(parsing: given), ["http", "https"].contains(url.scheme), !url.host.isEmpty,

@@ -59,7 +59,8 @@ final class InterfaceSetup: Sendable {
         }
     }
 
-    /// - Parameter connections: The most connections of clients. Streams leave half of them to alerts.
+    /// - Parameter connections: The maximum number of client connections. Live streams may use only half of
+    ///   them, so that alerts can still be received.
     func options(connections: Int) -> InterfaceOptions {
         var options = server.interface
         options.maxStreams = min(options.maxStreams > 0 ? options.maxStreams : .max, connections / 2)
@@ -75,7 +76,7 @@ final class InterfaceSetup: Sendable {
         return options
     }
 
-    /// Reads the file again. A mistake in it is only logged: it must not hold back a change of the routes.
+    /// Reads the file again. An error is only logged, because it must not block a change of the routes.
     func reload(log: (LogLine) -> Void) {
         do throws(ConfigError) {
             try load()

@@ -1,5 +1,5 @@
-/// A place under a limit. It is given back when this object is released, which may start other work: release
-/// it outside of locks.
+/// One slot of a concurrency limit. The slot is freed when this object is deallocated. That may start other
+/// work, so do not release a permit while holding a lock.
 final class Permit: Sendable {
     private let giveBack: @Sendable () -> Void
 

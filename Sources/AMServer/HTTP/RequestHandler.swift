@@ -16,12 +16,13 @@ final class RequestHandler: @unchecked Sendable {
     private let engine: RunningEngine
     private let reloader: Reloader
     private let log: @Sendable (LogLine) -> Void
-    /// The longest time for a response; nil: no limit.
+    /// The request timeout, or nil if there is none.
     private let timeout: RequestTimeout?
     private let lock = ConditionLock()
     private var metrics = HTTPMetrics()
     private var limit: ConcurrencyLimit
-    /// About the latest change that came from a page of another origin, while all are allowed.
+    /// The warning about the latest cross-origin request that changed something, while all origins are
+    /// allowed.
     private var originWarnings: [String] = []
     private let queue: RequestQueue
     private let downloads = Downloads()
@@ -30,8 +31,8 @@ final class RequestHandler: @unchecked Sendable {
     private let decoders = ThreadPool(name: "Decoders", count: 2)
     private let passwords = ThreadPool(name: "Passwords", count: 1)
 
-    /// The largest body that is decoded on the thread where it arrives: passing a small one to another thread
-    /// would cost more. Unit: bytes.
+    /// The maximum size in bytes of a body that is decoded on the thread where it arrives. Passing a small
+    /// body to another thread would cost more than decoding it.
     private static let smallBody = 128 * 1024
 
     init(
@@ -58,7 +59,7 @@ final class RequestHandler: @unchecked Sendable {
     }
 
     func handle(_ request: HTTPRequest, _ responder: HTTPResponder) {
-        // It asks about the server, not about a path. Source: Go net/http globalOptionsHandler.
+        // `OPTIONS *` refers to the server, not to a path. Source: Go net/http globalOptionsHandler.
         if request.method == "OPTIONS", request.target == "*" {
             return responder.respond(HTTPResponse(status: 200))
         }
@@ -71,7 +72,7 @@ final class RequestHandler: @unchecked Sendable {
         app.bodyPolicy(of: request) { engine.context(of: engine.views.bareView) }
     }
 
-    /// Counts and logs the response if it refuses a post to an inbound webhook.
+    /// Counts and logs the response if it rejects a POST request to an inbound webhook.
     func noteRefusal(of request: HTTPRequest, with response: HTTPResponse) {
         let refusal = app.refusal(of: request, with: response) { engine.context(of: engine.views.bareView) }
         guard let refusal else { return }
@@ -127,7 +128,8 @@ final class RequestHandler: @unchecked Sendable {
             }
             responder.respond(response)
         }
-        // A probe that waits or is refused because others read could have a healthy server restarted.
+        // Open endpoints bypass the limits: a delayed or rejected health check could restart a healthy
+        // server.
         if match.access == .open { return perform(activeRequest.route.action, request, finish) }
         if activeRequest.route.isQueued { return enqueue(activeRequest, request, finish) }
         if let refusal = lock.inside({ limit.enter(method: request.method) }) {

@@ -1,8 +1,8 @@
 import AMSystem
 import Synchronization
 
-/// Lets a few requests run at a time and the others wait. After an event all open pages ask at once. The
-/// limit of concurrent requests would refuse most of them, and the health checks and scrapes between them.
+/// Runs a few requests at a time and queues the others. After an event, all open browser pages send requests
+/// at once. The concurrency limit would reject most of them, along with health checks and scrapes.
 final class RequestQueue: Sendable {
     /// A request counts as running until it releases its permit.
     typealias Job = @Sendable (Permit) -> Void
@@ -17,8 +17,9 @@ final class RequestQueue: Sendable {
         self.capacity = capacity
     }
 
-    /// Starts a job now, or on the thread that releases a permit; so it must be short.
-    /// Returns: false if too many wait.
+    /// Starts a job now, or later on the thread that releases a permit. The job must therefore return
+    /// quickly.
+    /// - Returns: False if too many wait.
     func submit(_ job: @escaping Job) -> Bool {
         let (isAccepted, startsNow) = state.withLock { state in
             if state.running < concurrency {

@@ -7,9 +7,10 @@ import AMText
 import AMWeb
 import Glibc
 
-/// Applies the file of `--web.config.file`: TLS for the server, and users, headers and rate limit for each
-/// request. The file is read again whenever it has changed; while its volume hangs, what was read last applies.
-/// Also keeps the rules of `--web.access-file`, which change only at a reload.
+/// Applies the file of `--web.config.file`: TLS for the server, and users, headers and the rate limit for
+/// each request. The file is read again whenever it changes. While its volume hangs, the last version read
+/// applies.
+/// Also holds the rules of `--web.access-file`, which change only on reload.
 final class WebAccessControl: @unchecked Sendable {
     // Safe: all mutable state is accessed only under the lock.
 
@@ -42,8 +43,8 @@ final class WebAccessControl: @unchecked Sendable {
         var tls: ServerTLS
     }
 
-    /// Reads the file for the first time. An empty path: there is none.
-    /// Throws: `ConfigError` with the text that Alertmanager writes.
+    /// Reads the file for the first time. `path` is empty if there is no file.
+    /// - Throws: `ConfigError` with Alertmanager's error message.
     init(
         path: String, userHeader: String = "", origins: OriginRule = OriginRule(),
         log: @escaping @Sendable (LogLine) -> Void
@@ -66,7 +67,7 @@ final class WebAccessControl: @unchecked Sendable {
         adopt(configuration)
     }
 
-    /// The access control that the flags ask for.
+    /// Creates the access control from the flags.
     static func start(
         _ options: ServerOptions, log: @escaping @Sendable (LogLine) -> Void
     ) throws(StartFailure) -> WebAccessControl {
@@ -80,7 +81,7 @@ final class WebAccessControl: @unchecked Sendable {
         }
     }
 
-    /// Whether TLS is configured. Fixed at the start, as the sockets are.
+    /// Whether TLS is configured. The listeners use this only at startup.
     var usesTLS: Bool {
         lock.inside {
             if case .success(let configuration) = loaded { return configuration.tls.isPresent }
@@ -149,15 +150,15 @@ final class WebAccessControl: @unchecked Sendable {
         }
     }
 
-    /// The TLS settings while their files do not answer.
+    /// The last loaded TLS settings, for use while the volume of their files hangs.
     private var lastServer: Result<ServerTLS, HTTPServerError> {
         ready.map { .success($0.tls) } ?? .failure(HTTPServerError(.tls, "the files for TLS do not answer"))
     }
 
-    /// Puts the rules of the access file into force.
+    /// Applies the rules of the access file.
     func use(_ rules: AccessRules?) { lock.inside { gate.rules = rules } }
 
-    /// What is wrong with these rules. Whole sentences.
+    /// The problems in the access rules, as complete sentences.
     var problems: [String] { lock.inside { gate.rules }?.problems.map(\.sentence) ?? [] }
 
     /// Whether a request is allowed.
@@ -179,8 +180,8 @@ final class WebAccessControl: @unchecked Sendable {
         }
     }
 
-    /// Whether the caller of a request that is still being answered may go on. While a file is invalid, the
-    /// last valid one decides.
+    /// Returns whether the caller of a request in progress is still authorized. While a file is invalid, its
+    /// last valid version applies.
     func stillAllows(_ request: HTTPRequest, needing access: Access, of caller: Caller) -> Bool {
         lock.inside {
             refresh()
@@ -250,7 +251,7 @@ struct FileStamp: Equatable {
     private var device: UInt64 = 0
     private var inode: UInt64 = 0
     private var size: Int64 = -1
-    /// Unit: nanoseconds since 1970.
+    /// In nanoseconds since 1970.
     private var modified: Int64 = 0
     private var changed: Int64 = 0
     /// Whether the last change is old enough. A file that has just changed may change again within the same

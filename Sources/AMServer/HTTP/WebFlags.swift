@@ -7,7 +7,7 @@ import AMWeb
 import Glibc
 
 extension WebOptions {
-    /// The options that the flags give.
+    /// Creates the options from the flags.
     /// - Parameter externalPath: The path of the external URL, which is the default route prefix.
     init(_ services: Services, externalPath: String) {
         let (options, features) = (services.options, services.features)
@@ -28,7 +28,7 @@ extension WebOptions {
 }
 
 extension HTTPServerConfiguration {
-    /// The addresses and limits that the flags give.
+    /// Creates the addresses and limits from the flags.
     init(_ services: Services, _ accessControl: WebAccessControl) throws(StartFailure) {
         let options = services.options
         self.init(listen: options.listenAddresses.map(HTTPServerConfiguration.Listen.address))
@@ -55,8 +55,10 @@ extension HTTPServerConfiguration {
 }
 
 extension HTTPServerLimits {
-    /// All bodies together get a quarter of the memory limit, because decoding takes a multiple of a body.
-    /// - Parameter flag: `--web.max-body-bytes`. A body of that size fits in any case, unless it is the default.
+    /// Sets the body size limits. All bodies together get at most a quarter of the memory limit, because
+    /// decoding needs several times the size of a body.
+    /// - Parameter flag: The value of `--web.max-body-bytes`. Unless it is the default, a body of this size
+    ///   is always allowed.
     mutating func setBodies(flag: Int, memory: Int?) {
         let share = min(allBodiesBytes, (memory ?? .max) / 4)
         allBodiesBytes = flag == bodyBytes ? share : max(share, flag)
@@ -65,7 +67,7 @@ extension HTTPServerLimits {
 }
 
 extension StartFailure {
-    /// The error of a failed start of the HTTP server. It names the address as it was given.
+    /// Creates the error for an HTTP server that failed to start. It names the address as the user wrote it.
     init(listening error: HTTPServerError, _ options: ServerOptions) {
         guard error.kind == .bind || error.kind == .address, !options.usesSystemdSocket else {
             self.init("alertmanager/app: \(error.text)")

@@ -1,10 +1,10 @@
 import AMSystem
 import AMText
 
-/// Makes calls that are quick unless a volume hangs, for threads that must not hang with it. They run one at
-/// a time on a thread of their own. While one is overdue, callers go on at once without a result.
+/// Runs file system calls with a timeout, for threads that must not block when a volume hangs. The calls run
+/// one at a time on a separate thread. While a call is overdue, further calls return nil immediately.
 final class BoundedCalls: Sendable {
-    /// When the call that is under way is overdue; nil: there is none.
+    /// The deadline of the call in progress, or nil if there is none.
     private let dueAt = ConditionLock<SteadyTime?>(nil)
     private let thread = ThreadPool(count: 1, idleLimit: .minutes(5))
     private let patience: GoDuration
@@ -13,7 +13,7 @@ final class BoundedCalls: Sendable {
 
     deinit { thread.stop() }
 
-    /// The result of a call; nil: it, or the one before it, takes too long.
+    /// Returns the result of a call, or nil if this call or the previous one times out.
     func result<Value: Sendable>(of call: @escaping @Sendable () -> Value) -> Value? {
         let end = SystemClock.steady() + patience
         let isStarted = dueAt.wait(until: end) { due -> Bool? in

@@ -9,11 +9,11 @@ struct LogSink: Sendable {
 
     let form: Form
     let level: LogLevel
-    /// The offset of the times in the log. Unit: seconds east of UTC.
+    /// Returns the time zone offset for log timestamps, in seconds east of UTC.
     let localOffset: @Sendable (Timestamp) -> Int
     /// Writes a finished line with its newline.
     var put: @Sendable ([UInt8]) -> Void = { Descriptor.write($0, on: 2) }
-    /// The number of lines that were dropped since the start.
+    /// The number of lines that were dropped since startup.
     var droppedLines: @Sendable () -> UInt64 = { 0 }
 
     /// Writes a line if its level is enabled.
@@ -29,13 +29,13 @@ struct LogSink: Sendable {
         return bytes
     }
 
-    /// The same sink, but its lines are written by a thread that no caller waits for.
+    /// Returns a copy of this sink that writes through `writer`, so that callers never block.
     func through(_ writer: LogWriter) -> LogSink {
         var sink = self
         sink.put = { writer.put($0) }
         sink.droppedLines = { writer.droppedLines }
         writer.start { [self] count in
-            // Not subject to the level: it stands for lines that were to be written.
+            // Written at every log level, because it replaces lines that passed the level filter.
             whole(
                 LogLine(
                     .warn, "Lines of the log are missing here: nobody took them in time",

@@ -3,14 +3,14 @@ import AMSystem
 import AMText
 import Glibc
 
-/// Writes the log on a thread of its own, so that nothing else waits if its reader stops reading, goes away,
-/// or is a full disk. Lines wait in a bounded queue. When it is full, new lines are dropped until it is empty
-/// again; then one line at that place says how many are missing.
+/// Writes the log on a separate thread, so that nothing else blocks if the reader stalls or exits, or the
+/// disk is full. Lines wait in a bounded queue. When the queue is full, new lines are dropped until it is
+/// empty again. One line then reports how many were dropped.
 final class LogWriter: Sendable {
     /// The destination of the lines.
     struct Output: Sendable {
         /// Writes some of the bytes.
-        /// Returns: how many, or the negative error number.
+        /// - Returns: The number of bytes written, or the negated error number.
         var write: @Sendable (ArraySlice<UInt8>) -> Int
         /// Waits after an error, for one second at most.
         var rest: @Sendable (Int32) -> Void
@@ -30,7 +30,7 @@ final class LogWriter: Sendable {
             })
     }
 
-    /// The limit of the queue. Unit: bytes.
+    /// The limit of the queue, in bytes.
     /// Reason: about 20,000 lines, more than a burst of a large configuration.
     static let queueBytes = 4 << 20
 
@@ -47,7 +47,7 @@ final class LogWriter: Sendable {
         /// empty.
         var missing: UInt64 = 0
         var dropped: UInt64 = 0
-        /// Rises with each write.
+        /// Incremented after each successful write.
         var progress: UInt64 = 0
         /// Whether the last write failed.
         var isFailing = false
@@ -63,7 +63,7 @@ final class LogWriter: Sendable {
 
     init(to output: Output = .standardError) { self.output = output }
 
-    /// The number of lines that were dropped since the start.
+    /// The number of lines that were dropped since startup.
     var droppedLines: UInt64 { state.withLock { $0.dropped } }
 
     /// Starts the thread. `notice` makes the line that says how many lines are missing.
@@ -114,7 +114,7 @@ final class LogWriter: Sendable {
                     state.isFailing = !isWritten && count != -Int(EINTR) && count != -Int(EAGAIN)
                     state.progress += isWritten ? 1 : 0
                 }
-                // The rest of a line is tried again until it is written, so that no line is cut.
+                // The rest of a line is retried until it is written, so that no line is cut.
                 if isWritten {
                     rest = rest.dropFirst(count)
                 } else if count != -Int(EINTR) {
@@ -125,7 +125,7 @@ final class LogWriter: Sendable {
         }
     }
 
-    /// The next line; nil: none is waiting.
+    /// The next line, or nil if none is waiting.
     private static func next(_ state: inout State) -> [UInt8]? {
         if let line = state.lines.popFirst() { return line }
         guard state.missing > 0 else { return nil }

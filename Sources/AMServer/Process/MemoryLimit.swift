@@ -1,28 +1,30 @@
 /// The memory that the process may use, and the alerts that fit into it.
 enum MemoryLimit {
-    /// What the server needs without alerts, with some requests and notifications under way. Unit: bytes.
+    /// The memory in bytes that the server needs without alerts, with some requests and notifications in
+    /// flight.
     static let base = 16 << 20
-    /// The room for an alert with its share of groups, notifications, gossip and the limit's reserve. It is
-    /// less than Alertmanager needs, so no storm is refused that it would survive. Unit: bytes.
+    /// The memory in bytes for one alert, including its share of groups, notifications, gossip and the
+    /// limit's reserve. This is less than Alertmanager needs, so any alert storm that Alertmanager would
+    /// survive is accepted.
     static let perAlert = 2560
     static let fewestAlerts = 2000
 
-    /// The limit on all alerts for a memory limit; 0: none.
+    /// Returns the maximum number of alerts for a memory limit, or 0 (unlimited) if `bytes` is nil.
     static func alerts(within bytes: Int?) -> Int {
         bytes.map { max(($0 - base) / perAlert, fewestAlerts) } ?? 0
     }
 
-    /// Unit: bytes. Source: proc_meminfo(5), whose first line has it in KiB.
+    /// Returns the machine's total memory in bytes. Source: proc_meminfo(5), whose first line has it in KiB.
     static func ofMachine(read: (String) -> String = ProcessReader.text) -> Int? {
         Int(read("/proc/meminfo").drop { !$0.isNumber }.prefix { $0.isNumber }).map { $0 << 10 }
     }
 
-    /// The lowest limit of the process's control group and of those above it; nil: there is none. A container
-    /// may see only its own group, as the root. Unit: bytes.
-    /// - Parameter read: The text of a file; empty if there is none.
+    /// Returns the lowest memory limit, in bytes, of the process's cgroup and its ancestors, or nil if there
+    /// is none. A container may see only its own cgroup, as the root.
+    /// - Parameter read: Returns the content of a file, or an empty string if it does not exist.
     /// Source: cgroups(7), and Linux's documentation of the memory controller, versions 1 and 2.
     static func ofProcess(read: (String) -> String = ProcessReader.text) -> Int? {
-        // Above `memory.high` the kernel slows the process down until it all but stands still.
+        // Above `memory.high`, the kernel throttles the process until it almost stops.
         let unified = ["/memory.max", "/memory.high"]
         var files = unified.map { "/sys/fs/cgroup" + $0 } + ["/sys/fs/cgroup/memory/memory.limit_in_bytes"]
         for line in read("/proc/self/cgroup").split(separator: "\n") {
@@ -36,7 +38,7 @@ enum MemoryLimit {
                 files += (isUnified ? unified : ["/memory.limit_in_bytes"]).map { folder + $0 }
             }
         }
-        // Without a limit, version 2 says "max", and version 1 has a number near the largest.
+        // Without a limit, cgroup v2 has "max", and v1 has a number close to `Int64.max`.
         return files.compactMap { Int(read($0).prefix { $0 != "\n" }) }.filter { $0 < 1 << 60 }.min()
     }
 }

@@ -3,19 +3,20 @@ import AMText
 import CMemory
 import Glibc
 
-/// Gives the heap that a burst left free back to the system, in a quiet second soon after some work.
+/// Returns free heap memory to the operating system after a burst of work, once the process is quiet for a
+/// second.
 struct MemoryRelease {
-    /// A second is quiet if the process uses less processor time than this.
+    /// A second is quiet if the process uses less CPU time than this.
     private static let quiet = GoDuration.milliseconds(20)
-    /// The processor time between two releases is at least this, and twenty times what the last one took.
+    /// The CPU time between two releases is at least this, and twenty times what the last one took.
     private static let leastWork = GoDuration.milliseconds(100)
     private static let idleSeconds: UInt32 = 4
 
     private var lastUsed = GoDuration.zero
-    /// The processor time from which the next release is due.
+    /// The CPU time from which the next release is due.
     private var dueAt = GoDuration.zero
 
-    /// Call this once a second with the processor time that the process has used.
+    /// Call this once a second with the CPU time that the process has used.
     mutating func isDue(used: GoDuration) -> Bool {
         defer { lastUsed = used }
         return used >= dueAt && used < lastUsed + Self.quiet

@@ -4,14 +4,14 @@ import Glibc
 enum ProcessEnvironment {
     static func variable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
 
-    /// Those that say which certificate authorities the process trusts.
+    /// The variables that name the trusted CAs.
     static var trust: [String: String] {
         var all: [String: String] = [:]
         for name in ["SSL_CERT_FILE", "SSL_CERT_DIR"] { all[name] = variable(name) }
         return all
     }
 
-    /// Those that a client needs.
+    /// The variables for proxies and trusted CAs, which network clients need.
     static var proxiesAndTrust: [String: String] {
         var all = trust
         for name in ["HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "REQUEST_METHOD"] {

@@ -41,8 +41,7 @@ enum ProcessReader {
         snapshot.cpuSeconds = Double(SystemClock.processorTime().nanoseconds) / 1e9
         let page = Double(sysconf(Int32(_SC_PAGESIZE)))
         let ticks = Double(sysconf(Int32(_SC_CLK_TCK)))
-        // The second field is the program's name in brackets, which may contain blanks: count from the
-        // bracket.
+        // The second field is the program name in parentheses and may contain spaces, so count from the ")".
         let fields = text("/proc/self/stat").split(separator: ")").last?.split(separator: " ") ?? []
         func field(_ i: Int) -> Double? { i < fields.count ? Double(fields[i]) : nil }
         if let start = field(19), let boot = bootTime() { snapshot.startTime = boot + start / ticks }

@@ -3,21 +3,21 @@ import AMHTTPClient
 import AMNet
 import AMText
 
-/// What a process has once, and the engine and the web server both use.
+/// The process-wide objects that the engine and the web server share.
 final class Services: Sendable {
     let options: ServerOptions
     let features: FeatureFlags
     let zones: ZoneDatabase
-    /// The URL for links, without a slash at its end.
+    /// The URL for links, without a trailing slash.
     let externalURL: String
-    /// The base of signed links, without a slash at its end.
+    /// The base of signed links, without a trailing slash.
     let ackBaseURL: String
     let started: Now
     let log: @Sendable (LogLine) -> Void
     /// The number of log lines that were dropped because their reader was too slow.
     let droppedLogLines: @Sendable () -> UInt64
     let budget: DescriptorBudget
-    /// nil: the server is a shadow. All that could open a connection to others than its peers needs these.
+    /// Nil if the server is a shadow. Every outgoing connection, except to peers, needs these clients.
     let clients: NetworkClients?
     let ackChannels: AckChannelMonitor
 

@@ -19,7 +19,7 @@ enum Signals {
     }
 
     /// Ignores the signals for writes to a closed connection and to a file at its size limit. The write fails
-    /// instead, and the program goes on.
+    /// instead, and the program continues.
     static func ignoreFailedWrites() {
         signal(SIGPIPE, SIG_IGN)
         signal(SIGXFSZ, SIG_IGN)

@@ -3,8 +3,8 @@ import AMNotify
 import AMText
 
 extension NotificationSender {
-    /// The attempt of a shadow. It always succeeds, so that a broken template is reported once for each
-    /// notification, and starts no escalation.
+    /// Returns a shadow's delivery attempt, which renders a notification without sending it. It always
+    /// succeeds, so that a broken template is reported once for each notification and triggers no escalation.
     static func rehearsal(reportingTo inbox: Inbox) -> Attempt {
         { configuration, notification, context in
             let failure = await configuration.rehearse(notification, in: context)

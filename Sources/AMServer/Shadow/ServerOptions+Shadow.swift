@@ -26,7 +26,7 @@ extension ServerOptions {
     }
 
     /// The options with all that `--shadow` implies.
-    /// Throws: a shadow has nothing to compare with.
+    /// - Throws: If a shadow has no cluster or no peer to compare with.
     func resolvingShadow() throws(StartFailure) -> ServerOptions {
         guard isShadow else { return self }
         guard hasCluster else {

@@ -3,8 +3,8 @@ import AMStore
 import AMSystem
 import AMText
 
-/// Keeps the result of a shadow in the storage folder. It is written on a thread of its own, and results that arrive
-/// meanwhile replace each other.
+/// Keeps the result of a shadow in the storage directory. It is written on a dedicated thread, and results
+/// that arrive meanwhile replace each other.
 final class ShadowStorage: Sendable {
     private struct State {
         var waiting: ShadowResult?
@@ -24,8 +24,8 @@ final class ShadowStorage: Sendable {
         (file, self.log) = (ShadowFile(directory: folder), log)
     }
 
-    /// Tells the engine whether it is a shadow, or was one at the last start.
-    /// - Parameter hangs: Whether the volume does not answer.
+    /// Sets in the engine's options whether this server is a shadow, or was one in its previous run.
+    /// - Parameter hangs: Whether the volume does not respond.
     func prepare(_ engine: inout EngineOptions, _ options: ServerOptions, hangs: Bool) {
         if options.isShadow {
             engine.shadow = ShadowOptions(warmUp: options.shadowWarmUp, earlier: hangs ? nil : read())
@@ -37,7 +37,7 @@ final class ShadowStorage: Sendable {
         }
     }
 
-    /// Has the result written; does not wait for it.
+    /// Writes the result in the background.
     func save(_ result: ShadowResult) {
         let isFirst = state.withLock { state in
             state.waiting = result

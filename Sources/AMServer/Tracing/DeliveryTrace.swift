@@ -8,7 +8,7 @@ struct DeliveryTrace: Sendable {
     private let exporter: SpanExporter
     private var attempt: TraceSpan
 
-    /// nil: tracing is off.
+    /// Returns nil if tracing is off.
     init?(_ notification: Notification, _ exporter: SpanExporter) {
         guard let parent = notification.trace else { return nil }
         self.exporter = exporter

@@ -6,7 +6,7 @@ import AMWeb
 
 /// The spans of one request to the server, with Alertmanager's names.
 struct RequestTrace: Sendable {
-    /// By method and `handler` label: the span of the operation, and that of its main step.
+    /// The span names of each operation and of its main step, by method and `handler` label.
     private static let operations: [String: (name: String, step: String?)] = [
         "GET /api/v2/status": ("api.getStatusHandler", nil),
         "GET /api/v2/receivers": ("api.getReceiversHandler", nil),
@@ -19,7 +19,7 @@ struct RequestTrace: Sendable {
         "DELETE /api/v2/silence/{silenceID}": ("api.deleteSilenceHandler", nil),
     ]
 
-    /// The limit on how much of a client's text a waiting span holds. Unit: bytes.
+    /// The maximum length of a client-supplied string in a span, in bytes.
     private static let longestText = 512
 
     private let exporter: SpanExporter
@@ -29,7 +29,7 @@ struct RequestTrace: Sendable {
     private var operation: TraceSpan?
     private var step: String?
 
-    /// nil: the request is not sampled. A client that sends `traceparent` decides that itself.
+    /// Returns nil if the request is not sampled. A `traceparent` header overrides the sampling fraction.
     init?(_ request: HTTPRequest, _ route: WebRoute, _ exporter: SpanExporter) {
         guard let fraction = exporter.samplingFraction else { return nil }
         var random = SecureRandom()

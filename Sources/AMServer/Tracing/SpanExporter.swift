@@ -41,7 +41,7 @@ final class SpanExporter: Sendable {
         self.log = log
     }
 
-    /// nil: tracing is off.
+    /// Nil if tracing is off.
     var samplingFraction: Double? { state.withLock { $0.collector?.samplingFraction } }
 
     /// The spans that the collector did not get or rejected.
@@ -97,7 +97,8 @@ final class SpanExporter: Sendable {
         }
     }
 
-    /// Returns: the result of the last attempt. During a stop there is one attempt more at most.
+    /// Sends a batch with retries, and returns the last result. During shutdown, it retries at most once
+    /// more.
     private func deliver(_ batch: [TraceSpan]) -> ExportResult {
         var result = attempt(batch)
         for length in Self.retryPauses {
@@ -108,7 +109,7 @@ final class SpanExporter: Sendable {
         return result
     }
 
-    /// nil: no span waits, and the thread ends.
+    /// Returns the next batch, or nil if no span is queued and the thread ends.
     private func nextBatch() -> [TraceSpan]? {
         pause(Self.batchDelay) { $0.waiting.count >= Self.batchLength }
         return state.change { state in
