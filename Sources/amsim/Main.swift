@@ -5,7 +5,7 @@ import Glibc
 /// Runs simulations and prints their errors.
 enum Program {
     private static let usage = """
-        usage: amsim SEED HOURS|on-call|FEATURE [COUNT [trace]] [nodes=N] [with=SWITCH,...]
+        usage: amsim SEED HOURS|on-call|FEATURE [COUNT [trace]] [nodes=N] [with=SWITCH,...] [junit=FILE]
         features: \(Switch.features.map(\.rawValue).joined(separator: ", "))
         switches: \(Switch.allCases.map(\.rawValue).joined(separator: ", "))
         """
@@ -15,7 +15,7 @@ enum Program {
             say(usage)
             return 2
         }
-        var failed: Int32 = 0
+        var results = JUnitReport(suite: "amsim " + arguments.dropFirst(2).prefix(1).joined())
         var share = JudgedShare()
         for seed in request.seed..<(request.seed &+ request.count) {
             let (report, trace) = request.simulate(seed)
@@ -25,8 +25,8 @@ enum Program {
                 "seed \(seed): \(report.notified) notifications, \(report.crossed) crossed, "
                     + "\(report.turns) turns, \(report.messageBytes) bytes in messages, digest \(report.digest)"
             )
+            results.add("seed \(seed)", passed: report.faults.isEmpty)
             if !report.faults.isEmpty {
-                failed = 1
                 let plans =
                     report.switches.map { ["on-call with=\($0.map(\.rawValue).joined(separator: ","))"] }
                     ?? ["\(report.faultPlan)", "\(report.network)"]
@@ -38,9 +38,13 @@ enum Program {
             say(
                 "too few messages were judged: the floors are \(JudgedShare.minJudged) % and \(JudgedShare.minTimed) %"
             )
-            failed = 1
+            results.add("enough messages are judged", passed: false)
         }
-        return failed
+        if let path = request.junitPath, !results.write(to: path) {
+            say("cannot write \(path): \(String(cString: strerror(errno)))")
+            return 2
+        }
+        return results.hasFailures ? 1 : 0
     }
 
     private static func say(_ line: String) {

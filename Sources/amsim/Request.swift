@@ -4,7 +4,7 @@ import AMSimulation
 struct Request {
     private enum Kind {
         case hours(Double)
-        /// - Parameter feature: The only one; nil: the seed decides.
+        /// - Parameter feature: The only feature of the runs, or nil if the seed decides.
         case onCall(feature: Switch?)
     }
 
@@ -12,11 +12,12 @@ struct Request {
     private(set) var count: UInt64 = 1
     private let kind: Kind
     private var isTraced = false
-    /// Nil: the seed decides.
+    private(set) var junitPath: String?
+    /// Nil if the seed decides.
     private var nodes: Int?
     private var switches: Set<Switch>?
 
-    /// Nil: the arguments are wrong.
+    /// Returns nil if the arguments are invalid.
     init?(_ arguments: ArraySlice<String>) {
         guard let seed = arguments.first.flatMap({ UInt64($0) }), let word = arguments.dropFirst().first,
             let kind = Self.kind(word)
@@ -29,6 +30,8 @@ struct Request {
                 isTraced = true
             } else if word.hasPrefix("nodes="), let number = Int(word.dropFirst(6)), number > 0 {
                 nodes = number
+            } else if word.hasPrefix("junit=") {
+                junitPath = String(word.dropFirst(6))
             } else if word.hasPrefix("with=") {
                 let chosen = word.dropFirst(5).split(separator: ",").map { Switch(rawValue: String($0)) }
                 if chosen.contains(nil) { return nil }
