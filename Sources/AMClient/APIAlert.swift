@@ -43,7 +43,7 @@ public struct AlertQuery: Sendable, Hashable {
     public var showsInhibited = true
     /// Whether to include alerts that are not routed yet. Groups never contain them.
     public var showsUnprocessed = true
-    /// A regular expression that must match the whole name of a receiver; empty: all.
+    /// A regular expression that must match the whole name of a receiver. If empty, all receivers match.
     public var receiver = ""
     /// Matchers that must all match, such as `severity="critical"`, or several in braces.
     public var filters: [String] = []
@@ -58,9 +58,9 @@ public struct PostableAlert: Sendable, Hashable {
     public var labels: APILabels
     /// The annotations, which describe it.
     public var annotations: APILabels
-    /// When the alert started; nil: the server decides.
+    /// When the alert started. If nil, the server sets the time.
     public var startsAt: APITime?
-    /// When the alert ends; nil: the server decides.
+    /// When the alert ends. If nil, the server sets the time.
     public var endsAt: APITime?
     /// A link to the source of the alert; may be empty.
     public var generatorURL: String

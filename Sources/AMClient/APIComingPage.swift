@@ -1,10 +1,10 @@
 package import AMText
 
-/// The next page of one integration about a group, if its alerts go on firing and nobody acts.
+/// The next page that one integration will send about a group, if the alerts keep firing and nobody acts.
 public struct APIComingPage: Sendable, Hashable {
     /// The receiver as the route or the step names it.
     public var receiver: String
-    /// Who is on call for it then, or empty if it is no schedule.
+    /// The participant who is on call at that time, or empty if the receiver is not a schedule.
     public var member: String
     /// Such as `webhook[0]`.
     public var integration: String
@@ -16,7 +16,7 @@ public struct APIComingPage: Sendable, Hashable {
     public var reason: String
     /// `unacknowledged` or `failed` for an escalation, and otherwise empty.
     public var condition: String
-    /// Whether the integration has `after`.
+    /// Whether the integration is delayed by the `after` setting.
     public var isDelayed: Bool
     /// Whether the integration's last attempt has failed.
     public var isRetry: Bool

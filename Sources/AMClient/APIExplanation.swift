@@ -1,6 +1,6 @@
 package import AMText
 
-/// An alert with the server's knowledge about its groups. Only AMServer provides it.
+/// An alert with details about its groups and their notifications. Only AMServer provides it.
 public struct APIExplanation: Sendable, Hashable {
     /// The last notifications of one integration of a receiver.
     public struct Integration: Sendable, Hashable {
@@ -8,7 +8,7 @@ public struct APIExplanation: Sendable, Hashable {
         public struct Told: Sendable, Hashable {
             /// When it was sent.
             public var at: APITime
-            /// Why it was sent; empty: the server does not know any more.
+            /// Why it was sent, or empty if the server does not know any more.
             public var reason: String
             /// How many firing alerts it contained.
             public var firing: Int
@@ -24,11 +24,11 @@ public struct APIExplanation: Sendable, Hashable {
             public var error: String
         }
 
-        /// A notification that waits for the pause of the integration.
+        /// A notification that is queued because the integration has a minimum interval (`pause`).
         public struct Place: Sendable, Hashable {
             /// Its position in the queue, from 1.
             public var position: Int
-            /// Since when it waits.
+            /// When it entered the queue.
             public var since: APITime
         }
 
@@ -36,13 +36,14 @@ public struct APIExplanation: Sendable, Hashable {
         public var name: String
         /// Its number among the integrations of this type in the receiver, from 0.
         public var index: Int
-        /// The last successful notification for this group; nil: none.
+        /// The last successful notification for this group, or nil if there was none.
         public var told: Told?
         /// The last attempt, if it failed.
         public var failed: Failed?
-        /// nil: no notification of this group waits.
+        /// The group's entry in the queue, or nil if no notification of this group is queued.
         public var place: Place?
-        /// Its receiver, if that is a member on call or that of an escalation step; otherwise empty.
+        /// The integration's receiver, if that is the participant on call or the receiver of an escalation
+        /// step. Otherwise empty.
         public var receiver = ""
     }
 
@@ -61,22 +62,22 @@ public struct APIExplanation: Sendable, Hashable {
         public var state: String
         /// The names of the time intervals that mute the group now.
         public var mutedBy: [String]
-        /// When the group is flushed next; nil: a flush is in progress.
+        /// When the group is flushed next. Nil means a flush is in progress.
         public var dueAt: APITime?
         /// The integrations of the receiver.
         public var integrations: [Integration]
-        /// The member who is on call; empty: the receiver is no on-call receiver.
+        /// The participant who is on call, or empty if the receiver is not a schedule.
         public var onCall = ""
-        /// Nil: no escalation runs.
+        /// The running escalation, or nil if there is none.
         public var escalation: APIEscalation?
-        /// The pages that are to come, in the order in which they are due.
+        /// The upcoming pages, in the order in which they are due.
         public var forecast: [APIComingPage] = []
     }
 
     public var alert: APIAlert
-    /// The groups that contain the alert; empty before it is routed.
+    /// The groups that contain the alert, or empty before it is routed.
     public var groups: [Group]
-    /// Who has acknowledged the alert; empty: nobody.
+    /// Who has acknowledged the alert, or empty if nobody has.
     public var acknowledgedBy = ""
     /// Whether the alert has expired, and the server waits for its sender to repeat or resolve it.
     public var isUnconfirmed = false

@@ -4,9 +4,9 @@ package import AMText
 public struct APIHeartbeat: Sendable, Hashable {
     /// Its name in the configuration.
     public var name: String
-    /// The last beat; nil: there has been none.
+    /// The last beat, or nil if there has been none.
     public var lastSeen: APITime?
-    /// From when it is missing, unless a beat comes.
+    /// When the heartbeat counts as missing, unless a beat arrives before then.
     public var deadline: APITime
     /// Whether the deadline has passed.
     public var isMissing: Bool
@@ -38,13 +38,13 @@ extension Operation {
 }
 
 extension AlertmanagerClient {
-    /// All heartbeats, in the order of the configuration. Other Alertmanagers refuse the request.
+    /// All heartbeats, in the order of the configuration. Other Alertmanagers reject the request.
     public func heartbeats() async throws(ClientError) -> [APIHeartbeat] {
         try ResponseMembers.list(try await sendJSON(.heartbeats)).map(APIHeartbeat.init)
     }
 
     /// Sends a beat, and returns when the server has it on disk.
-    /// Throws: `ClientError` with the status 404 if the server has no heartbeat of this name.
+    /// - Throws: `ClientError` with the status 404 if the server has no heartbeat of this name.
     public func beat(_ name: String) async throws(ClientError) {
         _ = try await send(.beat, path: Operation.heartbeats.path + "/" + URLEscape.pathSegment(name))
     }

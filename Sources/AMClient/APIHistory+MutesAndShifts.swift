@@ -1,5 +1,5 @@
 extension APIHistoryRecord {
-    /// The notifications to a receiver began or ceased to leave out a firing alert.
+    /// A firing alert was muted or unmuted for one receiver.
     public struct Mute: Sendable, Hashable {
         public var fingerprint: String
         public var labels: APILabels
@@ -46,15 +46,15 @@ extension APIHistoryRecord {
     public struct InhibitingAlert: Sendable, Hashable {
         public var fingerprint: String
         public var labels: APILabels
-        /// The name of the inhibition rule; empty: it has none.
+        /// The name of the inhibition rule, or empty if it has none.
         public var rule: String
     }
 
-    /// Another member has taken over an on-call receiver.
+    /// A handover: another participant has gone on call for a schedule.
     public struct Turn: Sendable, Hashable {
         public var receiver: String
         public var member: String
-        /// nil: the file gives the shift to this member.
+        /// The override that assigns the shift, or nil if the configuration assigns it.
         public var override: APIOnCall.Override?
 
         init(_ members: ResponseMembers) throws(ClientError) {

@@ -2,29 +2,30 @@ package import AMText
 
 /// Selects records of the history. Only AMServer keeps one.
 public struct APIHistoryQuery: Sendable, Hashable {
-    /// The earliest time; nil: no limit.
+    /// The start of the time range, inclusive. Nil means no limit.
     public var start: APITime?
-    /// The first time that is left out; nil: no limit.
+    /// The end of the time range, exclusive. Nil means no limit.
     public var end: APITime?
-    /// Some of `notification`, `alert`, `silence`, `config`, `member`, `mute` and `turn`; empty: all.
+    /// Some of `notification`, `alert`, `silence`, `config`, `member`, `mute` and `turn`. Empty means all.
     public var kinds: [String] = []
     /// Matchers such as `alertname="DiskFull"`.
     public var filters: [String]
-    /// The fingerprint of one alert; empty: any.
+    /// The fingerprint of one alert. Empty means any.
     public var fingerprint = ""
-    /// A regular expression for the receiver of notifications; empty: any.
+    /// A regular expression for the receiver of notifications. Empty means any.
     public var receiver = ""
-    /// The key of the group of notifications; empty: any.
+    /// The key of the group of notifications. Empty means any.
     public var groupKey = ""
-    /// `delivered`, `failed`, or `partial` for those delivered ones that missed somebody; empty: any.
+    /// `delivered`, `failed`, or `partial` for delivered notifications that missed a recipient. Empty means
+    /// any.
     public var outcome = ""
-    /// `firing` or `resolved`, for the records of alerts; empty: any.
+    /// `firing` or `resolved`, for the records of alerts. Empty means any.
     public var status = ""
-    /// The most records of a page, up to 10,000.
+    /// The maximum number of records in a page, up to 10,000.
     public var limit = 100
-    /// The most alerts that a notification lists, up to 100.
+    /// The maximum number of alerts that are listed for a notification, up to 100.
     public var maxAlerts = 100
-    /// The cursor of the previous page; nil: the first page.
+    /// The cursor of the previous page, or nil for the first page.
     public var cursor: String?
 
     public init(filters: [String] = []) { self.filters = filters }
@@ -42,11 +43,11 @@ public struct APIHistoryQuery: Sendable, Hashable {
 
 /// A part of the history.
 public struct APIHistoryPage: Sendable {
-    /// The newest first. There may be none although more pages follow.
+    /// The records, newest first. A page may be empty even though more pages follow.
     public var records: [APIHistoryRecord]
-    /// For the query of the next page; nil: this is the last one.
+    /// The cursor for requesting the next page, or nil if this is the last page.
     public var cursor: String?
-    /// Which records the page may lack because the history is damaged; nil: it lacks none.
+    /// Describes the records that may be missing because the history is damaged. Nil if none are missing.
     public var warning: String?
 }
 
@@ -73,13 +74,13 @@ public struct APIHistoryRecord: Sendable {
         public var outcome: String
         /// The cause of a failure.
         public var error: String
-        /// Whom it did not reach, and why; empty: nobody is known to have been missed.
+        /// The recipients that were not reached, and why. Empty if no such failure is known.
         public var unreached: String
-        /// Why it was sent; it may be empty for a peer's.
+        /// Why it was sent. May be empty if a peer sent it.
         public var reason: String
-        /// Counted from 1; 0 for a peer's.
+        /// The number of the attempt, from 1. It is 0 if a peer sent the notification.
         public var attempt: Int
-        /// How long it took; 0 for a peer's.
+        /// How long the attempt took. It is 0 if a peer sent the notification.
         public var seconds: Double
         /// How many firing alerts it contained, listed or not.
         public var firing: Int
@@ -91,26 +92,26 @@ public struct APIHistoryRecord: Sendable {
     /// What happened.
     public enum Content: Sendable, Hashable {
         case notification(Notification)
-        /// An alert began, or it ended and has an end.
+        /// An alert started firing or was resolved. `endsAt` is set for a resolved alert.
         case alert(Alert, startsAt: APITime, endsAt: APITime?)
         /// A silence was `created`, `updated` or `expired`.
         case silence(action: String, PostableSilence)
-        /// The configuration was `loaded` at a start or `reloaded`, or a reload `failed`.
+        /// The configuration was `loaded` at startup or `reloaded`, or a reload `failed`.
         case config(action: String)
-        /// A member `joined` or `left`.
+        /// A node `joined` or `left` the cluster.
         case member(action: String, name: String, address: String)
-        /// A kind that came after version 0.2.0. See `mute` and `turn`.
+        /// A kind that was added after version 0.2.0. See `mute` and `turn`.
         case other(kind: String)
     }
 
     public let time: APITime
-    /// The server's name in its cluster; empty if it ran alone or the record is of a peer.
+    /// The server's name in its cluster. Empty if it ran alone or the record came from a peer.
     public let node: String
-    /// Whether another member sent the notification or changed the silence.
+    /// Whether another node sent the notification or changed the silence.
     public let isByPeer: Bool
-    /// The user or `token:NAME` whose request changed the silence or reloaded; empty: none is known.
+    /// The user or `token:NAME` who changed the silence or requested the reload. Empty if unknown.
     public let changedBy: String
-    /// Whether the silence ended, changed or came back by its own rules.
+    /// Whether the server itself ended, changed or renewed the silence, following the silence's own rules.
     public let isByServer: Bool
     public let content: Content
     /// The content of a record of the kind `mute`.
@@ -122,7 +123,7 @@ public struct APIHistoryRecord: Sendable {
 }
 
 extension AlertmanagerClient {
-    /// One page of the history. Other Alertmanagers refuse the request with status 404.
+    /// One page of the history. Other Alertmanagers reject the request with status 404.
     public func history(_ query: APIHistoryQuery = APIHistoryQuery()) async throws(ClientError)
         -> APIHistoryPage
     {

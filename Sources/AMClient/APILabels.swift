@@ -34,7 +34,7 @@ public struct APILabels: Sendable, Hashable, ExpressibleByDictionaryLiteral {
 
     public var isEmpty: Bool { pairs.isEmpty }
 
-    /// The value for a name; nil if there is none.
+    /// The value for a name, or nil if there is none.
     public subscript(_ name: String) -> String? {
         pairs.first { $0.name.utf8.elementsEqual(name.utf8) }?.value
     }

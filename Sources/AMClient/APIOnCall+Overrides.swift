@@ -1,15 +1,15 @@
 import AMText
 
 extension APIOnCall {
-    /// The silence that gives a shift to another member than the file does.
+    /// A silence that assigns a shift to someone other than the configured participant.
     public struct Override: Sendable, Hashable {
-        /// That of the silence. Expiring it ends the override.
+        /// The ID of the silence. Expiring the silence ends the override.
         public var id: String
-        /// The member whom the file names.
+        /// The participant who has the shift according to the configuration.
         public var replaces: String
-        /// Who has made it.
+        /// The author of the override.
         public var createdBy: String
-        /// Why.
+        /// The reason for the override.
         public var comment: String
 
         init(_ members: ResponseMembers) throws(ClientError) {
@@ -31,8 +31,9 @@ extension APIOnCall {
 }
 
 extension PostableSilence {
-    /// An override: a receiver takes the shifts of an on-call receiver, those of a member, or those of that
-    /// member in that on-call receiver. Other Alertmanagers store a silence of nothing.
+    /// Creates an override. `standIn` takes over all shifts of the schedule `receiver`, all shifts of
+    /// `member`, or, if both are given, the shifts of `member` in that schedule. Other Alertmanagers store it
+    /// as a silence that mutes nothing.
     public static func override(
         by standIn: String, of receiver: String? = nil, for member: String? = nil, startsAt: APITime,
         endsAt: APITime, createdBy: String, comment: String = ""
@@ -49,7 +50,7 @@ extension PostableSilence {
 
 extension AlertmanagerClient {
     /// The signed URL of a calendar with the shifts of the next 90 days, for services that send no password.
-    /// The server refuses with 404 if it does not know a name, or has no `--web.ack-key-file`.
+    /// The server responds with 404 if it does not know a name, or has no `--web.ack-key-file`.
     public func calendarURL(receiver: String? = nil, member: String? = nil) async throws(ClientError)
         -> String
     {

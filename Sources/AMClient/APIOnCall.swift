@@ -2,15 +2,16 @@ package import AMText
 
 /// Who is on call for an on-call receiver. Only AMServer provides it.
 public struct APIOnCall: Sendable, Hashable {
-    /// A time in which one member is on call.
+    /// A period in which one participant is on call.
     public struct Shift: Sendable, Hashable {
-        /// The name of the member's receiver; empty: the time is past, and the server has no record of it.
+        /// The name of the participant's receiver. Empty for a past period of which the server has no record.
         public var member: String
-        /// When the member takes over; nil: further before the range than the server has looked.
+        /// When the shift starts, or nil if that is further before the requested range than the server
+        /// searches.
         public var startsAt: APITime?
-        /// When the next one does; nil: further after the range than the server has looked.
+        /// When the shift ends, or nil if that is further after the requested range than the server searches.
         public var endsAt: APITime?
-        /// nil: the file gives the shift to this member.
+        /// The override that assigns the shift, or nil if the configuration assigns it.
         public var override: Override?
 
         package init(member: String, startsAt: APITime?, endsAt: APITime?) {
@@ -24,7 +25,7 @@ public struct APIOnCall: Sendable, Hashable {
     public var receiver: String
     /// In order, without gaps.
     public var shifts: [Shift]
-    /// Its members who may take over a shift, in the order of the file.
+    /// The participants who may take over a shift, in configuration order.
     public var members: [String]
 
     package init(receiver: String, shifts: [Shift], members: [String]) {
@@ -72,19 +73,20 @@ public struct APIEscalation: Sendable, Hashable {
     public struct Step: Sendable, Hashable {
         /// The receiver that the step names.
         public var receiver: String
-        /// Who is on call for it then; empty: it is no on-call receiver.
+        /// The participant who is on call at that time, or empty if the receiver is not a schedule.
         public var member: String
         /// When it is due.
         public var at: APITime
         /// `unacknowledged` or `failed`.
         public var condition: String
-        /// An integration with `after` that is due then, such as `webhook[1]`; empty: it is the whole receiver.
+        /// The integration with `after` that is due, such as `webhook[1]`. Empty if the whole receiver is
+        /// notified.
         public var integration = ""
         /// `call` or `text message`, if the integration is one of these; otherwise empty.
         public var medium = ""
     }
 
-    /// From when the steps are counted.
+    /// The time from which the delays of the steps are measured.
     public var since: APITime
     /// In the order in which they are due.
     public var next: [Step]
@@ -119,8 +121,8 @@ public struct APIEscalation: Sendable, Hashable {
 }
 
 extension AlertmanagerClient {
-    /// The shifts of all on-call receivers that touch a range of at most 90 days. Without a start the range
-    /// begins now, and without an end it is one moment. Other Alertmanagers refuse the request.
+    /// Returns the shifts of all schedules that overlap a range of at most 90 days. `start` defaults to now,
+    /// and `end` to `start`. Other Alertmanagers reject the request.
     public func onCall(from start: APITime? = nil, to end: APITime? = nil) async throws(ClientError)
         -> [APIOnCall]
     {

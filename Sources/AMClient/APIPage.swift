@@ -5,8 +5,8 @@ public struct APIPageOutlook: Sendable, Hashable {
     public struct Obstacle: Sendable, Hashable {
         /// `silence`, `inhibition`, `timeInterval` or `groupInterval`.
         public var type: String
-        /// The author of the silence, the name of the inhibiting alert, or the names of the time intervals. It is empty
-        /// if there is none, or if the caller may not read it.
+        /// The author of the silence, the name of the inhibiting alert, or the names of the time intervals.
+        /// It is empty if there is none, or if the caller may not read it.
         public var cause: String
         /// The ID of the silence, if the caller may read it.
         public var silenceID: String
@@ -73,7 +73,7 @@ public struct APIPage: Sendable, Hashable {
     }
 
     public var id: String
-    /// That of its alert.
+    /// The fingerprint of the page's alert.
     public var fingerprint: String
     public var summary: String
     /// May be empty.

@@ -18,21 +18,22 @@ public struct APIShadow: Sendable, Hashable {
         public var reason: String
         /// The name of one of `APIShadow.causes`.
         public var cause = ""
-        /// The labels of an alert that the other side has not reported; empty: the shadow does not know it.
+        /// The labels of an alert that the other side has not reported, or empty if the shadow does not know
+        /// it.
         public var alert = ""
         /// The fingerprint of that alert.
         public var fingerprint = ""
     }
 
-    /// The judged notifications of one receiver.
+    /// The counts of compared notifications for one receiver.
     public struct Totals: Sendable, Hashable {
-        /// The name of the receiver; empty: all beyond the limit on rows.
+        /// The name of the receiver. Empty for the row that sums up all receivers beyond the row limit.
         public var name: String
         /// How many the peers have sent.
         public var theirs: Int
         /// How many the shadow would have sent.
         public var ours: Int
-        /// Those of either side that have no partner and are no difference.
+        /// How many notifications of either side have no counterpart, but do not count as a difference.
         public var excused: Int
     }
 
@@ -40,11 +41,11 @@ public struct APIShadow: Sendable, Hashable {
     public struct Cause: Sendable, Hashable {
         /// Such as `alert-missing`.
         public var name: String
-        /// The cause in words.
+        /// A description of the cause.
         public var heading: String
-        /// How many differences it has.
+        /// The number of differences with this cause.
         public var count: Int
-        /// Whether they are to be expected, and do not count.
+        /// Whether such differences are expected, and therefore do not count.
         public var standsApart: Bool
 
         package init(name: String, heading: String, count: Int, standsApart: Bool) {
@@ -59,7 +60,7 @@ public struct APIShadow: Sendable, Hashable {
     public var since: APITime
     /// How many notifications are the same.
     public var same: Int
-    /// How many wait for the other side.
+    /// How many notifications are still waiting for their counterpart from the other side.
     public var pending: Int
     /// The latest differences of each kind, the oldest first.
     public var differences: [Difference] = []
@@ -67,15 +68,15 @@ public struct APIShadow: Sendable, Hashable {
     public var counts: [String: Int] = [:]
     /// The names of the peers that the shadow reaches now.
     public var peers: [String]
-    /// When the warm-up ends or has ended; nil: it has not begun.
+    /// When the warm-up ends or has ended, or nil if it has not begun.
     public var warmUpEndsAt: APITime?
     /// The addresses of `peers`.
     public var peerAddresses: [String] = []
-    /// For how long the shadow has compared; nil: a server of 0.3.0 does not say.
+    /// How long the shadow has been comparing, or nil if the server (version 0.3.0) does not report it.
     public var comparedSeconds: Int?
     /// Whether an alert has ever reached it.
     public var hasAlerts = true
-    /// By name.
+    /// The totals of each receiver, by name.
     public var receivers: [Totals] = []
     /// The causes of `differences` and `apart`.
     public var causes: [Cause] = []
@@ -182,8 +183,8 @@ extension Operation {
 }
 
 extension AlertmanagerClient {
-    /// The result of a shadow.
-    /// Throws: `ClientError` with the status 404 if the server is none.
+    /// Returns the result of comparing a shadow with its peers.
+    /// - Throws: `ClientError` with the status 404 if the server is not a shadow.
     public func shadow() async throws(ClientError) -> APIShadow {
         try APIShadow(ResponseMembers(try await sendJSON(.shadow), place: ""))
     }

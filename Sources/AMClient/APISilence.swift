@@ -27,7 +27,7 @@ public struct APISilence: Sendable, Hashable {
     /// `pending`, `active` or `expired`.
     public var state: String
     public var updatedAt: APITime
-    /// The matchers, times and texts.
+    /// The matchers, times, author, comment and annotations.
     public var content: PostableSilence
 }
 
@@ -57,7 +57,7 @@ public struct SilenceQuery: Sendable, Hashable {
 
 /// A silence to create, or to change if it has an ID.
 public struct PostableSilence: Sendable, Hashable {
-    /// The ID of the silence to change; empty: create a new one.
+    /// The ID of the silence to change, or empty to create a new one.
     public var id: String
     /// All of them must match an alert to silence it.
     public var matchers: [APIMatcher]
@@ -67,7 +67,7 @@ public struct PostableSilence: Sendable, Hashable {
     public var createdBy: String
     /// The reason.
     public var comment: String
-    /// Further texts by name.
+    /// Additional named values.
     public var annotations: APILabels
 
     public init(
@@ -135,7 +135,7 @@ extension PostableSilence {
     var json: JSONObject {
         var out = JSONObject()
         out.textIfAny("id", id)
-        // Without the member, AMServer would keep annotations that the caller has removed.
+        // If the field were omitted, AMServer would keep annotations that the caller has removed.
         if annotations.isEmpty { out.map("annotations", annotations.members) }
         add(to: &out)
         return out

@@ -11,7 +11,7 @@ public struct APIStatus: Sendable, Hashable {
 
     /// The cluster from the server's point of view.
     public struct Cluster: Sendable, Hashable {
-        /// The server's own name; empty without a cluster.
+        /// The server's own name, or empty without a cluster.
         public var name: String
         /// `ready`, `settling` or `disabled`.
         public var status: String

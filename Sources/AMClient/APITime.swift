@@ -4,9 +4,9 @@ package import AMText
 public struct APITime: Sendable, Hashable, CustomStringConvertible {
     /// Whole seconds since 1970 UTC.
     public var seconds: Int64
-    /// The fraction of the second. Unit: nanoseconds, below 1,000,000,000.
+    /// The fraction of the second in nanoseconds, below 1,000,000,000.
     public var nanoseconds: Int32
-    /// The offset from UTC, positive to the east. Unit: seconds.
+    /// The offset from UTC in seconds, positive to the east.
     public var offsetSeconds: Int
 
     public init(seconds: Int64, nanoseconds: Int32 = 0, offsetSeconds: Int = 0) {
@@ -15,7 +15,7 @@ public struct APITime: Sendable, Hashable, CustomStringConvertible {
         self.offsetSeconds = offsetSeconds
     }
 
-    /// Reads RFC 3339, such as `2026-11-21T08:00:00.000Z`; nil if the text is invalid.
+    /// Reads RFC 3339, such as `2026-11-21T08:00:00.000Z`. Returns nil if the text is invalid.
     public init?(_ text: String) {
         guard let parsed = try? GoTimeLayout.rfc3339.parse(text) else { return nil }
         self.init(parsed)

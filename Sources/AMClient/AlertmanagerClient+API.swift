@@ -25,8 +25,8 @@ extension AlertmanagerClient {
         return alerts
     }
 
-    /// The selected alerts with the server's knowledge about their groups. Nil if the server is not an
-    /// AMServer node, because other Alertmanagers do not provide it.
+    /// The selected alerts with details about their groups. Nil if the server is not an AMServer node,
+    /// because other Alertmanagers do not provide them.
     public func explanations(_ query: AlertQuery = AlertQuery()) async throws(ClientError)
         -> [APIExplanation]?
     {
@@ -93,12 +93,12 @@ extension AlertmanagerClient {
     }
 
     /// Creates a silence, or changes the one whose ID is given.
-    /// Returns: the ID of the active silence. It is a new one if the existing silence could not be changed.
+    /// - Returns: The ID of the active silence. It is a new one if the existing silence could not be changed.
     public func post(_ silence: PostableSilence) async throws(ClientError) -> String {
         try await postWithWarning(silence).id
     }
 
-    /// As `post`, with the text of the server's `Warning` header; nil: it has sent none.
+    /// Like `post`, but also returns the server's `Warning` header, if any.
     package func postWithWarning(_ silence: PostableSilence) async throws(ClientError)
         -> (id: String, warning: String?)
     {
@@ -114,7 +114,7 @@ extension AlertmanagerClient {
         _ = try await expireWithWarning(id)
     }
 
-    /// As `expire`. Returns: the text of the server's `Warning` header; nil: it has sent none.
+    /// Like `expire`, but returns the server's `Warning` header, if any.
     package func expireWithWarning(_ id: String) async throws(ClientError) -> String? {
         Self.warning(in: try await exchange(.expire, path: Self.path(id)))
     }

@@ -6,7 +6,7 @@ public struct APIEscalatedGroup: Sendable {
     public var labels: APILabels
     /// Whom the step notifies. For a schedule it is the participant who is on call.
     public var receivers: [String]
-    /// The author of the request, or of another one at the same time.
+    /// The author of this request, or of a concurrent request for the same group.
     public var escalatedBy: String
 }
 
@@ -17,8 +17,8 @@ extension Operation {
 }
 
 extension AlertmanagerClient {
-    /// Makes the next escalation step due at once, for the groups of the alerts that match all filters. It needs the
-    /// right to acknowledge them. The server refuses with 409 if no group has a next step.
+    /// Triggers the next escalation step immediately, for the groups of the alerts that match all filters. It
+    /// needs the right to acknowledge them. The server responds with 409 if no group has a next step.
     public func escalate(filters: [String], createdBy: String) async throws(ClientError)
         -> [APIEscalatedGroup]
     {

@@ -7,7 +7,7 @@ public struct APIOwnShifts: Sendable, Hashable {
         public var receiver: String
         /// Nil if it is more than 90 days ago.
         public var startsAt: APITime?
-        /// Nil if no handover is in sight.
+        /// Nil if no later handover was found.
         public var endsAt: APITime?
         /// Whether the caller is on call now.
         public var isCurrent: Bool
@@ -19,11 +19,11 @@ public struct APIOwnShifts: Sendable, Hashable {
         }
     }
 
-    /// The name of the user or the token, or without a login the given name.
+    /// The name of the user or the token. Without authentication, it is the name given in the request.
     public var user: String
     /// The caller's receiver, or empty if they have none.
     public var member: String
-    /// The current ones and those of the next 90 days, by their start.
+    /// The current shifts and the shifts of the next 90 days, sorted by start time.
     public var shifts: [Shift]
     /// The signed URL of a calendar with these shifts, or empty without `--web.ack-key-file`.
     public var calendarURL: String
@@ -66,7 +66,7 @@ public struct APISwap: Sendable, Hashable {
         }
     }
 
-    /// The two shifts without their past, each with its new member.
+    /// The two shifts, each with its new participant. Parts that are already in the past are cut off.
     public var shifts: [Shift]
     /// Whole sentences, for example that the backup is now the same person.
     public var warnings: [String]
@@ -82,8 +82,9 @@ extension Operation {
 }
 
 extension AlertmanagerClient {
-    /// Needs AMServer 0.6.0 or later.
-    /// - Parameter createdBy: The caller's name, which counts without a login, or if their token has no receiver.
+    /// Returns the caller's shifts. Needs AMServer 0.6.0 or later.
+    /// - Parameter createdBy: The caller's name. It is used without authentication, or if the caller's token
+    ///   has no receiver.
     public func ownShifts(createdBy: String? = nil) async throws(ClientError) -> APIOwnShifts {
         let response = try ResponseMembers(
             try await sendJSON(.ownShifts, parameters: createdBy.map { [("createdBy", $0)] } ?? []), place: ""
@@ -100,9 +101,9 @@ extension AlertmanagerClient {
             calendarURL: try response.text("calendarURL"))
     }
 
-    /// Gives each of two shifts to the member of the other. The server creates both overrides or neither, and refuses
-    /// with 409 if a member does not have their shift. Needs AMServer 0.6.0 or later.
-    /// - Parameter isDryRun: Whether only to return the result.
+    /// Swaps the participants of two shifts. The server creates both overrides or neither, and responds with
+    /// 409 if a participant does not have the given shift. Needs AMServer 0.6.0 or later.
+    /// - Parameter isDryRun: Whether to return the result without changing anything.
     public func swap(
         _ first: APISwap.Shift, with second: APISwap.Shift, createdBy: String, comment: String = "",
         isDryRun: Bool = false

@@ -8,12 +8,13 @@ extension Operation {
     }
 }
 
-/// Manual pages, which need the right `page` and AMServer 0.6.0 or later. `createdBy` counts only without a login.
+/// Manual pages, which need the right `page` and AMServer 0.6.0 or later. `createdBy` is used only without
+/// authentication.
 extension AlertmanagerClient {
-    /// Pages whoever is on call for a schedule. The server refuses with 404 if it is no schedule, with 409 if no route
-    /// leads there, and with 429 at the rate limit.
-    /// - Parameter requestID: Unique for each page, such as a UUID. A retry with the same ID returns the first page,
-    ///   and neither raises nor extends it.
+    /// Pages whoever is on call for a schedule. The server responds with 404 if there is no such schedule,
+    /// with 409 if no route leads to it, and with 429 at the rate limit.
+    /// - Parameter requestID: An idempotency key, such as a UUID. A retry with the same ID returns the first
+    ///   page, and neither fires it again nor extends it.
     public func page(
         _ schedule: String, summary: String, link: String = "", requestID: String, createdBy: String
     )
@@ -35,21 +36,21 @@ extension AlertmanagerClient {
         return try APIPageOutlook(ResponseMembers(response, place: ""))
     }
 
-    /// The caller's own pages that fire, the newest first and at most 50.
+    /// The caller's own firing pages, newest first and at most 50.
     public func pages(createdBy: String) async throws(ClientError) -> [APIPage] {
         let response = try await sendJSON(
             .pages("GET", "", name: "getPages"), parameters: [("createdBy", createdBy)])
         return try ResponseMembers(response, place: "").objects("pages").map(APIPage.init)
     }
 
-    /// Whether a page was delivered and acknowledged. That of another sender needs the right `read`.
+    /// Returns a page with its delivery state. Reading another sender's page needs the right `read`.
     public func page(id: String) async throws(ClientError) -> APIPage {
         let response = try await sendJSON(
             .pages("GET", "/{id}", name: "getPage"), path: Self.path(ofPage: id))
         return try APIPage(ResponseMembers(response, place: ""))
     }
 
-    /// Ends a page. That of another sender needs the right `send`, or the right to silence it.
+    /// Resolves a page. Resolving another sender's page needs the right `send`, or the right to silence it.
     public func resolvePage(id: String, createdBy: String) async throws(ClientError) {
         _ = try await send(
             .pages("DELETE", "/{id}", name: "resolvePage"), path: Self.path(ofPage: id),

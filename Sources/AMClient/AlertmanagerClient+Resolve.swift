@@ -6,18 +6,20 @@ extension Operation {
         isOwn: true)
 }
 
-/// What became of the alerts that a person has asked to resolve. Those in neither list were not firing.
+/// The result of a request to resolve alerts. Alerts that are in neither list were not firing.
 public struct APIResolution: Sendable, Hashable {
-    /// The fingerprints of those that have ended.
+    /// The fingerprints of the alerts that were resolved.
     public var resolved: [String]
-    /// The fingerprints of those that go on firing, because their sender would post them again.
+    /// The fingerprints of the alerts that keep firing, because their sender would post them again.
     public var repeated: [String]
-    /// The fingerprints in `resolved` whose end was 15 to 25 minutes away, so that their sender may repeat them.
+    /// The fingerprints in `resolved` whose `endsAt` was 15 to 25 minutes away, so their sender may repeat
+    /// them.
     public var mayRepeat: [String]
 }
 
 extension AlertmanagerClient {
-    /// Ends up to 500 alerts whose recovery will not come. It needs the right to silence each of them.
+    /// Resolves up to 500 alerts that their sender will never resolve. It needs the right to silence each of
+    /// them.
     public func resolve(fingerprints: [String], by author: String) async throws(ClientError) -> APIResolution
     {
         var request = JSONObject()

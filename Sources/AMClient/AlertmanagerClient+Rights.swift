@@ -4,8 +4,8 @@ extension Operation {
 }
 
 extension AlertmanagerClient {
-    /// The matchers of each grant to which the caller's right `silence` is confined. Empty if it is not confined, or
-    /// if the caller lacks it.
+    /// The matchers of each grant to which the caller's right `silence` is confined. Empty if it is not
+    /// confined, or if the caller lacks it.
     package func silenceScopes() async throws(ClientError) -> [[APIMatcher]] {
         let response = try ResponseMembers(try await sendJSON(.bootstrap), place: "")
         return try response.object("confinedTo").objects("silence").map { (scope) throws(ClientError) in

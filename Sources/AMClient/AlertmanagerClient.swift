@@ -23,7 +23,7 @@ public struct AlertmanagerClient: Sendable {
     package typealias Carry =
         @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>
 
-    /// The largest response body. Unit: bytes.
+    /// The maximum size of a response body, in bytes.
     private static let bodyLimit = 1 << 30
 
     private let base: String
@@ -34,7 +34,7 @@ public struct AlertmanagerClient: Sendable {
 
     /// Creates a client for the server at a URL. The URL's path is the prefix of the server's routes. A user
     /// and password in the URL are sent as basic authentication.
-    /// Throws: `ClientError` if the URL is invalid, or if both the URL and the options have credentials.
+    /// - Throws: `ClientError` if the URL is invalid, or if both the URL and the options have credentials.
     public init(_ url: String, options: ClientOptions = ClientOptions()) throws(ClientError) {
         let http = HTTPClient(environment: options.environment)
         let timeout = options.timeoutMilliseconds
@@ -47,8 +47,8 @@ public struct AlertmanagerClient: Sendable {
         }
     }
 
-    /// A client that sends its requests with `carry`. `timeout` is called for each request. Unit:
-    /// milliseconds; less than 1: there is no time left.
+    /// Creates a client that sends its requests with `carry`. `timeout` is called for each request and
+    /// returns the remaining milliseconds. A value below 1 means that no time is left.
     package init(
         _ url: String, options: ClientOptions, timeout: @escaping @Sendable () -> Int, carry: @escaping Carry
     ) throws(ClientError) {
@@ -77,7 +77,7 @@ public struct AlertmanagerClient: Sendable {
         try await exchange(operation, path: path, parameters: parameters, body: body).body
     }
 
-    /// Sends the request of an operation and returns the response, which is a success.
+    /// Sends the request of an operation and returns the response. Throws unless the status is 2xx.
     func exchange(
         _ operation: Operation, path: String? = nil, parameters: [(String, String)] = [],
         body: [UInt8]? = nil

@@ -7,7 +7,7 @@ public struct ClientError: Error, Sendable, Hashable, CustomStringConvertible {
         case timeout
         /// The server could not be reached, or the connection failed.
         case unreachable
-        /// The response is not one of an Alertmanager.
+        /// The response does not look like an Alertmanager response.
         case notUnderstood
         /// The URL or the options cannot be used.
         case setup
@@ -16,7 +16,7 @@ public struct ClientError: Error, Sendable, Hashable, CustomStringConvertible {
     public let kind: Kind
     /// The server's message or the cause; may be empty.
     public let message: String
-    /// The complete text, in the format of Alertmanager's client:
+    /// The complete error message, in the format of Alertmanager's client:
     /// `[GET /alerts][400] getAlertsBadRequest "bad matcher format: node"`.
     public let description: String
 

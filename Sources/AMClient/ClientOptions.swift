@@ -2,15 +2,15 @@ package import AMBytes
 
 /// How to connect to a server.
 public struct ClientOptions: Sendable {
-    /// The longest time for one request. Unit: milliseconds; 0: no limit.
+    /// The timeout of one request, in milliseconds. 0 means no limit.
     public var timeoutMilliseconds = 30_000
-    /// A token, such as one of `amtool token`, sent as `Authorization: Bearer …`; empty: none.
+    /// A token, such as one created by `amtool token`, to send as `Authorization: Bearer …`. May be empty.
     public var bearerToken = ""
-    /// A PEM file with the authorities to trust instead of the system's; empty: the system's.
+    /// A PEM file with the CA certificates to trust. If empty, the system's CA certificates are used.
     public var authorityFile = ""
     /// Whether to skip the verification of the server's certificate.
     public var trustsAnyCertificate = false
-    /// The process's variables, for HTTP_PROXY, HTTPS_PROXY and NO_PROXY.
+    /// The environment variables, for HTTP_PROXY, HTTPS_PROXY and NO_PROXY.
     public var environment: [String: String] = [:]
 
     /// All options of `http_config`. They replace those above.

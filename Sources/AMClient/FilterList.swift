@@ -6,8 +6,8 @@ enum FilterList {
         filters.flatMap { matchers(in: $0) ?? [$0] }.map { ("filter", $0) }
     }
 
-    /// The matchers of a selector as written; nil if the text is no selector. The server then reports the
-    /// error.
+    /// Splits a selector into its matchers as written. Returns nil if the string is not a selector. The
+    /// server then reports the error.
     private static func matchers(in text: String) -> [String]? {
         let bare = text.utf8.drop { $0 == 0x20 }
         guard bare.first == UInt8(ascii: "{"), let end = bare.lastIndex(where: { $0 != 0x20 }),

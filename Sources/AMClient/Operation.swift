@@ -1,6 +1,6 @@
 import AMText
 
-/// One operation of the API, with the texts of its errors.
+/// One operation of the API, with the data for its error messages.
 /// Source: api/v2/openapi.yaml.
 struct Operation {
     let method: String
@@ -42,9 +42,9 @@ struct Operation {
     static let explain = Operation(
         method: "GET", path: "/api/amserver/v1/explain", name: "explain", documented: [400], isOwn: true)
 
-    /// An error response in the format of Alertmanager's client.
+    /// Converts an error response into an error in the format of Alertmanager's client.
     func refusal(status: Int, body: [UInt8]) -> ClientError {
-        // A body that is no JSON string is used as it is.
+        // A body that is not a JSON string is used as it is.
         let reason = (try? JSONValue(parsing: body))?.string
         let message = reason ?? GoUTF8.string(body)
         guard documented.contains(status) else {

@@ -5,7 +5,7 @@ struct ResponseMembers {
     private let value: JSONValue
     private let place: String
 
-    /// `place` is the object's path in the response, for error texts; empty for the response itself.
+    /// `place` is the object's path in the response, for error messages. It is empty at the top level.
     init(_ value: JSONValue, place: String) throws(ClientError) {
         guard value.object != nil else { throw Self.refusal(place, "object") }
         self.value = value

@@ -8,20 +8,21 @@ package struct ClusterTLSSettings: Sendable, Hashable {
     /// `tls_client_config`: for outgoing connections.
     package let client: TLSClientSettings
 
-    /// Both sections as the file has them; nil: missing or null.
+    /// Both sections as they are in the file, before they are checked for nil.
     private struct File: Sendable {
         var server: ServerTLSSettings?
         var client: TLSClientSettings? = TLSClientSettings()
     }
 
-    /// Throws: the text that follows `unable to initialize TLS transport configuration for gossip mesh: `.
+    /// - Throws: The message that follows `unable to initialize TLS transport configuration for gossip mesh:
+    ///   `.
     package init(path: String, files: FileAccess) throws(ConfigError) {
         try self.init(try files.bytes(of: path), folder: FilePath.folder(of: path))
     }
 
-    /// Reads the bytes of a file that lies in `folder`.
-    /// Throws: Alertmanager's error text.
+    /// Parses the contents of a file located in `folder`.
     /// Source: cluster/tls_config.go GetTLSTransportConfig.
+    /// - Throws: Alertmanager's error message.
     package init(_ bytes: [UInt8], folder: String) throws(ConfigError) {
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         let file = try Self.section.read(bytes, onto: File(), environment: environment)

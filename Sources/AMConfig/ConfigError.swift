@@ -2,34 +2,34 @@ internal import AMText
 
 /// Why a configuration is rejected.
 package struct ConfigError: Error, Sendable, Equatable {
-    /// The whole text, possibly of several lines.
+    /// The whole message, which may have several lines.
     package let text: String
-    /// Where the cause is; nil: unknown.
+    /// The location of the cause, if known.
     package internal(set) var place: SourceLocation?
-    /// Where the YAML parser stopped; nil: the document parsed.
+    /// Where the YAML parser stopped, or nil if the document is valid YAML.
     package internal(set) var stop: SourceLocation?
 
-    /// The path of the invalid value, known where a check across sections found it; nil: unknown.
+    /// The path of the invalid value. It is known if a check across sections found the error.
     private(set) var path: ConfigPath?
-    /// Each problem, where the text lists several. In the order of the text.
+    /// The individual problems, if the message lists several. They are in the same order.
     package internal(set) var parts: [Part] = []
 
-    /// The text without the file and line before it; nil: `text` has none.
+    /// The message without its file and line prefix, or nil if `text` has no such prefix.
     private var unplacedText: String?
 
     /// One of several problems in a file.
     package struct Part: Sendable, Hashable {
         package let place: SourceLocation
-        /// The problem, without its place.
+        /// The problem, without its location.
         package let text: String
-        /// What to do about it, as the end of a sentence; empty: no advice.
+        /// A suggested fix, worded as the end of a sentence. May be empty.
         package let advice: String
     }
 
     package init(_ text: String) { self.text = text }
 
-    /// The same error without these secrets. Plain words stay: `password` may be a secret, and it is also the
-    /// name of a key.
+    /// Returns the error with these secrets redacted. Plain words are kept: `password` may be a secret, but
+    /// it is also the name of a key.
     func hiding(_ secrets: [Secret]) -> ConfigError {
         let long = secrets.filter(\.canBeHidden).map(\.revealed).filter(text.contains)
         if long.isEmpty { return self }
@@ -41,7 +41,7 @@ package struct ConfigError: Error, Sendable, Equatable {
         return hidden
     }
 
-    /// An error at the same place, without parts.
+    /// An error at the same location, without parts.
     func with(text: String) -> ConfigError {
         var error = ConfigError(text)
         (error.place, error.stop, error.path) = (place, stop, path)
@@ -75,7 +75,7 @@ package struct ConfigError: Error, Sendable, Equatable {
         return error
     }
 
-    /// Compares the texts, not the places.
+    /// Compares the messages, not the locations.
     package static func == (a: ConfigError, b: ConfigError) -> Bool { a.text == b.text }
 
     /// An error of the YAML layer, `yaml: TEXT`.
@@ -84,17 +84,17 @@ package struct ConfigError: Error, Sendable, Equatable {
 
 // Errors of a configuration with additions.
 extension ConfigError {
-    /// Whether each line of the text begins with a file and a place in it.
+    /// Whether each line of the message begins with `FILE:LINE:COLUMN: `.
     package var namesFiles: Bool { unplacedText != nil }
 
     /// The error with `FILE:LINE:COLUMN: ` before each problem.
-    /// - Parameter main: The file to blame if the cause has no place.
+    /// - Parameter main: The file to blame if the cause has no location.
     func namingFiles(main: String) -> ConfigError {
         func line(_ place: SourceLocation, _ text: String) -> String {
             "\(place.file ?? main):\(place.line):\(place.column): \(text)"
         }
         let place = place ?? stop ?? SourceLocation(file: main, line: 1, column: 1)
-        // Without a stop, the line in the parser's text is the only one that is known.
+        // If `stop` is nil, the line number in the parser's message is the only one known, so it is kept.
         let lines =
             parts.isEmpty
             ? [line(place, stop == nil ? text : ErrorReview.withoutLine(text))]
@@ -104,7 +104,8 @@ extension ConfigError {
         return error
     }
 
-    /// What the error says about one file, without the places in its text; nil: nothing.
+    /// Returns the part of the error that concerns one file, without location prefixes, or nil if there is
+    /// none.
     func cause(in file: String?) -> ConfigError? {
         guard !parts.isEmpty else { return place?.file == file ? with(text: unplacedText ?? text) : nil }
         let own = parts.filter { $0.place.file == file }

@@ -1,10 +1,10 @@
-/// Limits for reading a configuration. A file beyond them is rejected with a text that names the reason.
+/// Limits for reading a configuration. A file that exceeds one is rejected with a message that names it.
 package enum ConfigLimits {
     /// How many files `--config.dir` may add.
     package static let addedFiles = 1_000
-    /// The longest file; also the most for all files, and for all variables, together. Unit: bytes.
+    /// The maximum size of a file, in bytes. It also limits the total of all files, and of all variables.
     package static let documentBytes = 16 << 20
-    /// The longest single scalar. Unit: bytes.
+    /// The maximum size of a scalar, in bytes.
     package static let scalarBytes = 1 << 20
     /// How deep sequences and mappings may be nested.
     package static let depth = 500

@@ -24,7 +24,7 @@ package struct ConfigPath: Sendable, Hashable {
 }
 
 extension ConfigPath: CustomStringConvertible {
-    /// The path as people write it; keys with characters other than letters, digits, `_` and `-` are quoted.
+    /// The path as users write it. Keys with characters other than letters, digits, `_` and `-` are quoted.
     package var description: String {
         var text = ""
         for step in steps {

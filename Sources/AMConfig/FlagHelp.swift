@@ -1,4 +1,5 @@
 package enum FlagHelp {
-    /// Ends the help of a flag with which Alertmanager does not start. The reference of flags is made from the help.
+    /// The suffix of the help for flags that Alertmanager rejects. The flag reference is generated from the
+    /// help.
     package static let own = " (AMServer only)"
 }

@@ -5,7 +5,7 @@ internal import AMText
 package enum FlatFile {
     private static let type = FieldType<[String: String]>.map(.string)
 
-    /// Throws: `yaml: unmarshal errors:` and the list of errors.
+    /// - Throws: `yaml: unmarshal errors:` and the list of errors.
     package static func read(_ bytes: [UInt8]) throws(ConfigError) -> [String: String] {
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         let decoding = Decoding(try YAMLReader.read(bytes), environment: environment)

@@ -5,7 +5,7 @@ package import AMText
 package struct IntegrationResources: Sendable {
     /// Reads the files that the settings name.
     package var files: FileAccess
-    /// Compiles the texts of the settings.
+    /// Compiles the templates in the settings.
     package let cache: TemplateCache
 
     package init(files: FileAccess, cache: TemplateCache) {

@@ -2,56 +2,61 @@ package import AMText
 
 /// One entry of a receiver's `…_configs`: the settings of one integration, as a value.
 ///
-/// A section is decoded from the file. It inherits from `global` and is checked again. Its paths are joined
-/// with the folder of the file. It is completed if a route uses its receiver, and printed as a part of the
-/// shown configuration. A reload compares hashes to find the entries that have changed.
+/// A section is decoded from the file, inherits from `global`, and is checked again. Its relative paths are
+/// then resolved against the file's directory. It is completed if a route uses its receiver, and printed as
+/// part of the configuration in the status. A reload compares hashes to find the entries that have changed.
 package protocol IntegrationSection: Sendable, Hashable {
     /// The integration's name in keys (`NAME_configs`), metrics and log lines.
     static var kind: String { get }
-    /// The name of an entry's type in error texts, e.g. `webhook.WebhookConfig`.
+    /// The name of an entry's type in error messages, e.g. `webhook.WebhookConfig`.
     static var typeName: String { get }
-    /// The error for a null entry. Nil: it counts as an empty one in the checks, and is rejected after them.
+    /// The error for a null entry. If nil, such an entry is checked as an empty one and rejected afterwards.
     static var nullError: String? { get }
     static var section: Section<Self> { get }
-    /// The kind's keys of `global`. In the order of printing.
+    /// The keys that this kind adds to `global`, in the order of printing.
     static var globalFields: [Field<GlobalSettings>] { get }
-    /// Whether the service opens an incident, which stays open until it is told that the alerts are resolved.
+    /// Whether the service opens an incident, which stays open until it gets a resolved notification.
     static var opensIncidents: Bool { get }
-    /// Whether Alertmanager does not have the kind.
+    /// Whether this kind of integration exists only in AMServer.
     static var isOwn: Bool { get }
-    /// Whether Alertmanager lacks the key `timeout`, for a kind that leaves it to `SharedKeys`.
+    /// Whether the key `timeout` exists only in AMServer. It applies to kinds that get the key from
+    /// `SharedKeys`.
     static var isTimeoutOwn: Bool { get }
     /// Whether notifications about resolved alerts are sent.
     var sendResolved: Bool { get }
-    /// Equal for the entries of a kind that fail together. It may be secret, and is only compared.
+    /// Identifies the service, so entries of one kind with equal values fail together. It may be secret, and
+    /// is only compared.
     var server: String { get }
-    /// The pause of an entry without that key.
+    /// The minimum interval between messages if the entry does not set `pause`.
     static var defaultPause: GoDuration { get }
-    /// The same, if it depends on the entry.
+    /// The default pause, for kinds where it depends on the entry's settings.
     var defaultPause: GoDuration { get }
-    /// Equal for the entries of a kind that share their pause; nil: it shares it with none. It may be secret.
+    /// Entries of one kind with equal values share one pause. Nil if the pause is not shared. It may be
+    /// secret.
     var destination: String? { get }
-    /// In a queue, its messages pass those of a lower priority. 0: the usual one.
+    /// Queued messages with a higher priority are sent first. The default is 0.
     var queuePriority: Int { get }
-    /// Equal for the entries whose groups one message may stand for; nil: it stands for one. It may be secret.
+    /// Queued groups of entries with equal values may be combined into one message. Nil if each group gets
+    /// its own message. It may be secret.
     var sender: String? { get }
-    /// For how long the button of the entry's messages acknowledges; nil: they have none.
+    /// The duration of an acknowledgement made with the button in a message, or nil if messages have no
+    /// button.
     var ackDuration: GoDuration? { get }
-    /// `IntegrationRef.medium`.
+    /// See `IntegrationRef.medium`.
     var medium: String { get }
 
     /// Checks the kind's keys of `global` together.
     static func check(_ global: GlobalSettings) throws(ConfigError)
-    /// Takes missing settings from `global`, and checks those that must then be set.
+    /// Inherits missing settings from `global`, and checks that the required ones are set.
     mutating func inherit(from global: inout GlobalSettings) throws(ConfigError)
-    /// Joins the relative paths with the folder of the configuration file.
+    /// Resolves relative paths against the directory of the configuration file.
     mutating func resolvePaths(in folder: String)
-    /// Fills in what the shown configuration has only for receivers that a route uses.
+    /// Fills in the defaults that the printed configuration shows only for receivers that a route uses.
     mutating func completeForUse()
-    /// Advice about the entry by itself. The paths begin at the entry.
+    /// Returns findings about the entry alone. Their paths are relative to the entry.
     func review() -> [ReviewFinding]
-    /// Why notifications or presses of the entry are lost; the server reports these too. The paths begin at
-    /// the entry.
+    /// Returns the problems that would lose notifications or button presses. The server reports these too.
+    /// Their paths are relative to the entry.
     func problems(on server: ServerFacts) -> [ReviewFinding]
 }
 
@@ -88,8 +93,9 @@ package final class IntegrationKind<Integration: Sendable>: Sendable {
     let checkGlobal: @Sendable (GlobalSettings) throws(ConfigError) -> Void
     /// The value that a null entry counts as.
     let empty: @Sendable () -> any ReceiverEntry
-    /// `IntegrationRef.settingsHash` of an entry. It reads no file, because one that hangs must not block a
-    /// reload. A token file counts by its name: a token that rotates is no reason to cancel a request.
+    /// Computes `IntegrationRef.settingsHash` of an entry. It reads no file, because a read that hangs must
+    /// not block a reload. Only the name of a token file is hashed, so rotating a token does not cancel a
+    /// request.
     let settingsHash: @Sendable (any ReceiverEntry) -> UInt64?
     /// Creates the integration of an entry.
     let make: @Sendable (any ReceiverEntry, IntegrationResources) throws(ConfigError) -> Integration
@@ -152,7 +158,7 @@ package final class IntegrationKind<Integration: Sendable>: Sendable {
     }
 }
 
-/// All kinds of integrations, in the orders that users can see.
+/// All kinds of integrations, with each ordering of them that is visible to users.
 package struct IntegrationCatalogue<Integration: Sendable>: Sendable {
     /// In the order in which a receiver's entries inherit and are checked.
     package let kinds: [IntegrationKind<Integration>]

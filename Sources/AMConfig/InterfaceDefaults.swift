@@ -6,7 +6,7 @@ package import AMText
 package enum InterfaceDefaults {
     private typealias Setting = FieldType<JSONValue>
 
-    /// Throws: what is wrong, with its line.
+    /// - Throws: What is wrong, with its line.
     package static func read(path: String, files: FileAccess, zones: ZoneDatabase) throws(ConfigError)
         -> JSONValue
     {

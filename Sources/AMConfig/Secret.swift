@@ -1,11 +1,12 @@
 internal import AMText
 
-/// A text that must not be shown: it prints as `<secret>`.
+/// A string that must not be shown: it prints as `<secret>`.
 package struct Secret: Sendable, Hashable {
     /// Shown in place of a secret.
     package static let mask = SecretRedactor.mask
 
-    /// Shorter secrets are not hidden in texts, where `key` may occur as a plain word. Unit: bytes.
+    /// The minimum length of a secret that is redacted in messages, in bytes. A shorter one, such as `key`,
+    /// may occur as a plain word.
     package static let shortestHidden = 6
 
     /// The secret itself, for the code that sends it.
@@ -13,20 +14,21 @@ package struct Secret: Sendable, Hashable {
 
     package init(_ text: String = "") { revealed = text }
 
-    /// Compares bytes, because a server tells apart two Unicode spellings of one password.
+    /// Compares bytes, because a server treats two Unicode normalisation forms as different passwords.
     package static func == (a: Secret, b: Secret) -> Bool { a.revealed.utf8.elementsEqual(b.revealed.utf8) }
 
     package func hash(into hasher: inout Hasher) { hasher.combine(Array(revealed.utf8)) }
 
-    /// A value as the configuration has it. Line ends after it come from `echo` or a block of YAML, and are
-    /// no part of any secret.
+    /// Creates a secret from a configured value. Trailing newlines are removed, because they come from `echo`
+    /// or a YAML block scalar.
     init(configured text: String) { revealed = Self.withoutLineEnds(text) }
 
     static func withoutLineEnds(_ text: String) -> String {
         SecretFileText.secret(in: Array(text.utf8), without: .lineEnds)
     }
 
-    /// Whether it can be hidden in texts: it is long enough, and does not look like a word of an error text.
+    /// Whether the secret can be redacted in messages: it is long enough, and does not look like a plain
+    /// word.
     var canBeHidden: Bool {
         revealed.utf8.count >= Self.shortestHidden
             && !revealed.utf8.allSatisfy { (0x61...0x7A).contains($0) || $0 == 0x5F }

@@ -20,28 +20,28 @@ package struct ServerTLSSettings: Sendable, Hashable {
     package var certificate = ""
     /// Inline PEM.
     package var key = Secret()
-    /// Inline PEM of the authorities for client certificates.
+    /// Inline PEM of the CAs for client certificates.
     package var clientCA = ""
     package var certificateFile = ""
     package var keyFile = ""
     package var clientCAFile = ""
     /// As it is written; `policy` parses it.
     package var clientAuthType = ""
-    /// Go's names, for TLS 1.2 and below; empty: the library's choice.
+    /// Go's names of the suites for TLS 1.2 and below. If empty, the TLS library chooses.
     package var cipherSuites: [String] = []
-    /// `X25519`, `CurveP256`, `CurveP384`, `CurveP521`; empty: the library's choice.
+    /// `X25519`, `CurveP256`, `CurveP384` or `CurveP521`. If empty, the TLS library chooses.
     package var curves: [String] = []
-    /// `TLS10` … `TLS13`; empty: the library's choice.
+    /// `TLS10` … `TLS13`. If empty, the TLS library chooses.
     package var minVersion = "TLS12"
-    /// `TLS10` … `TLS13`; empty: the library's choice.
+    /// `TLS10` … `TLS13`. If empty, the TLS library chooses.
     package var maxVersion = "TLS13"
     package var prefersServerCipherSuites = true
-    /// A client's certificate must contain one of these names; nil: no such check.
+    /// A client's certificate must contain one of these names. If nil, names are not checked.
     package var clientAllowedNames: [String]?
 
     package init() {}
 
-    /// Joins the relative paths with the folder of the file.
+    /// Resolves relative paths against the directory of the file.
     mutating func resolvePaths(in folder: String) {
         certificateFile = FilePath.join(folder, certificateFile)
         keyFile = FilePath.join(folder, keyFile)
@@ -76,7 +76,7 @@ extension ServerTLSSettings {
             Field("client_allowed_sans", \.clientAllowedNames, .nullableList(.string)),
         ])
 
-    /// The value that a null gives.
+    /// The value that a YAML null decodes to.
     private static var zero: ServerTLSSettings {
         var settings = ServerTLSSettings()
         settings.minVersion = ""
@@ -85,20 +85,20 @@ extension ServerTLSSettings {
         return settings
     }
 
-    /// A certificate with its key, and the authorities for client certificates. In PEM format.
+    /// A certificate with its key, and the CAs for client certificates, in PEM format.
     package struct Material: Sendable, Hashable {
         package var certificate: [UInt8]
         package var key: [UInt8]
-        /// Nil: none are configured.
+        /// Nil if no client CA is configured.
         package var clientCA: [UInt8]?
         package var policy: ClientPolicy
     }
 
-    /// Reads what TLS needs; nil: the file does not configure it. Called again for new connections, as files
-    /// may change.
-    /// Throws: Alertmanager's error text. Whether certificate and key match is checked by the TLS library, as
-    /// `failed to load X509KeyPair: …`.
+    /// Reads the certificates and the key, or returns nil if TLS is not configured. It is called again for
+    /// new connections, because the files may change.
     /// Source: prometheus/exporter-toolkit web/tls_config.go ConfigToTLSConfig.
+    /// - Throws: Alertmanager's error message. A key that does not match the certificate is detected by the
+    ///   TLS library, which reports `failed to load X509KeyPair: …`.
     package func material(_ files: FileAccess) throws(ConfigError) -> Material? {
         guard isPresent else { return nil }
         if certificate.isEmpty && certificateFile.isEmpty {

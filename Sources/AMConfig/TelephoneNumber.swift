@@ -1,13 +1,13 @@
-/// Hides telephone numbers from those who may only read, and leaves enough to tell two apart.
+/// Masks telephone numbers for read-only users, and leaves enough digits to distinguish them.
 package enum TelephoneNumber {
     /// Stands for all but the last digits.
     package static let mask = "***"
     private static let shownDigits = 4
-    /// Shorter numbers are short codes, or no telephone numbers.
+    /// Shorter numbers are short codes, or not telephone numbers at all.
     private static let fewestDigits = 7
 
-    /// A text in which each number after a `+` has only its last digits.
-    /// - Parameter isPlusNeeded: false: numbers without a `+` count too.
+    /// Masks all but the last digits of each telephone number in a string.
+    /// - Parameter isPlusNeeded: Whether only numbers that start with `+` are masked.
     package static func masked(in text: String, isPlusNeeded: Bool = true) -> String {
         var (rest, out) = (text[...], "")
         while let first = rest.first {

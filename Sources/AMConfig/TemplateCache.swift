@@ -1,8 +1,9 @@
 package import AMTemplate
 internal import Synchronization
 
-/// The texts that are compiled while one configuration is loaded. Each is compiled once, however many
-/// receivers have it. It keeps all of them, so texts that come up later are compiled by the set itself.
+/// Caches the templates that are compiled while one configuration is loaded, so each is compiled once,
+/// however many receivers use it. Nothing is evicted, so templates that appear later are compiled by `set`
+/// directly.
 package final class TemplateCache: Sendable {
     package let set: TemplateSet
     private let linker: Mutex<TemplateLinker>
@@ -12,7 +13,7 @@ package final class TemplateCache: Sendable {
         linker = Mutex(TemplateLinker(set))
     }
 
-    /// The number of programs that were compiled for the texts.
+    /// The number of programs that were compiled.
     package var programCount: Int { linker.withLock { $0.programCount } }
 
     package func compile(_ source: String, as engine: TemplateSet.Engine) -> CompiledTemplate {

@@ -22,7 +22,7 @@ package struct WebConfiguration: Sendable, Hashable {
 
     /// `rate_limit`.
     package struct RateLimit: Sendable, Hashable {
-        /// The time after which one more request is allowed; zero: no limit.
+        /// The time after which one more request is allowed. Zero means no limit.
         package var interval = GoDuration.zero
         /// How many allowed requests can accumulate.
         package var burst: Int64 = 0
@@ -32,14 +32,14 @@ package struct WebConfiguration: Sendable, Hashable {
     package init() {}
 
     /// Reads a file. Called again for each request, as the file may change.
-    /// Throws: Alertmanager's error text.
+    /// - Throws: Alertmanager's error message.
     package init(path: String, files: FileAccess) throws(ConfigError) {
         try self.init(try files.bytes(of: path), folder: FilePath.folder(of: path))
     }
 
-    /// Reads the bytes of a file that lies in `folder`.
-    /// Throws: Alertmanager's error text.
+    /// Parses the contents of a file located in `folder`.
     /// Source: prometheus/exporter-toolkit web/tls_config.go getConfig.
+    /// - Throws: Alertmanager's error message.
     package init(_ bytes: [UInt8], folder: String) throws(ConfigError) {
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         self = try Self.section.read(bytes, onto: WebConfiguration(), environment: environment)
@@ -78,13 +78,13 @@ package struct WebConfiguration: Sendable, Hashable {
         }
     }
 
-    /// The headers that may be set, with their allowed values; an empty list: any.
+    /// The headers that may be set, with their allowed values. An empty list allows any value.
     private static let allowedHeaders: [String: [String]] = [
         "Strict-Transport-Security": [], "X-Content-Type-Options": ["nosniff"],
         "X-Frame-Options": ["deny", "sameorigin"], "X-XSS-Protection": [], "Content-Security-Policy": [],
     ]
 
-    /// Rejects users whose hash is not a bcrypt hash; done once, at the start.
+    /// Rejects users whose hash is not a bcrypt hash. It is called once, at startup.
     /// Source: golang.org/x/crypto/bcrypt Cost.
     package func checkUsers() throws(ConfigError) {
         for (_, hash) in users.sorted(by: { $0.key < $1.key }) {

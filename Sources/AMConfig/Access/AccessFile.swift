@@ -2,14 +2,14 @@ package import AMBytes
 package import AMModel
 package import AMText
 
-/// Reads the file of `--web.access-file`. Its errors have the line and the key. They repeat nothing that may
-/// be a token which was pasted in place of its hash or its name.
+/// Reads the file of `--web.access-file`. Errors name the line and the key. They never quote a value that
+/// could be a token, pasted by mistake instead of its hash or its name.
 package struct AccessFile: Sendable {
-    /// The maximum size of the file. Unit: bytes.
+    /// The maximum size of the file, in bytes.
     package static let mostBytes = 1 << 20
     /// The limit on the entries of each list and mapping. Each request is compared with all grants.
     package static let mostEntries = 1_000
-    /// The maximum size of the name of a token. Unit: bytes.
+    /// The maximum size of the name of a token, in bytes.
     package static let longestName = 32
     package static let nameRule = "1 to \(longestName) letters, digits and characters of -_."
 
@@ -26,10 +26,11 @@ package struct AccessFile: Sendable {
 
     package static func isName(_ text: String) -> Bool { isWord(text) && text.utf8.count <= longestName }
 
-    /// What the file has in place of a token.
+    /// Returns the hash of a token, in the form that the file uses.
     package static func hash(of token: String) -> String { hashPrefix + Hex.encode(Digest.sha256(token)) }
 
-    /// Throws: `PATH:LINE:COLUMN: PROBLEM`.
+    /// Reads and checks the file.
+    /// - Throws: An error of the form `PATH:LINE:COLUMN: PROBLEM`.
     package func read(path: String, files: FileAccess) throws(ConfigError) -> AccessRules {
         let bytes = try files.bytes(of: path)
         do throws(SourceError) {
@@ -51,7 +52,8 @@ package struct AccessFile: Sendable {
         if !keys("proxy").isMissing { rules.proxy = try proxy(keys("proxy")) }
         for entry in try keys("origins").list() { rules.origins.insert(try origin(entry)) }
         let names = Set(try keys("tokens").members().map(\.name))
-        // A file that was cut off while it was written would lock everybody out, also of the next reload.
+        // `grants` must not be empty: a truncated file would lock everybody out, and block the next reload
+        // too.
         for entry in try keys("grants").filledList() {
             rules.grants.append(try grant(entry, tokens: names, rules.proxy))
         }
@@ -114,7 +116,7 @@ package struct AccessFile: Sendable {
 
     private func header(_ value: AccessValue) throws(SourceError) -> String {
         let name = try value.text()
-        // Its value goes into the history.
+        // The header's value is recorded in the history, so it must not contain credentials.
         guard Self.isWord(name), !["authorization", "cookie"].contains(name.lowercased()) else {
             throw value.unexpected("the name of a header such as X-Forwarded-User")
         }
@@ -151,7 +153,7 @@ package struct AccessFile: Sendable {
             throw keys("matchers").error(
                 "they confine only silence and bypass-policy, and this grant has neither")
         }
-        // A key without matchers must not give the right for all alerts.
+        // An empty `matchers` list must not grant the right for all alerts.
         for entry in try keys("matchers").filledList() { grant.matchers += try matchers(entry) }
         return grant
     }
@@ -197,7 +199,7 @@ package struct AccessFile: Sendable {
 }
 
 extension AccessRules {
-    /// What loses alerts, although the file is valid.
+    /// Warnings about a file that is valid but would cause alerts to be lost.
     package var problems: [ReviewFinding] {
         guard !grants.contains(where: { $0.rights.contains(.send) }) else { return [] }
         return [

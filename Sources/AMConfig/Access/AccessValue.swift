@@ -2,12 +2,12 @@ internal import AMText
 
 /// A value of the access file, with the key that its errors name.
 struct AccessValue {
-    /// nil: the key is missing.
+    /// Nil if the key is missing.
     private let content: SourceNode.Content?
     private let place: SourceLocation?
     private let key: String
 
-    /// - Parameter parent: The place of errors if the key is missing.
+    /// - Parameter parent: The location that errors report if the key is missing.
     init(_ node: SourceNode?, key: String, parent: SourceLocation? = nil) {
         content = node?.content
         place = node?.place ?? parent
@@ -16,7 +16,7 @@ struct AccessValue {
 
     var isMissing: Bool { content == nil }
 
-    /// Whether it is a text that errors may repeat. Those of `amtool token` are longer.
+    /// Whether the value is a string short enough to quote in errors. Tokens from `amtool token` are longer.
     var isQuotable: Bool {
         if case .scalar(let text)? = content { text.utf8.count <= AccessFile.longestName } else { false }
     }
@@ -57,7 +57,8 @@ struct AccessValue {
         try pairs().map { ($0.key, AccessValue($0.value, key: key)) }
     }
 
-    /// Refuses other keys than these. Returns: a function that finds the value of each.
+    /// Rejects all keys that are not in `known`.
+    /// - Returns: A function that looks up the value of a key.
     func keys(_ known: String...) throws(SourceError) -> (String) -> AccessValue {
         let pairs = try pairs()
         for pair in pairs where !known.contains(pair.key) {

@@ -5,13 +5,13 @@ package struct ConfiguredTemplate: Sendable, Hashable {
     /// How a template is executed.
     package enum Engine: Sendable, Hashable {
         case text
-        /// Values are escaped for the place in the HTML where they stand.
+        /// Values are escaped according to their context in the HTML.
         case html
     }
 
     /// Relative to the section that was searched.
     package let path: ConfigPath
-    /// The template itself, also where it is a secret.
+    /// The source of the template. It is not redacted, even if it is a secret.
     package let text: String
     package let engine: Engine
     /// Whether the text must not be shown.
@@ -20,13 +20,13 @@ package struct ConfiguredTemplate: Sendable, Hashable {
 
 /// Collects the templates of a section from its fields.
 package struct ConfiguredTemplates: Sendable {
-    /// In the order of the fields, free keys sorted.
+    /// In the order of the fields. User-defined keys are sorted.
     package private(set) var found: [ConfiguredTemplate] = []
     /// The path of the current value.
     private var path: ConfigPath
-    /// The engine that an outer field asks for, in place of the one of the type.
+    /// The engine that an enclosing field requires. It overrides the engine of the field type.
     private var engine: ConfiguredTemplate.Engine?
-    /// Whether texts without a `{`, such as most mail addresses, are collected too.
+    /// Whether strings without a `{`, such as most email addresses, are collected too.
     private let includesPlainText: Bool
 
     init(at path: ConfigPath, includingPlainText: Bool) {
@@ -34,7 +34,7 @@ package struct ConfiguredTemplates: Sendable {
         includesPlainText = includingPlainText
     }
 
-    /// Adds a template at the current path; an empty text is ignored.
+    /// Adds a template at the current path; an empty string is ignored.
     package mutating func add(_ text: String, _ engine: ConfiguredTemplate.Engine, isSecret: Bool = false) {
         guard !text.isEmpty, includesPlainText || text.containsBytes(of: "{") else { return }
         found.append(
@@ -48,7 +48,7 @@ package struct ConfiguredTemplates: Sendable {
         path.removeLast()
     }
 
-    /// Walks with an engine that replaces those of the types.
+    /// Runs `walk` with an engine that overrides the engines of the field types.
     mutating func executed(by engine: ConfiguredTemplate.Engine, _ walk: (inout ConfiguredTemplates) -> Void)
     {
         let outer = self.engine
@@ -64,7 +64,7 @@ extension FieldType where Value == String {
     /// A string that is executed as an HTML template for each notification.
     package static let htmlTemplate = FieldType.template(executedAs: .html)
 
-    /// A template whose type has its own name in error texts.
+    /// A template whose type has its own name in error messages.
     package static func template(
         named name: String = "string", executedAs engine: ConfiguredTemplate.Engine = .text
     ) -> FieldType {
@@ -76,19 +76,19 @@ extension FieldType where Value == Secret {
     /// A secret that is executed as a text template for each notification.
     package static let secretTemplate = FieldType.secretTemplate()
 
-    /// A secret template whose type has its own name in error texts.
+    /// A secret template whose type has its own name in error messages.
     package static func secretTemplate(named name: String = "config.plain") -> FieldType {
         FieldType.secret(named: name).walked { $1.add($0.revealed, .text, isSecret: true) }
     }
 }
 
 extension FieldType where Value == YAMLValue {
-    /// Any value. Each text in it, keys included, is executed as a text template for each notification.
+    /// Any value. Each string in it, keys included, is executed as a text template for each notification.
     package static let templateTree = FieldType.any.walked { $0.walkTemplates(&$1) }
 }
 
 extension FieldType where Value == [String: YAMLValue] {
-    /// A mapping of names to any values; each text and each key in them is a text template.
+    /// A mapping of names to any values; each string and each key in them is a text template.
     package static let templateMap = FieldType.map(.templateTree, named: "map[string]interface {}")
 }
 

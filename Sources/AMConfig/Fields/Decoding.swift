@@ -1,8 +1,8 @@
 package import AMModel
 package import AMText
 
-/// Decodes one document: walks from nodes to values and collects the type errors on the way.
-/// A wrong type, an unknown key or a repeated key is recorded and decoding goes on; an invalid value ends it.
+/// Decodes the nodes of one document into values, and collects type errors.
+/// After a wrong type, an unknown key or a repeated key, decoding continues. An invalid value stops it.
 /// Source: yaml.v2 decode.go.
 package final class Decoding {
     let document: YAMLDocument
@@ -22,7 +22,7 @@ package final class Decoding {
     /// The innermost node whose value was rejected.
     private(set) var invalidNode: Int32?
 
-    /// The maximum number of unknown keys for which the right one is searched.
+    /// The maximum number of unknown keys that get a suggested correction.
     private static let mostAdvised = 50
 
     /// Whether type errors must not quote the current value.
@@ -40,7 +40,7 @@ package final class Decoding {
 
     package func warn(_ line: LogLine) { warnings.append(line) }
 
-    /// Records a text that must not be shown.
+    /// Records a secret, so that it can be redacted.
     func noteSecret(_ text: String) {
         if !text.isEmpty && text != Secret.mask { secrets.append(Secret(text)) }
     }
@@ -57,8 +57,8 @@ package final class Decoding {
         ownKeys.append(OwnKey(name: name, typeName: type, place: SourceLocation(node)))
     }
 
-    /// Decides about a key of the current section that is `Field.partlyOwn`.
-    /// - Parameter refusal: Alertmanager's error text; nil: it takes the key as it is used here.
+    /// Records whether Alertmanager accepts this use of a `Field.partlyOwn` key of the current section.
+    /// - Parameter refusal: Alertmanager's error message, or nil if it accepts the key as it is used here.
     package func settleOwnKey(_ name: String, refusal: String?) {
         while let last = ownKeys.lastIndex(where: { $0.name == name && $0.refusal == nil }) {
             if refusal == nil { ownKeys.remove(at: last) } else { ownKeys[last].refusal = refusal }
@@ -72,8 +72,9 @@ package final class Decoding {
         document.nodes[Int(index)].kind == kind ? document.nodes[Int(index)].children : nil
     }
 
-    /// Decodes a node into a value. False: a type error was recorded.
-    /// Throws: the first error about an invalid value.
+    /// Decodes a node into a value.
+    /// - Returns: False if a type error was recorded.
+    /// - Throws: The first error about an invalid value.
     @_semantics("optimize.sil.specialize.generic.never")
     package func decode<Value>(
         _ index: Int32, into value: inout Value, as type: FieldType<Value>
@@ -103,7 +104,7 @@ package final class Decoding {
         }
     }
 
-    /// Counts one step, so that aliases cannot make a small document large.
+    /// Counts one decoding step, and rejects a small document that aliases expand into a huge one.
     private func count() throws(ConfigError) {
         decodeCount += 1
         guard aliasDepth > 0 else { return }
@@ -126,7 +127,7 @@ package final class Decoding {
         try body()
     }
 
-    /// Runs a part of the decoding. False: it recorded type errors.
+    /// Runs a part of the decoding, and returns whether it recorded no type errors.
     func isClean(_ body: () throws(ConfigError) -> Void) throws(ConfigError) -> Bool {
         let before = typeErrors.count
         try body()
@@ -136,7 +137,7 @@ package final class Decoding {
 
 // Type errors.
 extension Decoding {
-    /// One error that lists all type errors; nil: there are none.
+    /// One error that lists all type errors, or nil if there are none.
     var typeErrorList: ConfigError? { typeErrors.isEmpty ? nil : .listing(typeErrors) }
 
     private func addTypeError(_ node: YAMLNode, _ text: String, advice: String = "") {
@@ -162,7 +163,7 @@ extension Decoding {
         return false
     }
 
-    /// A value as errors show it: up to ten bytes in full, of longer ones the first seven.
+    /// Shortens a value for error messages: one of more than ten bytes is truncated to seven.
     private static func shortened(_ value: String) -> String {
         value.utf8.count > 10 ? String(decoding: value.utf8.prefix(7), as: UTF8.self) + "..." : value
     }
@@ -209,7 +210,7 @@ extension Decoding {
         }
     }
 
-    /// Merges a mapping, an alias of one, or a list of these, of which earlier ones win.
+    /// Merges a mapping, an alias of a mapping, or a list of these. In a list, earlier entries win.
     private func merge(_ value: Int32, _ body: (Int32) throws(ConfigError) -> Void) throws(ConfigError) {
         let node = node(value)
         switch node.kind {

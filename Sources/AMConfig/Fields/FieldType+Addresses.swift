@@ -3,19 +3,20 @@ package import AMText
 
 /// An absolute `http` or `https` URL of a configuration.
 package struct WebURL: Sendable, Hashable {
-    /// Empty for the `<secret>` of a configuration that was printed before.
+    /// Empty if the value is `<secret>`, as it is when a printed configuration is read again.
     @Indirect package private(set) var url: GoURL
 
     package var text: String { url.description }
 
-    /// Throws: Go's text for an invalid URL, `unsupported scheme "ftp" for URL`, `missing host for URL`.
     /// Source: config/common/url.go ParseURL.
+    /// - Throws: Go's message for an invalid URL, `unsupported scheme "ftp" for URL`, or `missing host for
+    ///   URL`.
     package init(_ text: String) throws(ConfigError) {
         try self.init(GoURL.parseConfigured(text)) { $0 }
     }
 
     /// Reads a secret URL.
-    /// Throws: the same texts, without any part of the URL.
+    /// - Throws: The same messages as `init(_:)`, without any part of the URL.
     package init(secret text: String) throws(ConfigError) {
         let url: GoURL
         do throws(URLError) {
@@ -26,7 +27,8 @@ package struct WebURL: Sendable, Hashable {
         try self.init(url) { Self.isPlainScheme($0) ? $0 : Secret.mask }
     }
 
-    /// Whether a scheme is a common one or a typo of `https`; any other may be part of a secret, `TOKEN:…`.
+    /// Whether a scheme is safe to show: a common one, or a typo of `https`. Any other may be part of a
+    /// secret, as in `TOKEN:…`.
     private static func isPlainScheme(_ scheme: String) -> Bool {
         ["", "file", "ftp", "ftps", "mailto", "smtp", "smtps", "tcp", "unix", "ws", "wss"].contains(scheme)
             || scheme.allSatisfy { "https".contains($0) }
@@ -49,7 +51,7 @@ package struct WebURL: Sendable, Hashable {
         self.url = url
     }
 
-    /// The empty URL that stands for a hidden one.
+    /// Creates the empty URL that represents `<secret>`.
     private init(hidden: Void) { url = GoURL() }
 
     /// The URL with a slash at the end of its path.
@@ -59,7 +61,7 @@ package struct WebURL: Sendable, Hashable {
         return copy
     }
 
-    /// The URL with further parts at the end of its path, exactly one slash between them.
+    /// Returns the URL with `parts` appended to its path, separated by exactly one slash.
     /// Source: Go net/url URL.JoinPath.
     package func joined(_ parts: String) -> WebURL {
         var copy = self
@@ -104,7 +106,7 @@ extension FieldType where Value == WebURL? {
         zero: nil, isEmpty: { $0 == nil }, print: { $0.map { .secret(Secret($0.text)) } ?? .null }
     ) { (text, value, decoding) throws(ConfigError) in
         value = try WebURL.parseSecret(text)
-        // Requests contain the second form.
+        // Requests contain the normalised URL, so both spellings are redacted.
         for form in [text, value?.text ?? ""] { decoding.noteSecret(form) }
     }
 }
@@ -130,7 +132,7 @@ extension FieldType where Value == String {
 }
 
 extension FieldType where Value == HostPort? {
-    /// `host:port`; an empty text gives nil.
+    /// `host:port`; an empty string gives nil.
     package static let hostPort = FieldType.text(
         zero: nil, isEmpty: { $0 == nil }, print: { .text($0?.description ?? "") }
     ) { (text, value, _) throws(ConfigError) in

@@ -69,8 +69,9 @@ extension FieldType {
         ).walked(list.lifted { $2($0 ?? [], &$1) })
     }
 
-    /// A mapping with free keys. Keys are unique; values that are merged in count as set.
-    /// It may be specialised: there are few types of elements, and generic code sorts a dictionary slowly.
+    /// A mapping with user-defined keys. Keys must be unique, including those that are merged in with `<<`.
+    /// Specialisation is allowed here: there are few element types, and generic code sorts a dictionary
+    /// slowly.
     package static func map<Element: Sendable>(
         _ type: FieldType<Element>, key: FieldType<String> = .string, named name: String? = nil
     ) -> FieldType where Value == [String: Element] {
@@ -110,7 +111,8 @@ extension FieldType where Value == [String: String] {
 }
 
 extension Decoding {
-    /// Decodes a scalar in place of a collection: `NULL` and the like give the zero value, others an error.
+    /// Decodes a scalar where a collection is expected. `NULL` and its variants give the zero value, and
+    /// anything else is a type error.
     @_semantics("optimize.sil.specialize.generic.never")
     func acceptLateNull<Value>(
         _ node: YAMLNode, _ value: inout Value, zero: Value, into name: String

@@ -1,7 +1,7 @@
 /// Types whose keys are declared only when a file uses them. Declaring all keys would take longer than
 /// reading most files.
 extension FieldType {
-    /// The same as `type`, which is an optional one.
+    /// Wraps an optional type, and creates it on first use.
     @_semantics("optimize.sil.specialize.generic.never")
     package static func deferred<Wrapped>(_ type: @autoclosure @escaping @Sendable () -> FieldType)
         -> FieldType
@@ -9,7 +9,7 @@ extension FieldType {
         deferred(type, zero: nil, printedZero: .null) { $0 == nil }
     }
 
-    /// The same as `type`, which is a list. It may be specialised: only this module uses it.
+    /// Wraps a list type, and creates it on first use. Specialisation is allowed: only this module uses it.
     static func deferred<Element>(_ type: @autoclosure @escaping @Sendable () -> FieldType) -> FieldType
     where Value == [Element] {
         deferred(type, zero: [], printedZero: .list([])) { $0.isEmpty }

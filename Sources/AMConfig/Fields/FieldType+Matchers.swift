@@ -3,13 +3,13 @@ internal import AMText
 
 /// A regular expression of `match_re`.
 struct WholeRegexp: Sendable, Hashable {
-    /// The text without anchors.
+    /// The expression as written, without anchors.
     let original: String
 
-    /// The text with anchors around it, as matchers contain it.
+    /// The expression with anchors around it, as matchers contain it.
     var anchored: String { "^(?:" + original + ")$" }
 
-    /// Throws: Go's text.
+    /// - Throws: Go's message.
     init(_ text: String) throws(ConfigError) {
         original = text
         do throws(RegexpError) {
@@ -47,7 +47,7 @@ extension FieldType where Value == [String: WholeRegexp?] {
 extension FieldType where Value == [Matcher] {
     private static let texts = FieldType<[String]>.list(.string)
 
-    /// `matchers` and similar keys: a list of texts, each with any number of matchers. Sorted.
+    /// `matchers` and similar keys: a list of strings, each with any number of matchers. Sorted.
     /// Source: config/common/matchers.go Matchers.
     package static let matchers = FieldType(
         name: "[]string", zero: [], isEmpty: \.isEmpty, print: { .list($0.map { .text($0.description) }) }
@@ -78,7 +78,7 @@ extension FieldType where Value == [String: String] {
 }
 
 enum LabelName {
-    /// A label name as a key: any text that is not empty.
+    /// A label name as a key: any string that is not empty.
     static let type = FieldType<String>.text(zero: "", isEmpty: \.isEmpty, print: { .text($0) }) {
         (text, value, _) throws(ConfigError) in
         guard !text.isEmpty else { throw ConfigError("\(Quote.quote(text)) is not a valid label name") }
@@ -104,7 +104,7 @@ struct MatcherKeys: Sendable {
 
     var isEmpty: Bool { equal.isEmpty && regexps.isEmpty && matchers.isEmpty }
 
-    /// Sorted.
+    /// Returns the matchers of all three keys, sorted.
     func combined() throws(ConfigError) -> [Matcher] {
         var all = matchers
         do throws(RegexpError) {

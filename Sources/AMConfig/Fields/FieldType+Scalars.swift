@@ -4,7 +4,7 @@ extension FieldType where Value == String {
     /// Any plain or quoted scalar, kept as it is written.
     package static let string = FieldType.string(named: "string")
 
-    /// A string whose type has its own name in error texts.
+    /// A string whose type has its own name in error messages.
     package static func string(named name: String) -> FieldType {
         .scalar(name, zero: "", isEmpty: \.isEmpty, print: { .text($0) }) { scalar, text in
             if case .binary(let decoded) = scalar { return decoded }
@@ -17,7 +17,7 @@ extension FieldType where Value == Secret {
     /// A secret: any string, shown as `<secret>`, or as null when empty.
     package static let secret = FieldType.secret(named: "config.plain")
 
-    /// A secret whose type has its own name in error texts.
+    /// A secret whose type has its own name in error messages.
     package static func secret(named name: String) -> FieldType {
         FieldType(
             name: name, zero: Secret(), isEmpty: \.isEmpty,
@@ -47,7 +47,7 @@ extension FieldType where Value == Bool {
 
 extension FieldType where Value == Int64 {
     package static let int64 = FieldType.integer(named: "int64")
-    /// An integer of 64 bits whose type is called `int` in error texts.
+    /// An integer of 64 bits whose type is called `int` in error messages.
     package static let int = FieldType.integer(named: "int")
 
     private static func integer(named name: String) -> FieldType {
@@ -133,7 +133,7 @@ extension FieldType where Value == GoDuration {
 }
 
 extension FixedWidthInteger {
-    /// Truncates a float; nil if it does not fit.
+    /// Truncates a float. Returns nil if it does not fit.
     init?(exactlyTruncating value: Double) {
         guard value.isFinite else { return nil }
         self.init(exactly: value.rounded(.towardZero))

@@ -1,21 +1,21 @@
 /// How values of one type are decoded, tested for emptiness and printed.
 ///
 /// `FieldType`, `Field` and `Section` are classes, because closures capture them: as structs they would be
-/// copied whole. Most of their generic functions forbid specialising, since copies for each type of value make the
-/// module compile much more slowly.
+/// copied whole. Most of their generic functions forbid specialising, since copies for each type of value
+/// make the module compile much more slowly.
 package final class FieldType<Value: Sendable>: Sendable {
-    /// Decodes a node that is neither an alias nor null into a value. False: a type error was recorded.
+    /// Decodes a node that is neither an alias nor null. Returns false if a type error was recorded.
     package typealias Decode = @Sendable (Int32, inout Value, Decoding) throws(ConfigError) -> Bool
 
-    /// The name of the type in error texts.
+    /// The name of the type in error messages.
     package var name: String { makeName() }
     private let makeName: @Sendable () -> String
-    /// The value that a null gives.
+    /// The value that a YAML null decodes to.
     package let zero: Value
     let decode: Decode
     let isEmpty: @Sendable (Value) -> Bool
     let print: @Sendable (Value) -> YAMLOutput
-    /// Collects the templates of a value; nil: the type has none.
+    /// Collects the templates of a value, or nil if the type has none.
     let templates: TemplateWalk?
 
     package typealias TemplateWalk = @Sendable (Value, inout ConfiguredTemplates) -> Void
@@ -35,7 +35,7 @@ package final class FieldType<Value: Sendable>: Sendable {
         self.decode = decode
     }
 
-    /// The same type with a walk over the templates of its values.
+    /// Returns the same type, with `walk` as the function that collects its templates.
     @_semantics("optimize.sil.specialize.generic.never")
     package func walked(_ walk: TemplateWalk?) -> FieldType {
         FieldType(
@@ -60,7 +60,7 @@ package final class FieldType<Value: Sendable>: Sendable {
         }
     }
 
-    /// The template walk of a type that contains values of this one.
+    /// Adapts the template collector of this type to a type that contains it, such as a list.
     @_semantics("optimize.sil.specialize.generic.never")
     func lifted<Outer>(
         _ lift: @escaping @Sendable (Outer, inout ConfiguredTemplates, TemplateWalk) -> Void
@@ -70,7 +70,7 @@ package final class FieldType<Value: Sendable>: Sendable {
     }
 
     /// A scalar type. `convert` returns nil for a scalar of the wrong type.
-    /// It may be specialised: there are few such types, and each key of a file is decoded by one.
+    /// Specialisation is allowed here: there are few scalar types, and every key of a file is decoded by one.
     static func scalar(
         _ name: String, zero: Value, isEmpty: @escaping @Sendable (Value) -> Bool,
         print: @escaping @Sendable (Value) -> YAMLOutput,

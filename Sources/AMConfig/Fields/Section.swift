@@ -1,28 +1,29 @@
-/// A mapping with known keys: its fields, and a check of them together.
+/// A mapping with known keys: its fields, and a check that runs on all of them together.
 ///
 /// Fields are printed in the order of their declaration and decoded in the order of the file.
 package final class Section<Value: Sendable>: Sendable {
     /// Checks the value once all fields are decoded without a type error.
     package typealias Check = @Sendable (inout Value, Decoding) throws(ConfigError) -> Void
 
-    /// The name of the section's type in error texts.
+    /// The name of the section's type in error messages.
     package let typeName: String
-    /// The value that a null gives.
+    /// The value that a YAML null decodes to.
     package let zero: Value
     /// In the order of printing.
     package let fields: [Field<Value>]
     private let index: [String: Int]
     private let keys: [String]
-    /// Whether the section also has the key with `_file`. One for each of `fields`.
+    /// For each field, whether the section also has the same key with the suffix `_file`.
     private let hasFileTwin: [Bool]
     private let defaults: Value?
     private let check: Check?
-    /// Whether the section decodes itself as a whole, with its own defaults and check.
+    /// Whether the section has its own defaults and check. False for a `bare` section.
     private let isWhole: Bool
     /// Collects the templates of a value, or nil if no field has any.
     private let templateWalk: FieldType<Value>.TemplateWalk?
 
-    /// A section that starts from `defaults` (nil: from the existing value) and ends with `check`.
+    /// Creates a section. Decoding starts from `defaults`, or from the existing value if that is nil, and
+    /// ends with `check`.
     @_semantics("optimize.sil.specialize.generic.never")
     package convenience init(
         _ typeName: String, zero: Value, defaults: Value? = nil, fields: [Field<Value>], check: Check? = nil
@@ -36,8 +37,8 @@ package final class Section<Value: Sendable>: Sendable {
         Section(typeName, zero, nil, fields, nil, isWhole: false)
     }
 
-    /// - Parameter base: If it extends a section: how many fields that has, and what collects their templates
-    ///   from one copy.
+    /// - Parameter base: For a section that extends another: the number of inherited fields, and a function
+    ///   that collects their templates while copying the inner value only once.
     private init(
         _ typeName: String, _ zero: Value, _ defaults: Value?, _ fields: [Field<Value>], _ check: Check?,
         isWhole: Bool, base: (count: Int, templates: FieldType<Value>.TemplateWalk?) = (0, nil)
@@ -65,10 +66,10 @@ package final class Section<Value: Sendable>: Sendable {
         hasFileTwin = keys.map { index[$0 + "_file"] != nil }
     }
 
-    /// The same section as a part of a larger value, with more keys after its own.
+    /// Embeds the section in a larger value, and appends more keys.
     /// - Parameters:
-    ///   - zero: The larger value that a null gives.
-    ///   - path: Where the larger value holds the value of this section.
+    ///   - zero: The larger value that a YAML null decodes to.
+    ///   - path: Where the larger value stores the value of this section.
     @_semantics("optimize.sil.specialize.generic.never")
     func extended<Outer>(
         _ zero: Outer, _ path: any WritableKeyPath<Outer, Value> & Sendable, by more: [Field<Outer>]
@@ -176,7 +177,7 @@ package final class Section<Value: Sendable>: Sendable {
 
 extension Section {
     /// Reads a file that consists of this section alone. It starts from the value `start`.
-    /// Throws: Alertmanager's error text.
+    /// - Throws: Alertmanager's error message.
     @_semantics("optimize.sil.specialize.generic.never")
     package func read(
         _ bytes: [UInt8], onto start: Value? = nil, environment: DecodingEnvironment
@@ -208,7 +209,7 @@ package final class Field<Owner: Sendable>: Sendable {
     let decode: @Sendable (Int32, inout Owner, Decoding) throws(ConfigError) -> Void
     let isEmpty: @Sendable (Owner) -> Bool
     let print: @Sendable (Owner) -> YAMLOutput
-    /// Collects the templates of the field, below its key; nil: it has none.
+    /// Collects the templates of the field, below its key, or nil if it has none.
     let templates: FieldType<Owner>.TemplateWalk?
 
     /// A field that is stored in a property.
@@ -225,7 +226,7 @@ package final class Field<Owner: Sendable>: Sendable {
         }
     }
 
-    /// A field whose value `read` finds where `decode` has put it.
+    /// A field with custom accessors: `decode` stores the value, and `read` returns it.
     @_semantics("optimize.sil.specialize.generic.never")
     init<Value>(
         _ key: String, _ type: FieldType<Value>, print printing: Printing,
@@ -253,12 +254,12 @@ package final class Field<Owner: Sendable>: Sendable {
         self.templates = templates
     }
 
-    /// The same field, as one that Alertmanager does not know: `check-config --compat` reports it.
+    /// Marks the field as one that Alertmanager does not know. `check-config --compat` reports it.
     @_semantics("optimize.sil.specialize.generic.never")
     package func own() -> Field { Field(self, isOwn: true, templates: templates) }
 
-    /// The same field, as one that Alertmanager refuses in some uses. The section's check says whether this is
-    /// one, with `Decoding.settleOwnKey`.
+    /// Marks the field as one that Alertmanager rejects only in some uses. The section's check decides each
+    /// case by calling `Decoding.settleOwnKey`.
     @_semantics("optimize.sil.specialize.generic.never")
     package func partlyOwn() -> Field { own() }
 

@@ -175,7 +175,7 @@ extension FieldType where Value == String {
 }
 
 extension ProxySettings {
-    /// The keys of a proxy, which stand among those of another section.
+    /// The proxy keys. They have no section of their own, and appear among the keys of another section.
     private static let fields: [Field<ProxySettings>] = [
         Field("proxy_url", \.url, .proxyURL),
         Field("no_proxy", \.noProxy, .string),
@@ -270,7 +270,7 @@ extension OAuth2Settings {
     package static func isSecret(_ parameter: String) -> Bool {
         let name = parameter.lowercased()
         return ["password", "secret", "token", "assertion", "key"].contains { name.contains($0) }
-            // `token_type` and the like say what a token is.
+            // `token_type` and similar parameters describe a token, and are not secret.
             && !name.hasSuffix("_type") && !name.hasSuffix("_url")
     }
 

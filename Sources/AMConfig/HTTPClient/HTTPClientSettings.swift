@@ -27,7 +27,7 @@ package struct HTTPClientSettings: Sendable, Hashable {
     /// The defaults of the section.
     package static let standard = HTTPClientSettings(followRedirects: true, enableHTTP2: true)
 
-    /// The value that a null gives: no field is set.
+    /// The value that a YAML null decodes to: no field is set.
     static let zero = HTTPClientSettings(followRedirects: false, enableHTTP2: false)
 
     private init(followRedirects: Bool, enableHTTP2: Bool) {
@@ -42,7 +42,7 @@ package struct HTTPClientSettings: Sendable, Hashable {
         own ?? global
     }
 
-    /// Joins the relative paths with the folder of the configuration file.
+    /// Resolves relative paths against the directory of the configuration file.
     package mutating func resolvePaths(in folder: String) {
         tls.resolvePaths(in: folder)
         if var basic = basicAuth {
@@ -69,13 +69,13 @@ package struct BasicAuthSettings: Sendable, Hashable {
     package var username = ""
     /// A file that contains the user name.
     package var usernameFile = ""
-    /// A reference for a secret manager. A value is refused: there is no manager.
+    /// A reference for a secret manager. Not supported: any value is rejected.
     package var usernameReference = ""
     /// The password.
     package var password = Secret()
     /// A file that contains the password.
     package var passwordFile = ""
-    /// A reference for a secret manager. A value is refused: there is no manager.
+    /// A reference for a secret manager. Not supported: any value is rejected.
     package var passwordReference = ""
 
     package init() {}
@@ -89,7 +89,7 @@ package struct AuthorizationSettings: Sendable, Hashable {
     package var credentials = Secret()
     /// A file that contains the credentials.
     package var credentialsFile = ""
-    /// A reference for a secret manager. A value is refused: there is no manager.
+    /// A reference for a secret manager. Not supported: any value is rejected.
     package var credentialsReference = ""
 
     package init() {}
@@ -109,11 +109,11 @@ package struct TLSClientSettings: Sendable, Hashable {
     package var certificateFile = ""
     /// A file that contains the private key.
     package var keyFile = ""
-    /// A reference for a secret manager. A value is refused: there is no manager.
+    /// A reference for a secret manager. Not supported: any value is rejected.
     package var caReference = ""
-    /// A reference for a secret manager. A value is refused: there is no manager.
+    /// A reference for a secret manager. Not supported: any value is rejected.
     package var certificateReference = ""
-    /// A reference for a secret manager. A value is refused: there is no manager.
+    /// A reference for a secret manager. Not supported: any value is rejected.
     package var keyReference = ""
     /// The name that the server's certificate must have. Default: the host of the URL.
     package var serverName = ""
@@ -126,7 +126,7 @@ package struct TLSClientSettings: Sendable, Hashable {
 
     package init() {}
 
-    /// Joins the relative paths with the folder of the configuration file.
+    /// Resolves relative paths against the directory of the configuration file.
     package mutating func resolvePaths(in folder: String) {
         caFile = FilePath.join(folder, caFile)
         certificateFile = FilePath.join(folder, certificateFile)
@@ -168,7 +168,7 @@ package struct OAuth2Settings: Sendable, Hashable {
     package var clientSecret = Secret()
     /// A file that contains the client secret.
     package var clientSecretFile = ""
-    /// A reference for a secret manager. A value is refused: there is no manager.
+    /// A reference for a secret manager. Not supported: any value is rejected.
     package var clientSecretReference = ""
     /// The key ID in the header of the signed assertion.
     package var clientCertificateKeyID = ""
@@ -176,7 +176,7 @@ package struct OAuth2Settings: Sendable, Hashable {
     package var clientCertificateKey = Secret()
     /// A file that contains the private key.
     package var clientCertificateKeyFile = ""
-    /// A reference for a secret manager. A value is refused: there is no manager.
+    /// A reference for a secret manager. Not supported: any value is rejected.
     package var clientCertificateKeyReference = ""
     /// `client_credentials` or `urn:ietf:params:oauth:grant-type:jwt-bearer`. Default: `client_credentials`.
     package var grantType = ""
@@ -201,7 +201,7 @@ package struct OAuth2Settings: Sendable, Hashable {
     /// The grant with a signed token in place of a client secret (RFC 7523).
     package static let jwtBearer = "urn:ietf:params:oauth:grant-type:jwt-bearer"
 
-    /// Joins the relative paths with the folder of the configuration file.
+    /// Resolves relative paths against the directory of the configuration file.
     package mutating func resolvePaths(in folder: String) {
         clientSecretFile = FilePath.join(folder, clientSecretFile)
         tls.resolvePaths(in: folder)

@@ -32,7 +32,7 @@ package enum HeaderName {
     ]
 }
 
-/// White space as Go's `strings.TrimSpace` defines it.
+/// Whitespace as Go's `strings.TrimSpace` defines it.
 package enum WhiteSpace {
     package static func trimmed(_ text: String) -> String {
         let scalars = text.unicodeScalars

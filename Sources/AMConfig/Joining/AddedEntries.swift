@@ -1,8 +1,8 @@
 internal import AMModel
 internal import AMText
 
-/// The entries of a joined document that come from `--config.dir`. Their paths are relative to that folder,
-/// and those that they inherit from `global` to the folder of the main file.
+/// The entries of a joined document that come from `--config.dir`. Their paths are relative to that
+/// directory. Paths that they inherit from `global` are relative to the directory of the main file.
 struct AddedEntries: Sendable {
     private(set) var folder = ""
     private(set) var mainFolder = ""
@@ -24,9 +24,9 @@ struct AddedEntries: Sendable {
         (receivers, templates) = (positions("receivers"), positions("templates"))
     }
 
-    /// The document with the paths in added files joined with their folder; nil: there are none to join.
-    /// - Parameter printed: The decoded document. It tells the keys of sections from those that users choose,
-    ///   such as a label `log_file`.
+    /// Resolves the relative paths in added files against their directory. Returns nil if no path changes.
+    /// - Parameter printed: The decoded document. It distinguishes the keys of sections from user-defined
+    ///   keys, such as a label `log_file`.
     func resolvingPaths(in document: YAMLDocument, printed: YAMLOutput) -> YAMLDocument? {
         let places = SourceLocations(document)
         var found: Set<Int32> = []
@@ -48,7 +48,8 @@ struct AddedEntries: Sendable {
         return resolved
     }
 
-    /// The added receivers that nothing names. If one was meant for a placeholder, that notifies nobody.
+    /// The added receivers that nothing refers to. Such a receiver may have been meant to replace a
+    /// placeholder, which then notifies nobody.
     func unused(_ all: [ReceiverSettings], used: Set<String>, _ places: SourceLocations) -> [UnusedReceiver] {
         receivers.sorted().filter { !used.contains(all[$0].name) }.compactMap { index in
             places.place(of: ConfigPath().key("receivers").index(index)).map {

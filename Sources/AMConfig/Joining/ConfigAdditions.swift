@@ -1,12 +1,12 @@
 package import AMText
 
-/// What is added to the main file of a configuration: the files of a folder, and the values of variables.
+/// What is added to the main file of a configuration: the files of a directory, and the values of variables.
 package struct ConfigAdditions: Sendable {
-    /// `--config.dir`; empty: there is none.
+    /// The value of `--config.dir`, or empty if the flag is not set.
     package var folder = ""
     /// `--config.expand-env`.
     package var expandsVariables = false
-    /// The value of an environment variable; nil: it is not set.
+    /// Returns the value of an environment variable, or nil if it is not set.
     package var variable: @Sendable (_ name: String) -> String?
 
     package init(variable: @escaping @Sendable (_ name: String) -> String? = { _ in nil }) {

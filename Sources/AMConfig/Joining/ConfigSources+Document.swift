@@ -2,7 +2,8 @@ internal import AMText
 
 extension ConfigSources {
     /// All files as one document, with their variables replaced.
-    /// - Parameter problems: Gets what is wrong with the folder, but does not refuse the configuration.
+    /// - Parameter problems: Collects the problems of `--config.dir` that do not make the configuration
+    ///   invalid.
     func document(
         _ variables: inout VariableExpansion, problems: inout [ReviewFinding]
     ) throws(ConfigError) -> YAMLDocument {
@@ -15,7 +16,8 @@ extension ConfigSources {
         guard !additions.folder.isEmpty else { return document }
         var join = DocumentJoin(document)
         for file in added {
-            // Alertmanager ignores further documents in the main file. Here they would be lost routes.
+            // Alertmanager ignores further documents in the main file. In an added file, that would lose
+            // routes.
             if let line = SourceNode.secondDocument(in: FileText.guessedLines(file.bytes).text) {
                 var error = ConfigError("a second document; a file has one")
                 error.place = SourceLocation(file: file.path, line: line, column: 1)

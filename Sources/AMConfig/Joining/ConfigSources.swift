@@ -3,7 +3,7 @@ package import AMText
 /// The files of one configuration, read but not parsed.
 package struct ConfigSources: Sendable {
     struct File: Sendable {
-        /// Nil: the file is the whole configuration, and errors are Alertmanager's, which name no file.
+        /// Nil if this file is the whole configuration. Errors then match Alertmanager's, which name no file.
         let path: String?
         let bytes: [UInt8]
         /// Whether it is a file of `--config.dir`.
@@ -11,23 +11,23 @@ package struct ConfigSources: Sendable {
     }
 
     let main: File
-    /// The folder of the main file.
+    /// The directory of the main file.
     let folder: String
     /// The files of `--config.dir`. In the order of their names.
     private(set) var added: [File] = []
-    /// The paths of the other files and folders there, except hidden ones. In the order of their names.
+    /// The paths of the other files and directories there, except hidden ones. In the order of their names.
     private(set) var skipped: [String] = []
     let additions: ConfigAdditions
 
-    /// A configuration of one file that lies in `folder`.
+    /// A configuration of one file located in `folder`.
     init(_ bytes: [UInt8], folder: String) {
         main = File(path: nil, bytes: bytes)
         self.folder = folder
         additions = ConfigAdditions()
     }
 
-    /// Reads the files that are added to a main file, which itself need not exist.
-    /// There may be `ConfigLimits.addedFiles` of them, with `ConfigLimits.documentBytes` together.
+    /// Reads the files that are added to a main file. The main file need not exist on disk.
+    /// The limits are `ConfigLimits.addedFiles` files, and `ConfigLimits.documentBytes` in total.
     package init(
         _ bytes: [UInt8], path: String, adding additions: ConfigAdditions, files: FileAccess
     ) throws(ConfigError) {
@@ -56,8 +56,8 @@ package struct ConfigSources: Sendable {
 
     var all: [File] { [main] + added }
 
-    /// All files as they are written, each added one after its name. The folder's own path is left out, as it
-    /// may differ between the members of a cluster.
+    /// The raw bytes of all files, with each added file preceded by its name. The directory's path is left
+    /// out, because it may differ between the nodes of a cluster.
     var content: [UInt8] {
         added.reduce(into: main.bytes) { content, file in
             content += [0] + Self.name(of: file.path ?? "").utf8 + [0]
@@ -69,8 +69,8 @@ package struct ConfigSources: Sendable {
 
     static func isYAML(_ path: String) -> Bool { path.hasSuffix(".yml") || path.hasSuffix(".yaml") }
 
-    /// The entries of a folder. Names with a dot at the start belong to editors, and to Kubernetes, which
-    /// keeps the versions of a mounted Secret there.
+    /// Lists a directory, without hidden entries. These belong to editors, or to Kubernetes, which keeps the
+    /// versions of a mounted Secret in them.
     private static func paths(in folder: String, _ files: FileAccess) throws(ConfigError) -> [String] {
         let literal = FilePath.clean(folder).map { "*?[\\".contains($0) ? "\\\($0)" : "\($0)" }.joined()
         let paths: [String]
@@ -83,7 +83,8 @@ package struct ConfigSources: Sendable {
         return paths.map(FilePath.clean).filter { !name(of: $0).hasPrefix(".") }
     }
 
-    /// A pattern also matches nothing in a folder that is missing or closed, whose routes would then be lost.
+    /// Throws unless the path is a readable directory. A glob also returns nothing for a missing or
+    /// unreadable directory, whose routes would then be lost silently.
     private static func requireFolder(_ path: String, _ files: FileAccess) throws(ConfigError) {
         do throws(FileAccess.Failure) {
             _ = try files.read(path)
@@ -96,7 +97,7 @@ package struct ConfigSources: Sendable {
 }
 
 extension ConfigSources.File {
-    /// The document, whose nodes know their file.
+    /// Parses the file, and records its path in each node.
     func parsed() throws(ConfigError) -> YAMLDocument {
         var document: YAMLDocument
         do throws(ConfigError) {

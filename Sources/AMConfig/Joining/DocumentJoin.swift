@@ -7,7 +7,7 @@ struct DocumentJoin {
     enum Rule {
         /// Its entries follow those of the main file.
         case appended
-        /// The same, for entries that have a unique `name`; with the word that errors have for one.
+        /// Like `appended`, for entries with a unique `name`. The string is what errors call such an entry.
         case named(String)
         /// Its entries become children of the root route, before those of the main file.
         case routes
@@ -45,7 +45,7 @@ struct DocumentJoin {
         nodes = main.nodes
     }
 
-    /// Takes the next file.
+    /// Adds the next file.
     /// All files together may have `ConfigLimits.nodes` nodes.
     mutating func add(_ document: YAMLDocument) throws(ConfigError) {
         guard let root = document.nodes.first, !root.isNull else { return }
@@ -89,7 +89,8 @@ struct DocumentJoin {
         members[key.value, default: []].append(member)
     }
 
-    /// The whole configuration. What has the wrong shape in the main file stays, for the decoder to refuse.
+    /// Returns the whole configuration. Malformed values of the main file are kept, so the decoder rejects
+    /// them.
     mutating func joined() throws(ConfigError) -> YAMLDocument {
         guard let root = main.document.root, self[root].kind == .mapping else { return main.document }
         for (name, rule) in keys {
@@ -115,7 +116,7 @@ struct DocumentJoin {
         guard let route = main.node(at: path), self[route].kind == .mapping,
             let own = mainEntries(path.key("routes"))
         else { return }
-        // A copy, since the route may be the target of an alias, and lie within its own new list.
+        // Copy the route: an alias in one of its new children may refer to it, which would create a cycle.
         let copy = append(self[route])
         set(key, to: list(routes + own, at: key), in: copy)
         var name = self[key]
@@ -123,8 +124,9 @@ struct DocumentJoin {
         set(append(name), to: copy, in: root)
     }
 
-    /// The entries of all files. An added entry takes the place of the placeholder with its name, and
-    /// also that of an object's entry: whoever may change an object must not keep the server from starting.
+    /// Merges the entries of all files by name. An added entry replaces a placeholder with the same name. It
+    /// also replaces an entry of an `AlertmanagerConfig` object, because the owner of an object must not be
+    /// able to keep the server from starting.
     private mutating func unique(
         _ own: [Int32], _ added: [Int32], _ word: String, hasPlaceholders: Bool
     ) throws(ConfigError) -> [Int32] {
@@ -176,7 +178,7 @@ struct DocumentJoin {
         self[index].kind == .alias ? self[index].children[0] : index
     }
 
-    /// The entries of a list or of a null; nil: it is something else.
+    /// The entries of a list. Empty for a null, and nil for any other node.
     private func entries(of index: Int32) -> [Int32]? {
         let node = self[resolved(index)]
         if node.kind == .scalar { return (try? YAMLScalar(node)) == .null ? [] : nil }
@@ -188,7 +190,7 @@ struct DocumentJoin {
         return entries(of: index)
     }
 
-    /// A new list, at the place of another node.
+    /// Creates a list with the source location of another node.
     private mutating func list(_ entries: [Int32], at other: Int32) -> Int32 {
         let place = self[other]
         return append(
@@ -202,7 +204,7 @@ struct DocumentJoin {
         return Int32(nodes.count - 1)
     }
 
-    /// Sets a key of a mapping. It comes last, where it wins over what is merged in with `<<`.
+    /// Sets a key of a mapping. The key goes last, so that it overrides keys that are merged in with `<<`.
     private mutating func set(_ key: Int32, to value: Int32, in mapping: Int32) {
         var children = self[mapping].children
         var key = key

@@ -1,8 +1,10 @@
 internal import AMText
 
-/// The names in files of `--config.dir` that belong to `AlertmanagerConfig` objects. prometheus-operator leaves
-/// an object out of the main file when it is deleted or invalid. That must not keep the server from starting,
-/// so what names it is taken out of the joined document, in the way that still pages somebody.
+/// Handles references from files of `--config.dir` to names in `AlertmanagerConfig` objects.
+///
+/// prometheus-operator omits a deleted or invalid object from the main file. That must not keep the server
+/// from starting, so references to the object are removed from the joined document, in a way that still pages
+/// somebody.
 struct ObjectReferences {
     private(set) var document: YAMLDocument
     /// One for each missing name, at its first use.
@@ -18,7 +20,7 @@ struct ObjectReferences {
     private let main: String?
     private var defined: [Kind: Set<String>] = [:]
     private var reported: Set<String> = []
-    /// Aliases may lead to a route many times, and in a circle.
+    /// Aliases may lead to the same route many times, and may form a cycle.
     private var visitedRoutes: Set<Int32> = []
 
     /// - Parameter main: The path of the main file.
@@ -46,8 +48,8 @@ struct ObjectReferences {
         keep("routes", in: root) { !$0.isAdded($1) || $0.keeps(route: $1, below: receiver) }
     }
 
-    /// A route without its receiver is removed, so that its alerts go on to the next route. If it has routes or
-    /// steps of its own, it stays, with the receiver of its parent.
+    /// Returns whether to keep a route. If its receiver is missing, the route is removed, so its alerts go to
+    /// the next route. If it has child routes or escalation steps, it is kept and uses the parent's receiver.
     /// - Parameter isReplacing: Whether the parent's receiver stands in for a missing one.
     private mutating func keeps(
         route: Int32, below parent: String, isReplacing: Bool = false, depth: Int = 0
@@ -73,7 +75,9 @@ struct ObjectReferences {
         return true
     }
 
-    /// - Parameter own: A receiver that the route notifies at once now, and that therefore is no step.
+    /// Removes the escalation steps whose receiver is missing.
+    /// - Parameter own: The receiver that replaces the route's missing one. It is notified immediately, so a
+    ///   step to it is removed too.
     private mutating func keepSteps(of owner: Int32, except own: String? = nil) {
         keep("escalate", in: owner) { references, step in
             guard let name = references.joined.value(of: "receiver", in: step) else { return true }
@@ -94,7 +98,8 @@ struct ObjectReferences {
         clear("active_time_intervals", in: last)
     }
 
-    /// The next participant stands in for a missing one, so that all others keep their times.
+    /// Returns whether to keep a rotation. A missing participant is replaced by the next one, so the shifts
+    /// of the others do not move.
     private mutating func keeps(rotation: Int32) -> Bool {
         var participants = entries("receivers", in: rotation)
         let isGone = participants.map { isMissing(.receiver, $0) }
@@ -109,7 +114,7 @@ struct ObjectReferences {
         return !intervals.isEmpty || entries("active_time_intervals", in: rotation).isEmpty
     }
 
-    /// Whether a node names something of an object that is not there. If so, that is reported.
+    /// Whether a node refers to a name of an object that is not defined. Each such name is reported once.
     private mutating func isMissing(_ kind: Kind, _ index: Int32) -> Bool {
         let name = node(index)
         guard Self.isOfObject(name.value), defined[kind]?.contains(name.value) == false else { return false }
@@ -139,7 +144,7 @@ struct ObjectReferences {
         joined.value(of: key, in: mapping).map { node($0).value } ?? ""
     }
 
-    /// Empty: the value is missing, or is no list.
+    /// The entries of a list, or empty if the value is missing or is not a list.
     private func entries(_ key: String, in mapping: Int32) -> [Int32] {
         guard let list = joined.value(of: key, in: mapping).map(node), list.kind == .sequence else {
             return []
@@ -147,7 +152,7 @@ struct ObjectReferences {
         return list.children
     }
 
-    /// Filters a list. Returns: the entries that stay.
+    /// Filters a list, and returns the remaining entries.
     @discardableResult
     private mutating func keep(_ key: String, in mapping: Int32, if isKept: (inout Self, Int32) -> Bool)
         -> [Int32]

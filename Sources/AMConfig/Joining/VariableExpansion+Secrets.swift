@@ -1,13 +1,13 @@
 internal import AMText
 
-// Keeps the values of variables out of what is shown.
+// Keeps the values of variables out of errors and of the printed configuration.
 extension VariableExpansion {
     private static let secretWords: Set<String> = [
         "APIKEY", "CREDENTIALS", "KEY", "PASS", "PASSWORD", "SECRET", "TOKEN",
     ]
 
-    /// The values of the variables whose names end with a word for a secret. They are hidden also where the
-    /// key is not a secret one. Sorted.
+    /// The sorted values of the variables whose names end with a word such as `TOKEN`. They are redacted even
+    /// in settings that are not secrets.
     var secrets: [Secret] {
         let named = uses.filter { use in
             Self.secretWords.contains(use.name.split(separator: "_").last?.uppercased() ?? "")
@@ -16,8 +16,8 @@ extension VariableExpansion {
             .map { Secret($0) }
     }
 
-    /// The error with the names of the variables that it is about, and without their values: one that
-    /// stands at the wrong key may be a secret.
+    /// Redacts the values of variables in an error, and appends their names. A variable that is used in the
+    /// wrong setting may be a secret.
     func hidden(in error: ConfigError) -> ConfigError {
         guard !uses.isEmpty else { return error }
         guard error.parts.isEmpty else {
@@ -30,7 +30,7 @@ extension VariableExpansion {
             listing.place = error.place
             return listing
         }
-        // A check across keys may quote a value of another line. A plain word counts only between quotes.
+        // A check across keys may quote a value from another line. A plain word matches only inside quotes.
         let quoted = Set(uses.map(\.value)).filter { value in
             error.text.contains(Quote.quote(value))
                 || Secret(value).canBeHidden && Self.forms(of: value).contains(where: error.text.contains)
@@ -41,7 +41,7 @@ extension VariableExpansion {
         return error.with(text: Self.hidden(error.text, near: near))
     }
 
-    /// A value as it is, and as it is between the quotes of an error.
+    /// Returns a value both raw and escaped, as it appears between quotes in an error.
     private static func forms(of value: String) -> [String] {
         [value, String(Quote.quote(value).dropFirst().dropLast())]
     }
@@ -68,7 +68,7 @@ extension SourceLocation {
 }
 
 extension YAMLOutput {
-    /// The same without secrets in its texts. Keys stay.
+    /// Returns the output with secrets redacted in all string values. Keys are not changed.
     func hiding(_ redactor: SecretRedactor) -> YAMLOutput {
         switch self {
         case .null, .literal, .secret: self

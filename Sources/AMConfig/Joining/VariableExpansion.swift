@@ -1,8 +1,8 @@
 internal import AMModel
 internal import AMText
 
-/// Replaces `${NAME}` and `${NAME:-default}` in the values of parsed documents, and remembers what it put
-/// where, so that errors can leave it out.
+/// Replaces `${NAME}` and `${NAME:-default}` in the values of parsed documents. It records each substitution,
+/// so that errors can redact the value.
 struct VariableExpansion {
     /// A value from the environment.
     struct Use {
@@ -14,7 +14,7 @@ struct VariableExpansion {
     private let variable: @Sendable (String) -> String?
     /// In the order of the files.
     private(set) var uses: [Use] = []
-    /// Unit: bytes.
+    /// The total size of the substituted values, in bytes.
     private var inserted = 0
     private var problems: [ConfigError.Part] = []
 
@@ -23,8 +23,9 @@ struct VariableExpansion {
 
     init(_ variable: @escaping @Sendable (String) -> String?) { self.variable = variable }
 
-    /// Throws: the variables that are not set or not well-formed.
-    /// A value may have `ConfigLimits.scalarBytes`, and all variables `ConfigLimits.documentBytes`.
+    /// Expands the variables in a document. An expanded value is limited to `ConfigLimits.scalarBytes`, and
+    /// all variables together to `ConfigLimits.documentBytes`.
+    /// - Throws: An error that lists the unset or malformed variables.
     mutating func expand(_ document: inout YAMLDocument) throws(ConfigError) {
         var keys: Set<Int32> = []
         for node in document.nodes where node.kind == .mapping {
@@ -68,8 +69,8 @@ struct VariableExpansion {
         return String(decoding: text, as: UTF8.self)
     }
 
-    /// As in a shell, the default also stands for an empty value. A variable from a Secret of Kubernetes
-    /// often ends with the line feed of `echo`.
+    /// As in a shell, the default also replaces an empty value. Trailing newlines are removed, because a
+    /// value from a Kubernetes Secret often ends with the newline of `echo`.
     private mutating func value(
         of name: String, _ fallback: String?, in node: YAMLNode
     ) throws(ConfigError) -> String {
@@ -91,7 +92,7 @@ struct VariableExpansion {
         problems.append(ConfigError.Part(place: SourceLocation(node), text: text, advice: ""))
     }
 
-    /// Takes a reference from the start of a text; nil: it is not well-formed.
+    /// Consumes a variable reference from the start of `text`. Returns nil if it is malformed.
     private static func reference(_ text: inout ArraySlice<UInt8>) -> (name: String, fallback: String?)? {
         guard let end = text.firstIndex(of: UInt8(ascii: "}")) else { return nil }
         let inner = text[..<end].dropFirst(2)
@@ -119,7 +120,7 @@ extension YAMLNode {
 }
 
 extension YAMLScalar {
-    /// The type of a text that held a variable: a number, a boolean or a string.
+    /// The type of a scalar that contained a variable: a number, a boolean or a string.
     init(expanded text: String) {
         let plain = YAMLScalar(plain: text, triesTimestamp: false)
         self = plain == .null ? .string : plain

@@ -8,12 +8,12 @@ package struct Configuration<Integration: Sendable>: Sendable {
     package let settings: Settings
     /// In file order.
     package let receivers: [ConfiguredReceiver<Integration>]
-    /// The receivers that a route names, or that are told of handovers. Without duplicates, in file order.
+    /// The receivers that a route names or that get handover notices. Without duplicates, in file order.
     package let usedReceivers: [String]
-    /// The globs of `templates`, joined with the folder of the file.
+    /// The globs of `templates`, resolved against the directory of the file.
     package let templates: [String]
-    /// The configuration printed again, with its defaults and with its secrets hidden. That takes a third of
-    /// the time of a load, so it waits until somebody asks.
+    /// The configuration printed as YAML, with defaults filled in and secrets redacted. It is computed on
+    /// first use, because printing takes a third of the load time.
     package let printed: LazyValue<String>
     /// The bytes of the files; the configuration's hash is computed from them.
     package let source: [UInt8]
@@ -21,7 +21,7 @@ package struct Configuration<Integration: Sendable>: Sendable {
     package let warnings: [LogLine]
     /// Sentences for the status of the server.
     package let statusWarnings: [String]
-    /// nil: tracing is off.
+    /// The tracing settings, or nil if tracing is off.
     @Indirect package private(set) var tracing: TracingSettings?
     /// The secrets in the file, for code that must hide them in its output.
     package let secrets: [Secret]
@@ -31,7 +31,7 @@ package struct Configuration<Integration: Sendable>: Sendable {
     package var original: String { printed.value }
     package var eventRecorder: EventRecorderSettings { written.document.eventRecorder }
 
-    /// The log line that names the files of `--config.dir`; nil: there is no such folder.
+    /// The log line that names the files of `--config.dir`, or nil if there is no such directory.
     package var folderLine: LogLine? {
         let sources = written.sources
         guard !sources.additions.folder.isEmpty else { return nil }
@@ -68,8 +68,8 @@ package struct ConfiguredReceiver<Integration: Sendable>: Sendable {
     package let integrations: [Entry]
 
     /// Creates the integrations; done at each load for the receivers that a route uses.
-    /// Throws: the errors of all integrations that cannot be created, joined by semicolons.
     /// Source: config/receiver BuildReceiverIntegrations.
+    /// - Throws: The errors of all integrations that cannot be created, joined by semicolons.
     package func build(_ resources: IntegrationResources) throws(ConfigError) -> [Ready] {
         var ready: [Ready] = []
         var errors: [String] = []
@@ -86,9 +86,9 @@ package struct ConfiguredReceiver<Integration: Sendable>: Sendable {
 }
 
 extension Configuration {
-    /// Log lines about routes whose repetition cannot work as written.
-    /// - Parameter retention: How long notifications are remembered.
+    /// Returns warnings about routes whose `repeat_interval` cannot work as configured.
     /// Source: app/reloader.go.
+    /// - Parameter retention: How long notifications are remembered.
     package func routeWarnings(retention: GoDuration) -> [LogLine] {
         var lines: [LogLine] = []
         Self.walk(settings.route, parentKey: nil) { route, key in
@@ -125,7 +125,7 @@ extension Configuration {
         return lines
     }
 
-    /// Visits each route with a function that builds its key, which few visits need.
+    /// Visits each route. Its key is passed as a closure, because few visits need it.
     private static func walk(
         _ route: Route, parentKey: LazyValue<String>?, _ visit: (Route, () -> String) -> Void
     ) {

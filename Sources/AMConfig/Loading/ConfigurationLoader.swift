@@ -13,21 +13,21 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         section = DocumentSettings.section(catalogue)
     }
 
-    /// Throws: as `load(_:)`.
+    /// - Throws: The same errors as `load(_:)`.
     package func load(
         path: String, adding additions: ConfigAdditions = ConfigAdditions(), files: FileAccess
     ) throws(ConfigError) -> Configuration<Integration> {
         try load(try ConfigSources(try files.bytes(of: path), path: path, adding: additions, files: files))
     }
 
-    /// Reads the bytes of a file that lies in `folder`.
-    /// Throws: as `load(_:)`.
+    /// Parses the contents of a file located in `folder`.
+    /// - Throws: The same errors as `load(_:)`.
     package func load(_ bytes: [UInt8], folder: String) throws(ConfigError) -> Configuration<Integration> {
         try load(ConfigSources(bytes, folder: folder))
     }
 
-    /// Throws: Alertmanager's error text, with all type errors together or the first invalid value. If the
-    /// main file has additions, each problem begins with its file and line.
+    /// - Throws: Alertmanager's error message, with all type errors together or the first invalid value. If
+    ///   the main file has additions, each problem begins with its file and line.
     package func load(_ sources: ConfigSources) throws(ConfigError) -> Configuration<Integration> {
         var variables = VariableExpansion(sources.additions.variable)
         do throws(ConfigError) {
@@ -42,7 +42,8 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         }
     }
 
-    /// Reads where alerts go from the configuration in a server's status. The receivers have no integrations.
+    /// Loads only the routing parts of the configuration that a server's status shows. The receivers have no
+    /// integrations.
     package func loadRouting(shown bytes: [UInt8]) throws(ConfigError) -> Configuration<Integration> {
         try load(try YAMLReader.read(bytes).routing, ConfigSources(bytes, folder: "."), hiding: [])
     }
@@ -147,7 +148,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             integrations: written.references(in: catalogue.building))
     }
 
-    /// The text of the document. Its receivers, which are most of a large one, are printed one at a time.
+    /// Prints the document. Receivers make up most of a large document, so they are printed one at a time.
     private func printed(_ document: DocumentSettings, hiding secrets: [Secret]) -> String {
         let redactor = secrets.isEmpty ? nil : SecretRedactor(hiding: secrets.map(\.revealed))
         func text(of part: YAMLOutput) -> String { YAMLEmitter.text(of: redactor.map(part.hiding) ?? part) }

@@ -58,7 +58,7 @@ struct DocumentSettings: Sendable {
         }
     }
 
-    /// Checks what several sections have to do with each other; lets the integrations inherit.
+    /// Checks the references between sections, and lets the integrations inherit from `global`.
     /// Source: config.Config.UnmarshalYAML.
     private mutating func check<Integration>(_ catalogue: IntegrationCatalogue<Integration>)
         throws(ConfigError)
@@ -123,8 +123,8 @@ struct DocumentSettings: Sendable {
         return names
     }
 
-    /// Joins the relative paths with the folder of the file. Each path is joined once, also where
-    /// Alertmanager joins a shared one again.
+    /// Resolves relative paths against the file's directory. Each path is resolved once, even a shared one
+    /// that Alertmanager resolves repeatedly.
     mutating func resolvePaths(in folder: String) {
         templates = templates.enumerated().map { index, pattern in
             FilePath.join(added.templates.contains(index) ? added.folder : folder, pattern)

@@ -1,7 +1,7 @@
 internal import AMText
 
-/// Knows which places of a file belong to the `on_call` of which receiver. Errors about rotations name both
-/// in their text, which is all that the log and most commands show.
+/// Maps each source location inside an `on_call` to its receiver. Errors about rotations include the receiver
+/// and the line in their message, because the log and most commands show only the message.
 struct RotationOwners {
     private let places: SourceLocations
     private var names: [SourceLocation: String] = [:]
@@ -17,7 +17,7 @@ struct RotationOwners {
                 let name = places.text(at: receivers.index(index).key("name"))
             else { continue }
             names[key] = name
-            // What several receivers share through an alias belongs to the first.
+            // A rotation that several receivers share through an alias is attributed to the first of them.
             var open = [rotations]
             while let next = open.popLast() {
                 guard visited.insert(next).inserted else { continue }
@@ -27,7 +27,7 @@ struct RotationOwners {
         }
     }
 
-    /// The error with the receiver and the line of each problem that is about a rotation.
+    /// Returns the error with the receiver and the line added to each problem that concerns a rotation.
     func named(in error: ConfigError) -> ConfigError {
         guard error.parts.isEmpty else {
             var listing = ConfigError.listing(error.parts.map { named(in: $0) })
@@ -46,7 +46,7 @@ struct RotationOwners {
             advice: part.advice)
     }
 
-    /// A path decides, if the error has one: its place may be an anchor that others use too.
+    /// Prefers the error's path to its location, which may be an anchor that other receivers use too.
     private func owner(of error: ConfigError, at place: SourceLocation) -> String? {
         guard let steps = error.path?.steps else { return names[place] }
         guard steps.count > 2, steps[0] == .key("receivers"), steps[2] == .key("on_call") else { return nil }

@@ -3,8 +3,8 @@ extension YAMLDocument {
         "route", "receivers", "inhibit_rules", "time_intervals", "mute_time_intervals",
     ]
 
-    /// The parts of a printed configuration that decide where an alert goes. The others need not be valid any
-    /// more: their secrets are hidden, and what they have inherited may conflict with what was written.
+    /// The parts of a printed configuration that decide where an alert goes. The other parts may no longer be
+    /// valid: their secrets are redacted, and inherited values may conflict with explicit ones.
     var routing: YAMLDocument {
         guard let root else { return self }
         var document = self
@@ -16,7 +16,7 @@ extension YAMLDocument {
         return document
     }
 
-    /// An empty pattern, and an entry of a list that was null, are printed in forms that a file may not have.
+    /// Repairs empty patterns and null list entries, which are printed in forms that the loader rejects.
     private mutating func mendEmptyValues(under index: Int) {
         for (key, value) in pairs(of: Int32(index)) {
             let (name, list) = (nodes[Int(key)].value, nodes[Int(value)].children)
@@ -37,7 +37,7 @@ extension YAMLDocument {
         }
     }
 
-    /// Empty if the node is no mapping.
+    /// The key-value pairs of a node, or empty if it is not a mapping.
     private func pairs(of mapping: Int32) -> [(key: Int32, value: Int32)] {
         let node = nodes[Int(mapping)]
         guard node.kind == .mapping else { return [] }
@@ -50,7 +50,7 @@ extension YAMLDocument {
         pairs(of: mapping).first { nodes[Int($0.key)].value == key }.map { nodes[Int($0.value)].value }
     }
 
-    /// Returns: the values of the keys that remain.
+    /// Filters the keys of a mapping, and returns the values of the remaining keys.
     @discardableResult
     private mutating func keepKeys(of mapping: Int32, where isKept: (String) -> Bool) -> [String: Int32] {
         let kept = pairs(of: mapping).filter { isKept(nodes[Int($0.key)].value) }

@@ -1,10 +1,10 @@
 internal import AMModel
 
-/// Two entries of a time interval that were probably meant to hold together: each limits one field, and not
-/// the same one. Entries are alternatives, as in `weekends or nights`.
+/// One of two entries of a time interval that were probably meant to be combined with AND: each restricts a
+/// single, different field. Entries are combined with OR, as in `weekends or nights`.
 struct AlternativeEntries {
     let index: Int
-    /// The field that it limits.
+    /// The field that the entry restricts.
     let field: String
 
     /// The first such pair.
@@ -32,7 +32,7 @@ struct AlternativeEntries {
         return a.isFree && b.1 && !isDate
     }
 
-    /// The field that an entry limits; nil: none, or several.
+    /// The field that an entry restricts, or nil if it restricts none or several.
     private static func onlyField(of element: TimeInterval) -> String? {
         let fields = [
             ("times", element.times), ("weekdays", element.weekdays),

@@ -1,27 +1,27 @@
 internal import AMModel
 internal import AMText
 
-/// Whom the receiver and the escalation steps of a route stand for at some time.
+/// Who is on call for a route's receiver and for each of its escalation steps at one point in time.
 private struct Lineup {
     struct Post: Hashable {
         let participant: String
-        /// The position of the rotation that decides.
+        /// The index of the rotation that is in effect.
         let rotation: Int
     }
 
     /// The route's receiver, then its steps.
     let posts: [Post]
-    /// When it first occurs.
+    /// When this combination first occurs.
     let since: Timestamp
 }
 
-/// Integrations with an equal value fail together.
+/// The external service that an integration uses. Integrations with the same service fail together.
 private struct Service: Hashable {
     let kind: String
     let server: String
 }
 
-/// A route with escalation steps, and its lineups in the coming years.
+/// A route with escalation steps, and the combinations of participants that it has in the coming years.
 private struct Ladder {
     let path: ConfigPath
     let steps: [EscalationStep]
@@ -32,7 +32,8 @@ private struct Ladder {
 }
 
 extension ConfigReview {
-    /// Finds escalation steps that reach nobody new, or that fail together with what they are to replace.
+    /// Finds escalation steps that reach nobody new, or that fail together with the receiver that they back
+    /// up.
     mutating func reviewBackups() {
         var services: [String: Set<Service>] = [:]
         for receiver in written.document.receivers {
@@ -78,7 +79,7 @@ extension ConfigReview {
             }
     }
 
-    /// One finding for each two rotations that put the same participant on two posts.
+    /// Returns one finding for each pair of rotations that put the same participant on two escalation levels.
     private func ownBackups(in ladder: Ladder, _ services: [String: Set<Service>]) -> [ReviewFinding] {
         var found: [ReviewFinding] = []
         var seen = Set<[Int]>()
@@ -99,7 +100,8 @@ extension ConfigReview {
         return found
     }
 
-    /// The finding is placed at the swap, if one is the cause.
+    /// Creates the finding. If a rotation for specific dates (a swap) is the cause, it points at that
+    /// rotation.
     private func ownBackup(posts: [Int], of lineup: Lineup, in ladder: Ladder) -> ReviewFinding {
         func rotation(_ post: Int) -> Rotation {
             ladder.schedules[post].rotations[lineup.posts[post].rotation]
@@ -113,7 +115,7 @@ extension ConfigReview {
         let participant = Quote.quote(lineup.posts[posts[1]].participant)
         let names = onCall.map { Quote.quote(ladder.schedules[$0].name) }.joined(separator: " and for ")
         return ReviewFinding(
-            // A lead who has shifts too is their own backup by design.
+            // A team lead who also has shifts is their own backup by design.
             swap == nil && onCall.count == 1 ? .note : .warning, "own-backup",
             at: path(ofRotation: lineup.posts[cause].rotation, in: ladder.schedules[cause]),
             "\(participant) is their own backup: they are on call for \(names) on "
@@ -124,7 +126,8 @@ extension ConfigReview {
                 : "Give the other receiver a rotation for the same time interval, with another participant.")
     }
 
-    /// Finds a service without which the route's receiver fails, and all its steps with `if: failed` too.
+    /// Finds a service whose outage would break both the route's receiver and all its steps with `if:
+    /// failed`.
     private func sharedServices(in ladder: Ladder, _ services: [String: Set<Service>]) -> [ReviewFinding] {
         let fallbacks = ladder.steps.indices.filter { ladder.steps[$0].condition == .failed }
         guard let first = fallbacks.first else { return [] }

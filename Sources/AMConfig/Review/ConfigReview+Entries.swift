@@ -19,7 +19,7 @@ extension ConfigReview {
         }
     }
 
-    /// Finds entries that cannot do on this server what they say.
+    /// Finds entries whose settings cannot work on this server.
     mutating func reviewEntriesOnServer() {
         let server = ServerFacts(
             longestSilence: settings.silencePolicy?.maxDuration, linkBase: options.linkBase)

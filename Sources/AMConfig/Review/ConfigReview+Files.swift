@@ -2,7 +2,7 @@ internal import AMModel
 internal import AMText
 
 extension ConfigReview {
-    /// Finds secrets in the configuration that could stand in files of their own.
+    /// Finds inline secrets that could be moved to separate files.
     mutating func reviewSecrets() {
         var found: [(path: ConfigPath, key: String)] = []
         written.section.print(written.document).eachField { entry, path in
@@ -28,7 +28,8 @@ extension ConfigReview {
         }
     }
 
-    /// The Helm charts kube-prometheus-stack and alertmanager name these, even if the user has no template files.
+    /// The Helm charts kube-prometheus-stack and alertmanager name these, even if the user has no template
+    /// files.
     private static let patternsOfCharts = ["/etc/alertmanager/config/*.tmpl", "/etc/alertmanager/*.tmpl"]
 
     /// Finds files that do not exist.
@@ -55,7 +56,7 @@ extension ConfigReview {
 }
 
 extension WrittenConfiguration {
-    /// The settings that end in `_file`, where they are written.
+    /// The paths and values of the `…_file` settings that are written in the file, and not inherited.
     fileprivate var namedFiles: [(path: ConfigPath, file: String)] {
         var named: [(path: ConfigPath, file: String)] = []
         section.print(document).eachField { entry, path in
@@ -72,7 +73,7 @@ extension Configuration {
     /// The files with secrets and certificates that the configuration names.
     package var namedFiles: [String] { written.namedFiles.map(\.file) }
 
-    /// `namedFiles`, each with the place of its setting.
+    /// `namedFiles`, each with the location of its setting.
     package var placedFiles: [(file: String, place: SourceLocation)] {
         written.namedFiles.compactMap { path, file in places.place(of: path).map { (file, $0) } }
     }

@@ -1,7 +1,7 @@
 internal import AMModel
 internal import AMText
 
-// What the main file and the files of `--config.dir` expect of each other.
+// Checks of how the main file and the files of `--config.dir` fit together.
 extension ConfigReview {
     /// Finds placeholders that routes use and no file fills.
     mutating func reviewPlaceholders() {
@@ -14,7 +14,8 @@ extension ConfigReview {
         }
     }
 
-    /// Whether a receiver of the main file has only its name. That of an object is its owner's decision.
+    /// Whether a receiver of the main file has only a name. Receivers of `AlertmanagerConfig` objects do not
+    /// count, because their owner may have left them empty on purpose.
     func isPlaceholder(_ index: Int) -> Bool {
         guard !written.sources.additions.folder.isEmpty, !written.document.added.receivers.contains(index),
             !ObjectReferences.isOfObject(settings.receivers[index].name),
@@ -23,8 +24,9 @@ extension ConfigReview {
         return written.places.document.nodes[Int(node)].children.count == 2
     }
 
-    /// Finds routes of the folder that take alerts from `AlertmanagerConfig` objects. The operator puts the
-    /// routes of these first, with `continue`, so that they see all alerts of their namespace.
+    /// Finds routes of `--config.dir` that intercept alerts meant for `AlertmanagerConfig` objects. The
+    /// operator puts the objects' routes first, with `continue`, so that they see all alerts of their
+    /// namespace.
     mutating func reviewRoutesBeforeObjects() {
         guard !written.sources.added.isEmpty else { return }
         let routes = settings.route.children.enumerated().map { index, route in

@@ -2,7 +2,8 @@ internal import AMModel
 internal import AMText
 
 extension ConfigReview {
-    /// Finds heartbeats that would be missed between two posts of Prometheus, or never, or by nobody.
+    /// Finds heartbeats that would expire between two updates from Prometheus, that would never expire, or
+    /// whose alert reaches nobody.
     mutating func reviewHeartbeats() {
         guard !settings.heartbeats.isEmpty else { return }
         let routes = RouteTable(settings)

@@ -2,7 +2,8 @@ internal import AMModel
 internal import AMText
 
 extension ConfigReview {
-    /// Finds servers whose host name is not ASCII. Nothing converts it to Punycode, so every connection fails.
+    /// Finds servers whose host name is not ASCII. Nothing converts it to Punycode, so every connection
+    /// fails.
     mutating func reviewHostNames() {
         let document = written.places.document
         guard document.nodes.indices.contains(where: { Self.mayBeBeyondASCII(document.nodes[$0].value) })

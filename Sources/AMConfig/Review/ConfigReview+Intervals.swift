@@ -2,7 +2,7 @@ internal import AMModel
 internal import AMText
 
 extension ConfigReview {
-    /// Finds named intervals that contain no moment, or all.
+    /// Finds named intervals that never match, or that always match.
     mutating func reviewIntervals() {
         var never: Set<[UInt8]> = []
         var always: Set<[UInt8]> = []
@@ -63,7 +63,7 @@ extension ConfigReview {
         }
     }
 
-    /// Finds routes that name two intervals which were probably meant to hold together.
+    /// Finds routes with two intervals that were probably meant to be combined with AND, and not with OR.
     private mutating func reviewLists() {
         var elements: [[UInt8]: TimeInterval] = [:]
         for interval in settings.timeIntervals where interval.elements.count == 1 {
@@ -93,9 +93,9 @@ extension ConfigReview {
         }
     }
 
-    /// Why an element of an interval contains no moment.
+    /// Why an element of an interval never matches.
     private struct Emptiness {
-        /// Nil: it contains some.
+        /// The reason, or nil if the element can match.
         var words: String?
 
         init(of element: TimeInterval, in year: Int?) {

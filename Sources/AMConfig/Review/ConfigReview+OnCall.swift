@@ -2,7 +2,7 @@ internal import AMModel
 internal import AMText
 
 extension ConfigReview {
-    /// Finds rotations that never count, and escalation steps that child routes do not get.
+    /// Finds rotations that are never in effect, and escalation steps that child routes do not inherit.
     mutating func reviewOnCall() {
         for (place, receiver) in written.document.receivers.enumerated() {
             guard let always = receiver.rotations?.dropLast().firstIndex(where: \.activeTimeIntervals.isEmpty)
@@ -21,7 +21,7 @@ extension ConfigReview {
                 without.append(path.key("routes").index(index))
             }
         }
-        // `escalate: []` says that it is meant.
+        // An explicit `escalate: []` shows that this is intended.
         for path in without where written.places.place(of: path.key("escalate")) == nil {
             add(
                 .note, "escalation-not-inherited", at: path,

@@ -2,7 +2,7 @@ internal import AMModel
 internal import AMText
 
 extension ConfigReview {
-    /// Finds integrations with `after` that wait until a step has notified somebody else.
+    /// Finds integrations whose `after` is so long that an escalation step notifies somebody else first.
     mutating func reviewDelays() {
         var firstSteps: [[UInt8]: EscalationStep] = [:]
         walk(settings.route, at: ConfigPath().key("route")) { route, _ in
@@ -53,7 +53,7 @@ extension ConfigReview {
             settings.receivers.reachedByHandovers(of: settings.schedules).map { Array($0.name.utf8) })
         for (place, receiver) in settings.receivers.enumerated()
         where !reached.contains(Array(receiver.name.utf8)) {
-            // An entry that an alias repeats has the key for the sake of its first receiver.
+            // An entry that is shared through an alias may have the key only for another receiver.
             let paths = receiver.handoverIntegrations.map { path(of: $0, in: place).key("notify_handover") }
             guard let first = paths.first(where: { !isRepeated($0, outside: place) }) else { continue }
             add(
@@ -64,7 +64,7 @@ extension ConfigReview {
         }
     }
 
-    /// Whether the key at a path is also that of an integration of another receiver.
+    /// Whether the key at a path is shared, through an alias, with an integration of another receiver.
     private func isRepeated(_ key: ConfigPath, outside own: Int) -> Bool {
         let node = written.places.node(at: key)
         return settings.receivers.enumerated().contains { place, receiver in

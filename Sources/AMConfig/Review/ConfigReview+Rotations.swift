@@ -2,8 +2,7 @@ internal import AMModel
 internal import AMText
 
 extension ConfigReview {
-    /// Finds rotations that do not mean what they seem to: by their participants, their order or their
-    /// intervals.
+    /// Finds rotations whose participants, order or intervals probably do not work as intended.
     mutating func reviewRotations() {
         var zoneless = Set<ConfigPath>()
         var yearless = Set<String>()
@@ -14,7 +13,7 @@ extension ConfigReview {
                 reviewShifts(ofRotation: index, outlook)
                 // Later ones are reported as unreachable.
                 if rotation.activeTimeIntervals.isEmpty { break }
-                // A rotation with one participant needs no location, and is meant in that of the others.
+                // A rotation with one participant needs no location, so assume the time zone of the others.
                 let place =
                     rotation.place
                     ?? (rotation.receivers.count > 1 ? nil : rotations.compactMap(\.place).first)
@@ -106,8 +105,8 @@ extension Zone {
 }
 
 extension TimeInterval {
-    /// Whether it names days of some months, or one month, and no year. A season and a rule such as "the
-    /// fourth Thursday of November" are meant to return.
+    /// Whether the interval names days of some months, or a single month, but no year. Seasons and rules such
+    /// as "the fourth Thursday of November" are meant to recur, and do not count.
     fileprivate var isDateWithoutYear: Bool {
         func count(_ ranges: [Range]?) -> Int { (ranges ?? []).reduce(0) { $0 &+ $1.end &- $1.begin &+ 1 } }
         guard years == nil, months != nil else { return false }

@@ -15,7 +15,7 @@ extension ConfigReview {
         var all: LabelConditions
     }
 
-    /// Routes without `continue`: alerts that they match do not reach the routes behind them.
+    /// Routes without `continue`. Alerts that match them do not reach later routes.
     private struct Takers {
         var paths: [ConfigPath] = []
         var file = SiblingIndex()
@@ -46,7 +46,7 @@ extension ConfigReview {
         reviewRepetition(siblings)
     }
 
-    /// Finds matchers that compare a text with what looks like a regular expression.
+    /// Finds `=` and `!=` matchers whose value looks like a regular expression.
     private mutating func reviewMatchers(_ clauses: [Clause], at path: ConfigPath) {
         for clause in clauses where clause.matcher.op == .equal || clause.matcher.op == .notEqual {
             let matcher = clause.matcher
@@ -104,7 +104,7 @@ extension ConfigReview {
         return "no value satisfies \(texts.dropLast().joined(separator: ", ")) and \(texts[texts.count - 1])"
     }
 
-    /// Finds `continue: true` where no route behind it can match as well.
+    /// Finds `continue: true` where no later sibling can match the same alerts.
     private mutating func reviewContinuation(_ siblings: [Sibling], below parent: Route) {
         guard siblings.contains(where: \.route.continues) else { return }
         var file = SiblingIndex()
@@ -136,7 +136,7 @@ extension ConfigReview {
         }
     }
 
-    /// Finds routes beside each other that would send the same notifications to the same receiver.
+    /// Finds sibling routes that would send the same notifications to the same receiver.
     private mutating func reviewRepetition(_ siblings: [Sibling]) {
         var first: [Notifying: Sibling] = [:]
         for sibling in siblings {

@@ -6,7 +6,7 @@ extension ConfigReview {
     var silentReceivers: [(offset: Int, element: Receiver)] {
         var used: Set<[UInt8]> = []
         walk(settings.route, at: ConfigPath().key("route")) { route, _ in
-            // A route that escalates may well begin with nobody.
+            // A route with escalation steps may deliberately start with an empty receiver.
             for name in route.receiverNames(settings.schedules).dropFirst(route.escalation.isEmpty ? 0 : 1) {
                 used.insert(Array(name.utf8))
             }
@@ -17,7 +17,7 @@ extension ConfigReview {
         }
     }
 
-    /// Reports them, except for those that `reviewPlaceholders` does.
+    /// Reports `silentReceivers`, except for those that `reviewPlaceholders` reports.
     mutating func reviewSilentReceivers() {
         let silent = silentReceivers.filter { !isPlaceholder($0.offset) }
         guard !silent.isEmpty else { return }
@@ -70,7 +70,7 @@ extension ConfigReview {
             .map { document.nodes[Int(receiver.children[$0])].value }.first { $0.hasSuffix("_configs") }
     }
 
-    /// For the place of a receiver, the line on which the next one of its file begins.
+    /// Maps the location of each receiver to the line on which the next receiver in the same file begins.
     private var receiverEnds: [SourceLocation: Int] {
         let starts = settings.receivers.indices
             .compactMap { written.places.place(of: ConfigPath().key("receivers").index($0)) }.sorted()
@@ -102,7 +102,7 @@ private struct CommentedIntegrations {
         }
     }
 
-    /// The first such line of a receiver: before the next receiver and the next section.
+    /// The first commented-out integration of a receiver. The search ends at the next receiver or section.
     func line(behind start: Int, before next: Int) -> Int? {
         let end = min(next, Self.first(of: sections, above: start) ?? Int.max)
         return Self.first(of: lines, above: start).flatMap { $0 < end ? $0 : nil }

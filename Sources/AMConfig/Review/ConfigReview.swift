@@ -6,11 +6,11 @@ package import AMText
 package struct ReviewOptions: Sendable {
     /// How long the notification log keeps its entries, `--data.retention`.
     package var retention: GoDuration
-    /// The current year; nil: unknown, and no interval is reported as past.
+    /// The current year. If nil, no interval is reported as past.
     package var year: Int?
     /// Whether to look for the files that the configuration names.
     package var looksForFiles: Bool
-    /// `--web.ack-url`, or else `--web.external-url`. Empty: the server has neither; nil: unknown.
+    /// `--web.ack-url`, or else `--web.external-url`. Empty if the server has neither, and nil if unknown.
     package var linkBase: String?
 
     package init(retention: GoDuration = .hours(120), year: Int? = nil, looksForFiles: Bool = true) {
@@ -46,14 +46,15 @@ extension Configuration {
         return written.folderProblems + placed(review.findings)
     }
 
-    /// The findings of `review` that cost notifications or acknowledgements. The server reports them too.
+    /// The findings of `review` that would lose notifications or acknowledgements. The server reports them
+    /// too.
     package func problems(_ options: ReviewOptions) -> [ReviewFinding] {
         var review = ConfigReview(written: written, settings: settings, options: options)
         review.reviewProblems()
         return written.folderProblems + placed(review.findings)
     }
 
-    /// Findings with their places, in the order of the file.
+    /// Findings with their locations, in the order of the file.
     package func placed(_ findings: [ReviewFinding]) -> [ReviewFinding] {
         findings.map { $0.placed(in: written.places) }.enumerated()
             .sorted { a, b in

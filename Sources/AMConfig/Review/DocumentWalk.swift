@@ -4,7 +4,7 @@ struct DocumentWalk {
 
     init(_ document: YAMLDocument) { self.document = document }
 
-    /// Receives a scalar: with the path of a value, or with the path to which a key leads.
+    /// Receives a scalar and its path. For a key, this is the path of the key's value.
     typealias Visit = (_ path: ConfigPath, _ node: YAMLNode, _ isKey: Bool) -> Void
 
     /// Visits the scalars that are values.

@@ -3,7 +3,7 @@ internal import AMText
 
 /// Finds where in a file the cause of an error is.
 enum ErrorLocation {
-    /// The error with the place of its cause, as exactly as it is known.
+    /// The error with the location of its cause, as exactly as it is known.
     static func found(of error: ConfigError, in decoding: Decoding) -> ConfigError {
         var error = error
         guard error.place == nil else { return error }
@@ -31,7 +31,8 @@ enum ErrorLocation {
         return key.map { SourceLocation(document.nodes[Int($0)]) } ?? places.nearest(to: path)
     }
 
-    /// The last key of a mapping that a text names: `at most one of url & url_file must be configured`.
+    /// The last key of a mapping that an error message mentions, as in `at most one of url & url_file must be
+    /// configured`.
     private static func key(named text: String, in index: Int32, of document: YAMLDocument) -> Int32? {
         let node = document.nodes[Int(index)]
         guard node.kind == .mapping else { return nil }
@@ -42,12 +43,12 @@ enum ErrorLocation {
         return stride(from: 0, to: node.children.count - 1, by: 2).map { node.children[$0] }
             .last { key in
                 let name = document.nodes[Int(key)].value
-                // A short word may belong to the sentence.
+                // A short word may be part of the sentence rather than a key.
                 return words.contains(name) && (name.contains("_") || name.utf8.count > 6)
             }
     }
 
-    /// Checks across sections quote the invalid value; the last place where it occurs is the best guess.
+    /// Checks across sections quote the invalid value; its last occurrence is the best guess.
     private static func named(by text: String, in document: YAMLDocument) -> SourceLocation? {
         guard let start = text.firstIndex(of: "\""),
             let end = text[text.index(after: start)...].lastIndex(of: "\"")

@@ -10,7 +10,7 @@ package struct ErrorReview {
     /// Without line ends.
     private let lines: [ArraySlice<UInt8>]
     private let doubt: FileText.InvalidEncoding?
-    /// Nil: the file is not YAML.
+    /// The parsed file, or nil if it is not valid YAML.
     private let document: YAMLDocument?
     /// All files of the configuration that are YAML.
     private let documents: [YAMLDocument]
@@ -24,7 +24,7 @@ package struct ErrorReview {
         self.init(of: error, in: ConfigSources.File(path: nil, bytes: bytes), among: nil, expands: false)
     }
 
-    /// - Parameter all: The files of the configuration; nil: this is the only one.
+    /// - Parameter all: All files of the configuration, or nil if this is the only one.
     init(of error: ConfigError, in file: ConfigSources.File, among all: [YAMLDocument]?, expands: Bool) {
         self.error = error
         self.expands = expands
@@ -59,7 +59,7 @@ package struct ErrorReview {
         }
     }
 
-    /// The defined name that is probably meant by an undefined one.
+    /// A suggestion of the defined name that is closest to an undefined one, or empty if there is none.
     private var nearName: String {
         let lists = [
             ("undefined receiver ", ["receivers"]),
@@ -83,7 +83,7 @@ package struct ErrorReview {
         return advice.isEmpty ? "" : ": \(advice)"
     }
 
-    /// Removes the line number, which the parser counts differently; the finding has its own place.
+    /// Removes the line number, which the parser counts differently; the finding has its own location.
     static func withoutLine(_ text: String) -> String {
         guard text.hasPrefix("yaml: line "), let colon = text.dropFirst(6).firstRange(of: ": ") else {
             return text
@@ -164,14 +164,14 @@ package struct ErrorReview {
         return ""
     }
 
-    /// A text without the secrets of the line that it is about.
+    /// Redacts the secrets of the given line in an error message.
     private func hidingSecrets(_ text: String, at place: SourceLocation) -> String {
         (secrets[place.line] ?? []).reduce(text) { words, secret in
             words.split(separator: secret, omittingEmptySubsequences: false).joined(separator: Secret.mask)
         }
     }
 
-    /// The texts that must not be shown, plain and quoted, by line.
+    /// The strings that must not be shown, plain and quoted, by line.
     private static func secrets(in document: YAMLDocument) -> [Int: [String]] {
         var found: [Int: [String]] = [:]
         DocumentWalk(document).eachValue { path, node in

@@ -1,18 +1,18 @@
-/// An invisible character, or one that looks like another, which a program reads differently than people do.
+/// An invisible character, or one that looks like another, so that users and programs read it differently.
 struct HiddenCharacter {
-    /// In words: `a non-breaking space (U+00A0)`.
+    /// A description, such as `a non-breaking space (U+00A0)`.
     let words: String
     /// The number of characters before it.
     let offset: Int
 
-    /// The first such character of a text.
+    /// The first such character of a string.
     /// - Parameters:
     ///   - countsTabs: Whether tabs count.
-    ///   - countsWide: Whether full-width forms of ASCII count, which names and texts may contain.
+    ///   - countsWide: Whether full-width forms of ASCII count, which names and strings may contain.
     static func first(
         in text: some StringProtocol, countsTabs: Bool = true, countsWide: Bool = false
     ) -> HiddenCharacter? {
-        // Nearly all texts are plain ASCII.
+        // Nearly all strings are plain ASCII.
         guard text.utf8.contains(where: { $0 >= 0x80 || $0 < 0x20 }) else { return nil }
         var before: UInt32 = 0
         for (offset, scalar) in text.unicodeScalars.enumerated() {
@@ -25,7 +25,7 @@ struct HiddenCharacter {
         return lookalike(in: text)
     }
 
-    /// The name of an invisible character; nil: it is visible, a plain space, or the end of a line.
+    /// The name of an invisible character, or nil if it is visible, a plain space, or the end of a line.
     private static func name(of scalar: Unicode.Scalar, _ countsWide: Bool) -> String? {
         let name: String
         switch scalar.value {
@@ -95,7 +95,7 @@ package enum TypographicQuotes {
         "\u{AB}", "\u{BB}", "\u{2039}", "\u{203A}", "\u{2033}", "\u{FF02}",
     ]
 
-    /// Whether a text begins and ends with them, as if it were quoted.
+    /// Whether a string begins and ends with them, as if it were quoted.
     static func surround(_ text: some StringProtocol) -> Bool {
         guard let first = text.unicodeScalars.first, let last = text.unicodeScalars.last else { return false }
         return text.unicodeScalars.count > 1 && all.contains(first) && all.contains(last)

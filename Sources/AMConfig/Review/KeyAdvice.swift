@@ -39,7 +39,7 @@ struct KeyAdvice {
         ("escalation", "escalate", "escalate: [{after: …, receiver: …}]"),
     ]
 
-    /// What to do about a key, as the end of a sentence; empty: no advice.
+    /// Returns advice about a key, worded as the end of a sentence, or empty if there is none.
     func words(for key: String) -> String {
         for one in Self.moved where one.key == key.lowercased() && known.contains(one.below) {
             return "write \(one.written)"

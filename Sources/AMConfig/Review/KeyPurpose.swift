@@ -1,14 +1,14 @@
-/// What the texts below a key are for, as far as the key's name shows it. It decides which texts look wrong.
+/// What the values of a key are used for, guessed from the key's name. It decides which values look wrong.
 enum KeyPurpose {
     /// Passwords, tokens and keys, which may contain nearly anything.
     case secret
-    /// URLs, mail addresses, channels, file names and accounts.
+    /// URLs, email addresses, channels, file names and accounts.
     case address
     /// Names of the configuration's own parts, numbers, times.
     case name
     /// Conditions on labels.
     case matcher
-    /// Texts for people.
+    /// Human-readable text.
     case prose
 
     init(of path: ConfigPath) {

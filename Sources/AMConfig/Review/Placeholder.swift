@@ -1,15 +1,16 @@
 internal import AMText
 
-/// A text that a tool should have replaced before the file is used.
+/// A string that a tool should have replaced before the file is used.
 ///
-/// `$` also occurs in passwords and regular expressions, `<` in pages: what may be meant so is ignored.
+/// `$` also occurs in passwords and regular expressions, and `<` in HTML. Possible uses of that kind are
+/// ignored.
 struct Placeholder {
-    /// The placeholder as it may be shown; of a secret only the name of a variable.
+    /// The part that is safe to show. In a secret, that is only the name of the variable.
     let shown: String
     /// Whether it names an environment variable or a variable of a template tool.
     let isVariable: Bool
 
-    /// The first placeholder of a text; nil: there is none.
+    /// The first placeholder of a string, or nil if there is none.
     static func first(in text: String, of purpose: KeyPurpose) -> Placeholder? {
         guard text.utf8.contains(where: marks.contains) || purpose == .address || purpose == .secret else {
             return nil
@@ -22,7 +23,7 @@ struct Placeholder {
     private static let marks = Set("$%{@_#([<".utf8)
 }
 
-/// Searches one text.
+/// Searches one string.
 private struct PlaceholderReader {
     private let bytes: [UInt8]
     private let purpose: KeyPurpose
@@ -40,7 +41,7 @@ private struct PlaceholderReader {
 
     private static func isPart(_ byte: UInt8) -> Bool { isLetter(byte) || (0x30...0x39).contains(byte) }
 
-    /// The end of the name that begins at `start`; nil: there is none.
+    /// The end of the name that begins at `start`, or nil if there is none.
     private func name(at start: Int) -> Int? {
         guard start < bytes.count, Self.isLetter(bytes[start]) else { return nil }
         return bytes[start...].firstIndex { !Self.isPart($0) } ?? bytes.count
@@ -51,7 +52,7 @@ private struct PlaceholderReader {
             && bytes[range].contains { (0x41...0x5A).contains($0) }
     }
 
-    /// Whether a name is certainly one of a variable, and not a part of a password or an amount of money.
+    /// Whether a name clearly belongs to a variable, and is not part of a password or an amount of money.
     private func isMeaningful(_ range: Range<Int>) -> Bool {
         let words = ["PASSWORD", "TOKEN", "SECRET", "WEBHOOK", "APIKEY", "PASS"]
         let name = String(decoding: bytes[range], as: UTF8.self)
@@ -173,7 +174,7 @@ private struct PlaceholderReader {
 
     // Actions of templates.
 
-    /// Nil: the action does not end.
+    /// The index after the end of a template action, or nil if the action is not closed.
     private func endOfAction(from start: Int) -> Int? {
         var at = start
         while at + 1 < bytes.count {
@@ -210,7 +211,7 @@ private struct PlaceholderReader {
 
     // Samples.
 
-    /// Prefixes of texts that Ansible Vault, SOPS, 1Password, vals and Bank-Vaults replace by a secret.
+    /// Prefixes of strings that Ansible Vault, SOPS, 1Password, vals and Bank-Vaults replace by a secret.
     private static let references = [
         "$ANSIBLE_VAULT;", "ENC[AES256_GCM,", "op://", "ref+", "vault:secret/",
     ]
@@ -241,7 +242,7 @@ private struct PlaceholderReader {
         return Placeholder(shown: "", isVariable: false)
     }
 
-    /// `YOUR_…` in texts for people.
+    /// Finds `YOUR_…` in values that are neither addresses nor secrets.
     private func capitals() -> Placeholder? {
         let mark = Array("YOUR_".utf8)
         guard purpose != .matcher, bytes.count > mark.count else { return nil }
@@ -254,7 +255,7 @@ private struct PlaceholderReader {
         return nil
     }
 
-    /// `<…>` as the whole text or as a part of a URL, but neither a mail address nor chat markup such as
+    /// `<…>` as the whole text or as a part of a URL, but neither a email address nor chat markup such as
     /// `<!channel>`.
     private func bracketed() -> Placeholder? {
         guard let start = bytes.firstIndex(of: UInt8(ascii: "<")),

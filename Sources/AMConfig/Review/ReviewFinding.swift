@@ -26,14 +26,14 @@ package struct ReviewFinding: Sendable, Hashable {
     package let code: String
     /// The value that it is about.
     package let path: ConfigPath
-    /// Where that value is; nil: not in the file.
+    /// The location of that value, or nil if it is not in the file.
     package private(set) var place: SourceLocation?
     /// A sentence without its full stop.
     package let message: String
-    /// What to do about it; empty: no suggestion.
+    /// A suggested fix. May be empty.
     package let suggestion: String
 
-    /// A finding whose place is filled in later.
+    /// A finding whose location is filled in later.
     package init(
         _ severity: Severity, _ code: String, at path: ConfigPath, _ message: String, suggestion: String = ""
     ) {
@@ -44,7 +44,7 @@ package struct ReviewFinding: Sendable, Hashable {
         self.suggestion = suggestion
     }
 
-    /// The same finding with its place in the file, unless it already has one.
+    /// The same finding with its location in the file, unless it already has one.
     func placed(in places: SourceLocations) -> ReviewFinding {
         place == nil ? placed(at: places.nearest(to: path)) : self
     }

@@ -2,13 +2,13 @@ internal import AMModel
 internal import AMText
 
 extension Rotation {
-    /// How the times at which a rotation counts return.
+    /// How the active periods of a rotation repeat.
     enum Recurrence {
         /// Its intervals name at most weekdays and times of day.
         case weekly
         /// Some name months or days of the month.
         case yearly
-        /// All name years, as those of a swap do.
+        /// All intervals name years, as the intervals of a one-time swap do.
         case within(ClosedRange<Int>)
     }
 
@@ -27,27 +27,26 @@ extension Rotation {
     var isWeekly: Bool { if case .weekly = recurrence { true } else { false } }
 }
 
-/// Plays the coming years of a schedule to see who is on call.
+/// Simulates the coming years of a schedule to see who is on call.
 struct ScheduleOutlook {
-    /// What becomes of one rotation.
+    /// A problem with one rotation.
     enum Fate {
-        /// Whenever its intervals are active, an earlier rotation decides.
+        /// Whenever its intervals are active, an earlier rotation takes precedence.
         case covered
-        /// These participants get no shift while it decides. In the order of the file.
+        /// These participants get no shift while the rotation is in effect. In file order.
         case omits([String])
     }
 
-    /// After this time weekdays fall on the same dates again. Unit: years.
+    /// The number of years after which weekdays fall on the same dates again.
     private static let calendarCycle = 28
-    /// The limit on the times that are looked at for one rotation. Nothing is reported of a rotation that
-    /// needs more.
+    /// The maximum number of simulation steps for one rotation. A rotation that needs more is not reported.
     private static let mostSteps = 50_000
 
     let schedule: Schedule
     /// The year in which the outlook begins.
     private let firstYear: Int
 
-    /// - Parameter year: The current one; nil: unknown, so the latest in which a rotation starts is taken.
+    /// - Parameter year: The current year. If nil, the latest year in which a rotation starts is used.
     init(_ schedule: Schedule, in year: Int?) {
         self.schedule = schedule
         firstYear = year ?? CivilDate(daysSinceEpoch: schedule.rotations.map(\.start.day).max() ?? 0).year
@@ -71,10 +70,11 @@ struct ScheduleOutlook {
         return schedule.rotations[index].participants.filter { !others.contains($0) }
     }
 
-    /// Nil: the rotation is sound, or its intervals are never active.
+    /// Returns the problem of a rotation, or nil if it has none or its intervals are never active.
     func fate(of index: Int) -> Fate? {
         let rotation = schedule.rotations[index]
-        // A weekly rotation is judged by an ordinary week. One for a few days cannot reach a whole team.
+        // A weekly rotation is judged by an ordinary week. A rotation for a few days cannot use the whole
+        // team, so only the participants that no other rotation lists are checked.
         let rivals = schedule.rotations[..<index].filter { $0.isWeekly || !rotation.isWeekly }
         let played = Schedule(name: schedule.name, rotations: rivals + [rotation])
         var waiting = Set(rotation.isWeekly ? rotation.participants : ownParticipants(of: index))
@@ -101,13 +101,13 @@ struct ScheduleOutlook {
         return nil
     }
 
-    /// A time in which everything happens to a rotation that ever will.
+    /// Returns a time range that is long enough to contain every case that the rotation can produce.
     private func times(of rotation: Rotation) -> (start: Timestamp, end: Timestamp) {
         let start = Self.beginning(of: firstYear)
         switch rotation.recurrence {
         case .weekly:
-            // Within seven rounds a shift has begun on each weekday that it ever will. The year covers the
-            // changes of the clocks, and shifts that are not whole days.
+            // Within seven rounds, a shift has begun on every weekday on which it ever will. The extra year
+            // covers daylight saving changes, and shifts that are not whole days.
             let round = min(
                 rotation.usualLength * rotation.participants.count, 100 * 366 * LocalTime.secondsPerDay)
             return (start, Timestamp(seconds: Self.beginning(of: firstYear + 1).seconds + Int64(7 * round)))

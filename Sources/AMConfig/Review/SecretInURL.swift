@@ -1,4 +1,4 @@
-/// Tells URLs that carry a secret from plain addresses.
+/// Distinguishes URLs that contain a secret from ordinary URLs.
 enum SecretInURL {
     /// Whether a URL has a user, a parameter with the name of a secret, or something like a token in its path
     /// or query. It may be a template.

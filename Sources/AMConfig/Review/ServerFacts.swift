@@ -1,13 +1,13 @@
 package import AMText
 
-/// What an entry of a receiver depends on outside itself.
+/// The server-wide settings that an entry of a receiver depends on.
 package struct ServerFacts: Sendable {
     /// `max_duration` of `silence_policy`.
     let longestSilence: GoDuration?
-    /// As `ReviewOptions.linkBase`.
+    /// See `ReviewOptions.linkBase`.
     package let linkBase: String?
 
-    /// - Parameter duration: For how long the entry's button acknowledges; nil: it has none.
+    /// - Parameter duration: The entry's `ack_duration`, or nil if its messages have no button.
     package func problems(ofAckDuration duration: GoDuration?) -> [ReviewFinding] {
         guard let duration, let longestSilence, duration > longestSilence else { return [] }
         return [

@@ -9,14 +9,14 @@ struct SiblingIndex {
         var text: [UInt8]
     }
 
-    /// The maximum number of routes without a required text, which are compared one by one.
+    /// The maximum number of routes that are compared one by one because they require no value or prefix.
     private static let mostOthers = 300
 
     /// The matchers of each route. In the order in which they were added.
     private(set) var lists: [[Clause]] = []
-    /// By each value that one matcher of the route accepts.
+    /// The routes, by each value that one of their matchers accepts.
     private var byValue: [Key: [Int]] = [:]
-    /// By each text with which the values that the route accepts begin.
+    /// The routes, by each prefix that one of their regular expressions requires.
     private var byStart: [Key: [Int]] = [:]
     /// The routes in `byValue`, by label.
     private var byName: [String: [Int]] = [:]
@@ -77,7 +77,7 @@ struct SiblingIndex {
         return places.sorted().first { conditions.implies(lists[$0]) }
     }
 
-    /// Whether a route after `place` may match these conditions. True where finding out would take long.
+    /// Whether a route after `place` may match these conditions. Also true if the check would be too slow.
     func hasMatch(behind place: Int, _ conditions: LabelConditions) -> Bool {
         if mayMatch(loose, behind: place, conditions) { return true }
         return byName.contains { name, places in
@@ -102,7 +102,8 @@ struct SiblingIndex {
 }
 
 extension Clause {
-    /// The values of which the matcher requires one; nil: other values or a missing label satisfy it too.
+    /// The values of which the matcher requires one, or nil if other values or a missing label satisfy it
+    /// too.
     fileprivate var namedValues: [String]? {
         guard matcher.op == .equal || matcher.op == .regexp, let values, !values.isEmpty, !values.contains("")
         else { return nil }

@@ -2,7 +2,7 @@ internal import AMModel
 
 /// A position in a file.
 package struct SourceLocation: Sendable, Hashable, Comparable {
-    /// The path of the file; nil: there is only one, which the caller knows.
+    /// The path of the file, or nil if the configuration has only one file.
     package internal(set) var file: String?
     /// Counted from 1.
     package let line: Int
@@ -27,7 +27,7 @@ package struct SourceLocation: Sendable, Hashable, Comparable {
 
 /// Finds where the values of a configuration are in its file.
 ///
-/// It stores only the nodes of the document, and follows a path when its place is requested. Aliases and
+/// It stores only the nodes of the document, and follows a path when its location is requested. Aliases and
 /// merges are followed as the decoder follows them.
 package struct SourceLocations: Sendable {
     let document: YAMLDocument
@@ -36,8 +36,8 @@ package struct SourceLocations: Sendable {
 
     init(_ document: YAMLDocument) { self.document = document }
 
-    /// The place of a value: of its key in a mapping, of the value itself in a list.
-    /// Nil: the value is not in the file.
+    /// The location of a value, or nil if it is not in the file. In a mapping, this is the location of its
+    /// key.
     package func place(of path: ConfigPath) -> SourceLocation? {
         let found = walk(path)
         return found.isWhole ? found.place : nil
@@ -46,18 +46,18 @@ package struct SourceLocations: Sendable {
     /// The place of a value, or of the nearest enclosing value that is in the file.
     package func nearest(to path: ConfigPath) -> SourceLocation? { walk(path).place }
 
-    /// The value at the end of a path, aliases followed; nil: it is not in the file.
+    /// The value at the end of a path, aliases followed, or nil if it is not in the file.
     func node(at path: ConfigPath) -> Int32? {
         let found = walk(path)
         return found.isWhole ? found.value.flatMap(resolved) : nil
     }
 
-    /// The value of a key in a mapping, aliases followed; nil: there is none.
+    /// The value of a key in a mapping, aliases followed, or nil if there is none.
     func value(of key: String, in mapping: Int32) -> Int32? {
         child(of: mapping, .key(key)).flatMap { resolved($0.value) }
     }
 
-    /// The text of a scalar; nil: the path does not lead to one.
+    /// The text of a scalar, or nil if the path does not lead to a scalar.
     package func text(at path: ConfigPath) -> String? {
         let found = walk(path)
         guard found.isWhole, let value = found.value, let node = node(value), node.kind == .scalar else {
@@ -66,7 +66,7 @@ package struct SourceLocations: Sendable {
         return node.value
     }
 
-    /// The paths to the first scalars with these texts.
+    /// The paths to the first scalars with these strings.
     package func paths(ofTexts texts: Set<String>) -> [String: ConfigPath] {
         guard !texts.isEmpty else { return [:] }
         var found: [String: ConfigPath] = [:]
@@ -87,7 +87,7 @@ package struct SourceLocations: Sendable {
         return (place, current, true)
     }
 
-    /// The child of a node, and the node whose place is reported for it.
+    /// The child of a node, and the node whose location is reported for it.
     private func child(of index: Int32, _ step: ConfigPath.Step) -> (value: Int32, shown: Int32)? {
         guard let target = resolved(index), let node = node(target) else { return nil }
         switch step {

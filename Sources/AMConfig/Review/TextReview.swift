@@ -1,7 +1,7 @@
 internal import AMModel
 internal import AMText
 
-/// Problems that the texts of a file show by themselves: placeholders, invisible characters, typographic
+/// Finds problems in individual strings of a file: placeholders, invisible characters and typographic
 /// quotation marks. The file need not be a valid configuration.
 struct TextReview {
     /// In the order of the file.
@@ -84,6 +84,6 @@ struct TextReview {
 }
 
 extension ConfigReview {
-    /// Finds texts that are probably not meant as they are written.
+    /// Finds strings that are probably not meant as they are written.
     mutating func reviewTexts(_ document: YAMLDocument) { add(TextReview(document).findings) }
 }

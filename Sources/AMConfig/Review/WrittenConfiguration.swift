@@ -3,7 +3,7 @@ internal import AMModel
 
 /// A configuration as it is written, for the review.
 struct WrittenConfiguration: Sendable {
-    /// The sections, after they inherited and their paths were joined with the folder of the file.
+    /// The sections, after inheritance and path resolution.
     @Indirect private(set) var document: DocumentSettings
     @Indirect private(set) var places: SourceLocations
     @Indirect private(set) var sources: ConfigSources
@@ -21,14 +21,14 @@ struct WrittenConfiguration: Sendable {
 /// A key of AMServer that Alertmanager rejects.
 package struct OwnKey: Sendable, Hashable {
     package let name: String
-    /// The name of the section's type in Alertmanager's error texts.
+    /// The name of the section's type in Alertmanager's error messages.
     package let typeName: String
     package let place: SourceLocation
-    /// Why Alertmanager refuses this use of a key that it knows; nil: it does not know the key.
+    /// Why Alertmanager rejects this use of a key that it knows, or nil if it does not know the key.
     var refusal: String?
 
     package var reason: String { refusal ?? "field \(name) not found in type \(typeName)" }
-    /// Alertmanager's error text for it.
+    /// Alertmanager's error message for it.
     package var errorText: String { "line \(place.line): \(reason)" }
 }
 

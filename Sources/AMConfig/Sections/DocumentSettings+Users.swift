@@ -1,7 +1,8 @@
 internal import AMText
 
 extension DocumentSettings {
-    /// The receiver of each user. One without `user` belongs to the user of its name, unless it is a schedule.
+    /// Maps each user to their receiver. A receiver without `user` belongs to the user with the same name,
+    /// unless it is a schedule.
     /// - Throws: If a user would have two receivers.
     func receiversByUser() throws(ConfigError) -> [[UInt8]: String] {
         var found: [[UInt8]: String] = [:]

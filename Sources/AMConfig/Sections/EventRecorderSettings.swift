@@ -80,7 +80,7 @@ package struct EventRecorderSettings: Sendable, Equatable {
         }
     }()
 
-    /// Unit: bytes.
+    /// The maximum length of an output's name, in bytes.
     private static let longestName = 128
 
     private static func checkNames(_ names: [String], of kind: String, _ decoding: Decoding)
@@ -105,7 +105,7 @@ package struct EventRecorderSettings: Sendable, Equatable {
         }
     }
 
-    /// Joins the relative paths with the folder of the configuration file.
+    /// Resolves relative paths against the directory of the configuration file.
     mutating func resolvePaths(in folder: String) {
         for index in files.indices { files[index].path = FilePath.join(folder, files[index].path) }
         for index in webhooks.indices { webhooks[index].http?.resolvePaths(in: folder) }
@@ -123,7 +123,7 @@ extension EventRecorderSettings.FileOutput {
 }
 
 extension EventRecorderSettings.WebhookOutput {
-    /// What stands for a missing name: the URL without user, query and fragment.
+    /// Identifies an output that has no name: the URL without user, query and fragment.
     package var destination: String {
         url.map { "\($0.url.scheme)://\($0.url.host)\($0.url.escapedPath)" } ?? ""
     }
@@ -175,7 +175,7 @@ extension EventRecorderSettings.WebhookOutput {
 }
 
 extension EventRecorderSettings.KafkaOutput {
-    /// What stands for a missing name.
+    /// Identifies an output that has no name.
     package var destination: String { brokers.sorted().joined(separator: ",") + "/" + topic }
 
     fileprivate static let section = Section(

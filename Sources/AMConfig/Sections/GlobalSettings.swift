@@ -29,8 +29,9 @@ package struct GlobalSettings: Sendable {
         set { values.updateValue(newValue, forKey: ObjectIdentifier(key)) }
     }
 
-    /// The rule for every secret that may also be in a file: an entry that sets either key inherits neither.
-    /// Returns: whether the entry has one of them now.
+    /// Inherits a secret and its `_file` variant from `global`. An entry that sets either key inherits
+    /// neither.
+    /// - Returns: Whether the entry now has one of them.
     @discardableResult
     package func supply<Value>(
         _ value: inout Value, file: inout String, from key: GlobalKey<Value>, _ fileKey: GlobalKey<String>
@@ -39,8 +40,8 @@ package struct GlobalSettings: Sendable {
         return !key.type.isEmpty(value) || !file.isEmpty
     }
 
-    /// Joins the relative paths with the folder of the configuration file. Those in `smtp_tls_config` stay
-    /// relative to the working directory.
+    /// Resolves relative paths against the directory of the configuration file. Those in `smtp_tls_config`
+    /// stay relative to the working directory.
     mutating func resolvePaths(in folder: String) {
         http?.resolvePaths(in: folder)
         for (key, value) in values {
@@ -95,7 +96,8 @@ extension GlobalSettings {
             ] + catalogue.global.flatMap { catalogue.kinds[$0].globalFields })
     }
 
-    /// Checks the integrations' keys after the whole file is decoded: a value is given in place or in a file.
+    /// Checks the integrations' keys after the whole file is decoded. A value is set inline or in a file, not
+    /// both.
     /// Source: config.Config.UnmarshalYAML.
     func check<Integration>(_ catalogue: IntegrationCatalogue<Integration>) throws(ConfigError) {
         for kind in catalogue.kinds {

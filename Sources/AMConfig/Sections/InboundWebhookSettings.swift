@@ -5,22 +5,23 @@ package import AMText
 /// notification, so they are not among the configuration's `templateTexts`.
 package struct InboundWebhookSettings: Sendable {
     package var name = ""
-    /// A dotted path to a list, or `.` for the body itself; empty: the body is one alert.
+    /// A dotted path to a list, or `.` for the body itself. If empty, the body is one alert.
     package var forEach = ""
     package var labels: [String: String] = [:]
     package var annotations: [String: String] = [:]
     package var generatorURL = ""
     package var resolved = ""
-    /// The labels that make an alert the same one; empty: all.
+    /// The labels that identify an alert. If empty, all labels do.
     package var identifiedBy: [String] = []
-    /// A template for the time of the event, which orders posts.
+    /// A template for the time of the event, which is used to order requests.
     package var eventTime = ""
-    /// A template that is `true` for a post that no recovery follows.
+    /// A template that gives `true` for a one-time event, which no recovery will follow.
     package var notice = ""
-    /// How long an alert fires after its last post.
+    /// How long an alert fires after its last update.
     package var lasts = GoDuration.zero
 
-    /// The names in `forEach`, outermost first; nil: there is no such path. It may begin as a template would.
+    /// The components of `forEach`, outermost first, or nil if it is empty. The path may begin with `.` or
+    /// `$.`.
     package var listPath: [String]? {
         guard !forEach.isEmpty else { return nil }
         let path = forEach == "$" ? "" : forEach.trimmingPrefix(forEach.hasPrefix("$.") ? "$." : ".")

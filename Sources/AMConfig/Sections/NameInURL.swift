@@ -2,7 +2,7 @@ internal import AMText
 
 /// The name of a heartbeat or an inbound webhook, which is the last segment of its URL.
 enum NameInURL {
-    /// A name is limited because a beat must fit into one packet between nodes. Unit: characters.
+    /// The maximum length in characters. A beat, with its name, must fit into one packet between nodes.
     private static let longest = 200
 
     /// - Parameter kind: What errors call the entry.

@@ -6,11 +6,11 @@ struct RotationSettings: Sendable {
     var receivers: [String] = []
     var start: LocalTime?
     var every: GoDuration?
-    /// An element that has nothing but a location.
+    /// The time zone, stored as an interval that has only a location.
     var place: TimeInterval?
     var activeTimeIntervals: [String] = []
 
-    /// A change of the clocks skips an hour, and must not change the order of the shifts.
+    /// Daylight saving time skips an hour, which must not change the order of the shifts.
     private static let shortestShift = GoDuration.hours(1)
 
     static let section = Section(
@@ -23,7 +23,7 @@ struct RotationSettings: Sendable {
             Field("active_time_intervals", \.activeTimeIntervals, .list(.string)),
         ])
 
-    /// - Parameter isOnCall: for each receiver of the file, whether it has rotations.
+    /// - Parameter isOnCall: For each receiver of the file, whether it has rotations.
     fileprivate func check(isOnCall: [[UInt8]: Bool], intervals: Set<String>, isLast: Bool)
         throws(ConfigError)
     {

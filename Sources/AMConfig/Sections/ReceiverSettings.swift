@@ -7,15 +7,15 @@ struct ReceiverSettings: Sendable {
     var labels: [String: String] = [:]
     /// The entries of each kind. One list for each kind of the catalogue, in its order.
     var entries: [[(any ReceiverEntry)?]] = []
-    /// `user`: the name under which its person signs in, or empty if that is the receiver's name.
+    /// `user`: the login name of the receiver's owner, or empty if it is the same as the receiver's name.
     var user = ""
-    /// `on_call`; nil: it is an ordinary receiver.
+    /// `on_call`, or nil for an ordinary receiver.
     var rotations: [RotationSettings]?
-    /// `announce`: the receivers that are told of its handovers.
+    /// `announce`: the receivers that are notified of its handovers.
     var announce: [String] = []
     /// `remind_before`: how long before a shift its participant is reminded of it.
     var remindBefore: GoDuration?
-    /// `escalate`: the steps of the routes that have this receiver and none of their own.
+    /// `escalate`: the steps for routes that use this receiver and have no steps of their own.
     var escalation: [EscalationStep] = []
 
     /// An entry of `receivers` with the integrations of a catalogue.
@@ -89,7 +89,8 @@ struct ReceiverSettings: Sendable {
         return all
     }
 
-    /// Refuses a receiver that would notify nobody at once. The time of `after` is counted from that.
+    /// Rejects a receiver whose integrations all have `after`. The delay is measured from the first immediate
+    /// notification, so there must be one.
     private func checkDelays() throws(ConfigError) {
         guard !entries.contains(where: { $0.contains { ($0?.after ?? .zero) <= .zero } }),
             let first = references(in: Array(entries.indices)).first
@@ -111,7 +112,7 @@ struct ReceiverSettings: Sendable {
         throw ConfigError("receiver \(Quote.quote(name)): an entry of \(kind.name)_configs is null")
     }
 
-    /// Joins the relative paths of all entries.
+    /// Resolves the relative paths of all entries.
     mutating func resolvePaths(in folder: String) {
         for place in entries.indices {
             for index in entries[place].indices { entries[place][index]?.resolvePaths(in: folder) }

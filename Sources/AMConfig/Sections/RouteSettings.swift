@@ -14,7 +14,7 @@ struct RouteSettings: Sendable {
     var groupInterval: GoDuration?
     var repeatInterval: GoDuration?
     var labels: [String: String] = [:]
-    /// Nil: the route has the steps of its receiver.
+    /// If nil, the route uses the steps of its receiver.
     var escalation: [EscalationStep]?
     var notifyWhenUnmuted: Bool?
 

@@ -9,8 +9,8 @@ protocol ReceiverEntry: IntegrationSection {
     func reference(index: Int) -> IntegrationRef
 }
 
-/// An entry of a receiver with the keys that every kind of integration has in AMServer and Alertmanager does
-/// not know. They are declared once, so that no kind mentions them.
+/// An entry of a receiver, together with the keys that AMServer adds to every kind of integration. They are
+/// declared once here, so that the kinds need not repeat them.
 struct SharedKeys<Base: IntegrationSection>: Sendable {
     /// The entry with the keys of its kind.
     var base: Base
@@ -24,11 +24,11 @@ struct SharedKeys<Base: IntegrationSection>: Sendable {
     var notifyResolvedWhenMuted = false
     /// Whether to report that a shift begins.
     var notifyHandover = false
-    /// How long alerts must stay unacknowledged before it is notified; zero: it is notified at once.
+    /// How long alerts must stay unacknowledged before this integration is notified. Zero means immediately.
     var after = GoDuration.zero
-    /// The time limit of one attempt, for the kinds that declare none themselves; zero: none.
+    /// The timeout of one attempt, for kinds that do not declare their own. Zero means no timeout.
     var timeout = GoDuration.zero
-    /// The least time between the starts of two attempts, over all groups; nil: the default of the kind.
+    /// The minimum time between the starts of two attempts, over all groups. Nil means the kind's default.
     var pause: GoDuration?
 }
 

@@ -6,7 +6,7 @@ struct NamedIntervalSettings: Sendable {
     var name = ""
     var elements: [IntervalSettings] = []
 
-    /// An entry of one of the two lists; `kind` names it in the error text about a missing name.
+    /// An entry of one of the two lists; `kind` names it in the error message about a missing name.
     static func section(_ kind: String) -> Section<NamedIntervalSettings> {
         Section(
             "config.plain", zero: NamedIntervalSettings(),
@@ -35,7 +35,7 @@ extension NamedIntervalSettings {
 struct IntervalSettings: Sendable {
     /// The element without its location.
     private var ranges = TimeInterval()
-    /// An element that has nothing but a location; nil: none is given.
+    /// The time zone, stored as an interval that has only a location. Nil if none is given.
     private var place: TimeInterval?
 
     /// The element for the engine.
@@ -85,7 +85,8 @@ extension FieldType where Value == [TimeInterval.Range]? {
         return .nullableList(range, named: "[]timeinterval.\(kind)Range")
     }
 
-    /// The remedy for a range that wraps around, such as `december:january` or `24:3`, or else an empty string.
+    /// The remedy for a range that wraps around, such as `december:january` or `24:3`, or else an empty
+    /// string.
     /// Both months with both ranges of days would load, but also match 1 to 3 December.
     private static func wrapAdvice(for error: TimeIntervalError, in written: String) -> String {
         // `30:-1` stays within one month, and is rejected because February may end before it begins.

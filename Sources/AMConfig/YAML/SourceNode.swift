@@ -1,6 +1,6 @@
 internal import AMModel
 
-/// A value of a YAML file with its place, for AMServer's own files, whose errors name line and column.
+/// A value of a YAML file with its location, for AMServer's own files, whose errors name line and column.
 /// Aliases and merges are followed; keys are strings and unique.
 package struct SourceNode: Sendable {
     package enum Content: Sendable {
@@ -29,7 +29,7 @@ package struct SourceNode: Sendable {
 
 /// Why one of AMServer's own files cannot be read.
 package struct SourceError: Error, Sendable, Hashable {
-    /// Nil: the file as a whole.
+    /// Nil if the error concerns the file as a whole.
     package let place: SourceLocation?
     package let text: String
 
@@ -40,8 +40,8 @@ package struct SourceError: Error, Sendable, Hashable {
 }
 
 extension SourceNode {
-    /// The only document of a file; nil: there is none.
-    /// `ConfigLimits` apply, with a lower limit on the number of values.
+    /// The only document of a file, or nil if there is none. `ConfigLimits` apply, with a lower limit on the
+    /// number of values.
     package static func read(_ bytes: [UInt8]) throws(SourceError) -> SourceNode? {
         if let line = secondDocument(in: bytes) {
             throw SourceError(SourceLocation(line: line, column: 1), "a second document; a file has one")
@@ -65,7 +65,7 @@ extension SourceNode {
         return try builder.node(root)
     }
 
-    /// The line on which a second document with content begins; nil: there is none.
+    /// The line on which a second document with content begins, or nil if there is none.
     static func secondDocument(in bytes: [UInt8]) -> Int? {
         var hasContent = false
         var markAfterContent: Int?

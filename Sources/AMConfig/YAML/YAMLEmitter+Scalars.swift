@@ -5,14 +5,14 @@ enum YAMLScalarStyle {
     case doubleQuoted
     case literal
 
-    /// The style that a text has if its place allows it.
+    /// The preferred style for a string, if its context allows it.
     static func wanted(for text: String) -> YAMLScalarStyle {
         if text.utf8.contains(0x0A) { return .literal }
         let isString = YAMLScalar(plain: text) == .string
         return isString && !isSexagesimal(text) ? .plain : .doubleQuoted
     }
 
-    /// Whether YAML 1.1 reads a text as a number to base 60,
+    /// Whether YAML 1.1 reads a string as a number to base 60,
     /// `[-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?`.
     private static func isSexagesimal(_ text: String) -> Bool {
         var rest = Substring(text).utf8
@@ -82,7 +82,7 @@ extension YAMLEmitter {
         isIndentation = false
     }
 
-    /// Writes a text on one line, with a line break in place of a single space beyond the width.
+    /// Writes a single-line string, and folds it at single spaces beyond the line width.
     private mutating func writeFolding(_ text: [UInt8], folds: Bool, doubled: UInt8?) {
         var afterSpace = false
         for (index, byte) in text.enumerated() {
@@ -102,7 +102,7 @@ extension YAMLEmitter {
 
     private mutating func writeDoubleQuoted(_ text: [Unicode.Scalar], folds: Bool) {
         writeIndicator("\"", isSpaceNeeded: true)
-        // A text that begins with a byte order mark is escaped as a whole, as yaml.v2 does it.
+        // A string that begins with a byte order mark is escaped as a whole, as yaml.v2 does it.
         let escapesAll = text.first == "\u{FEFF}"
         var afterSpace = false
         for (index, scalar) in text.enumerated() {
@@ -180,7 +180,7 @@ extension YAMLEmitter {
     }
 }
 
-/// The styles that a text allows.
+/// The styles that a string allows.
 struct YAMLScalarAnalysis {
     private(set) var isMultiline = false
     private(set) var allowsFlowPlain = true

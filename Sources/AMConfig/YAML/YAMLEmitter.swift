@@ -2,7 +2,7 @@
 /// Source: yaml.v2 encode.go and emitterc.go: two spaces of indentation, lists not indented below their key,
 /// lines folded at the first space beyond column 80.
 package struct YAMLEmitter {
-    /// Where a node stands.
+    /// The context in which a node is written.
     struct Position {
         var isInMapping = false
         var isSimpleKey = false
@@ -14,7 +14,7 @@ package struct YAMLEmitter {
     var output: [UInt8] = []
     var column = 0
     var indent = -1
-    /// Whether the last byte was white space, so that no further separator is needed.
+    /// Whether the last byte was whitespace, so that no further separator is needed.
     var isSpaced = true
     /// Whether the current line has only indentation and list markers so far.
     var isIndentation = true

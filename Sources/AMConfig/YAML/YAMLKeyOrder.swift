@@ -1,5 +1,5 @@
-/// The "natural" order of the keys of a free mapping: numbers first, then text in which letters come after
-/// everything else and runs of digits compare by their value.
+/// The "natural" order of the keys of a free-form mapping: numbers first, then text in which letters come
+/// after everything else and runs of digits compare by their value.
 /// Source: yaml.v2 sorter.go.
 enum YAMLKeyOrder {
     static func precedes(_ a: YAMLValue, _ b: YAMLValue) -> Bool {

@@ -1,11 +1,11 @@
-/// One node of a YAML document, with its place in the file.
+/// One node of a YAML document, with its location in the file.
 package struct YAMLNode: Sendable {
     package enum Kind: UInt8, Sendable {
         /// Text with a style and perhaps a tag.
         case scalar
         /// `- a`, `[a]`
         case sequence
-        /// `a: b`, `{a: b}`. Shape of the children: key, value, key, value …
+        /// `a: b`, `{a: b}`. The children alternate: key, value, key, value …
         case mapping
         /// `*name`
         case alias
@@ -18,13 +18,13 @@ package struct YAMLNode: Sendable {
     package let line: Int32
     /// Counted from 1.
     package let column: Int32
-    /// The explicit tag in its long form (`tag:yaml.org,2002:int`, `!mine`); empty: none.
+    /// The explicit tag in its long form (`tag:yaml.org,2002:int`, `!mine`), or empty if there is none.
     package let tag: String
     /// The text of a scalar, the name of an alias; empty otherwise.
     package internal(set) var value: String
     /// Indices of the children; for an alias the index of its target.
     package internal(set) var children: [Int32]
-    /// The path of its file; nil: as for `SourceLocation.file`.
+    /// The path of its file, or nil if the configuration has only one file.
     var file: String?
     /// Whether a scalar held a variable, so that `value` is not what the file says.
     var isExpanded = false
@@ -35,6 +35,6 @@ package struct YAMLDocument: Sendable {
     /// All nodes; children and aliases point into this list.
     package internal(set) var nodes: [YAMLNode]
 
-    /// The index of the outermost node; nil: the file has no document (it is empty or only comments).
+    /// The index of the outermost node, or nil if the file has no document (it is empty or only comments).
     package var root: Int32? { nodes.isEmpty ? nil : 0 }
 }

@@ -11,12 +11,12 @@ package indirect enum YAMLOutput: Sendable, Hashable {
     /// Printed as `<secret>`.
     case secret(Secret)
     case list([YAMLOutput])
-    /// A mapping with free keys. In the order of printing.
+    /// A mapping with user-defined keys. In the order of printing.
     case map([Pair])
     /// A section. In the order of printing.
     case fields([Entry])
 
-    /// One key of a free mapping with its value.
+    /// One key of a free-form mapping with its value.
     package struct Pair: Sendable, Hashable {
         let key: YAMLOutput
         let value: YAMLOutput

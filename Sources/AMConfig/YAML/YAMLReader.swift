@@ -2,7 +2,7 @@ internal import AMText
 internal import CYAML
 
 /// Reads the first document of a YAML stream by libyaml's events.
-/// Source: yaml.v2 decode.go (parser) for the error texts and the meaning of their line numbers.
+/// Source: yaml.v2 decode.go (parser) for the error messages and the meaning of their line numbers.
 struct YAMLReader: ~Copyable {
     private let parser: UnsafeMutablePointer<yaml_parser_t>
     private var nodes: [YAMLNode] = []
@@ -32,10 +32,9 @@ struct YAMLReader: ~Copyable {
         parser.deallocate()
     }
 
-    /// The first document of a text.
-    /// - Parameter skipsEmpty: Whether a document without content gives way to the next one.
-    /// Throws: Alertmanager's text for invalid YAML.
-    /// It also refuses a text beyond `ConfigLimits`.
+    /// Parses the first document of a file.
+    /// - Parameter skipsEmpty: Whether to skip documents without content.
+    /// - Throws: Alertmanager's message for invalid YAML, or an error if the file exceeds `ConfigLimits`.
     static func read(_ bytes: [UInt8], skipsEmpty: Bool = false) throws(ConfigError) -> YAMLDocument {
         guard bytes.count <= ConfigLimits.documentBytes else {
             throw .yaml("document is longer than \(ConfigLimits.documentBytes) bytes")
@@ -65,7 +64,7 @@ struct YAMLReader: ~Copyable {
         }
     }
 
-    /// Names the encoding in the error about a text that is not Unicode; the parser mentions only octets.
+    /// Adds the encoding to the error about a file that is not Unicode. The parser mentions only octets.
     private static func naming(encodingOf bytes: [UInt8], _ error: ConfigError) -> ConfigError {
         do throws(FileText.InvalidEncoding) {
             _ = try FileText.lines(bytes)
@@ -165,8 +164,8 @@ struct YAMLReader: ~Copyable {
         return index
     }
 
-    /// Where the parser stopped and why. A scanner's mark names the line before the one it is in, a parser's
-    /// the line itself, and line 0 is left out.
+    /// Returns where the parser stopped and why. As in yaml.v2, the message has the zero-based line of
+    /// libyaml's mark, plus one for scanner errors, and omits line 0.
     private func problem() -> ConfigError {
         var error = parserError()
         let mark = parser.pointee.problem_mark

@@ -40,8 +40,8 @@ enum YAMLScalar: Sendable, Hashable {
 
 extension YAMLScalar {
     /// The type of a scalar node by its tag or, when plain, by its text (YAML 1.1).
-    /// Throws: Alertmanager's text for a tag that does not fit.
     /// Source: yaml.v2 resolve.go, decode.go (scalar).
+    /// - Throws: Alertmanager's message for a tag that does not fit.
     @inline(always)
     init(_ node: YAMLNode) throws(ConfigError) {
         if !node.tag.isEmpty {
@@ -71,7 +71,7 @@ extension YAMLScalar {
         }
     }
 
-    /// The type of a plain text.
+    /// The type of a plain string.
     init(plain text: String, triesTimestamp: Bool = true) {
         guard let first = text.utf8.first else {
             self = .null
@@ -89,7 +89,7 @@ extension YAMLScalar {
         }
     }
 
-    /// The plain words that are no strings.
+    /// The unquoted words that are not strings.
     private static let words: [String: YAMLScalar] = {
         var words: [String: YAMLScalar] = ["~": .null, "null": .null, "Null": .null, "NULL": .null]
         for word in ["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"] {

@@ -1,4 +1,4 @@
-/// Recognises texts that YAML 1.1 reads as dates and times.
+/// Recognises strings that YAML 1.1 reads as dates and times.
 /// Source: yaml.v2 resolve.go (parseTimestamp) with the leniency of Go's `time.Parse`.
 enum YAMLTimestamp {
     static func isTimestamp(_ text: String) -> Bool {

@@ -33,7 +33,8 @@ package indirect enum YAMLValue: Sendable, Hashable {
 extension YAMLValue {
     package var isNull: Bool { self == .null }
 
-    /// The order of a mapping's keys does not count, so that reordering them does not make a reload cancel requests.
+    /// The order of a mapping's keys does not count, so that reordering them does not make a reload cancel
+    /// requests.
     package func hash(into hasher: inout Hasher) {
         switch self {
         case .null: hasher.combine(UInt16.zero)
@@ -100,9 +101,9 @@ extension FieldType where Value == [String: YAMLValue] {
 }
 
 extension YAMLValue {
-    /// Parses a text as YAML 1.1: its first document, null if it has none. Of a repeated key the last one
-    /// counts. Nil: it is not YAML.
+    /// Parses the first document of a string as YAML 1.1. If a key is repeated, the last value wins.
     /// Source: yaml.v2 Unmarshal into an `interface {}`.
+    /// - Returns: The value, `.null` if there is no document, or nil if the string is not valid YAML.
     package static func reading(_ text: String) -> YAMLValue? {
         // Time zones and label names do not matter here.
         let environment = DecodingEnvironment(dialect: .utf8, zones: ZoneDatabase { _ in nil })
@@ -118,7 +119,7 @@ extension YAMLValue {
     }
 
     fileprivate init(scalar node: YAMLNode) throws(ConfigError) {
-        // Where any type will do, quotes around a variable keep it a text.
+        // In a free-form value, quotes around a variable keep it a string.
         if node.isExpanded && !node.isImplicit && node.tag.isEmpty {
             self = .text(node.value)
             return

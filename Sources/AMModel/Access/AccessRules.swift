@@ -6,18 +6,18 @@ package struct AccessRules: Sendable {
     package enum Right: String, Sendable, CaseIterable {
         /// Posts alerts.
         case send
-        /// Pages a schedule, and resolves such a page of one's own. `send` includes it.
+        /// Pages a schedule, and resolves one's own pages. `send` includes this right.
         case page
-        /// Changes nothing.
+        /// Reads data without changing anything.
         case read
-        /// Creates, changes or expires silences and acknowledgements. `--web.read-only` refuses it.
+        /// Creates, changes or expires silences and acknowledgements. `--web.read-only` disables this right.
         case silence
-        /// Makes silences that `SilencePolicy` refuses.
+        /// Creates silences that `SilencePolicy` would reject.
         case bypassPolicy = "bypass-policy"
         /// Loads the configuration again.
         case reload
 
-        /// Also takes the `nameInAPI`, which older access files use.
+        /// Also accepts the `nameInAPI`, which older access files use.
         package init?(name: String) {
             guard let right = Self.allCases.first(where: { name == $0.rawValue || name == $0.nameInAPI })
             else {
@@ -32,7 +32,7 @@ package struct AccessRules: Sendable {
 
     /// Whom a grant is for.
     package enum Subject: Sendable, Hashable {
-        /// Also those without credentials.
+        /// Everybody, including callers without credentials.
         case anyone
         case signedIn
         case token(String)
@@ -43,7 +43,7 @@ package struct AccessRules: Sendable {
     package struct Grant: Sendable {
         package var subjects: Set<Subject> = []
         package var rights: Set<Right> = []
-        /// What confines `silence` and `override`; empty: nothing does.
+        /// Restricts the rights `silence` and `bypassPolicy` to matching alerts. Empty means no restriction.
         package var matchers: [Matcher] = []
 
         package init() {}
@@ -54,9 +54,9 @@ package struct AccessRules: Sendable {
         /// Where its requests come from.
         package var networks: [(address: IPAddress, bits: Int)] = []
         package var userHeader = ""
-        /// Empty: it names no groups.
+        /// The header with the user's groups, or empty if the proxy sends none.
         package var groupsHeader = ""
-        /// What stands between the groups of one header; empty: a header names one group.
+        /// The separator between groups in one header. If empty, each header names one group.
         package var groupsSeparator = ","
         /// Whether every header of groups counts, and not only the last.
         package var readsAllGroupsHeaders = false
@@ -64,7 +64,7 @@ package struct AccessRules: Sendable {
         package init() {}
     }
 
-    /// The names of tokens, by the SHA-256 digests of their texts.
+    /// The names of tokens, by the SHA-256 digest of the token.
     package var tokens: [[UInt8]: String] = [:]
     package var proxy: Proxy?
     /// The other origins whose pages may call the API. They are spelled as browsers write the header

@@ -1,15 +1,15 @@
 package import AMText
 
-/// `silence_policy`: what a silence must be like when a client creates or changes it. By default any is
-/// allowed.
+/// `silence_policy`: the requirements for silences that a client creates or changes. By default there are
+/// none.
 package struct SilencePolicy: Sendable {
-    /// The longest time from its start, or from now if that is later, to its end.
+    /// The maximum duration of a silence, measured from its start or from now, whichever is later.
     package var maxDuration: GoDuration?
-    /// What must be found in its comment.
+    /// A pattern that the comment must contain.
     package var commentPattern: Regexp?
-    /// It must pin one of these labels; empty: none is required.
+    /// A silence must pin one of these labels to specific values. If empty, no label is required.
     package var requiredLabels: [String] = []
-    /// The most firing alerts that it may match.
+    /// The maximum number of firing alerts that a silence may match.
     package var maxAlerts: Int?
 
     package init() {}

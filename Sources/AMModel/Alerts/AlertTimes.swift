@@ -3,16 +3,17 @@ public import AMText
 /// When an alert starts and ends, and how the client gave these times.
 @usableFromInline
 package struct AlertTimes: Sendable, Hashable {
-    // In this order the small fields fill the gaps behind the times.
+    // In this order, the small fields fill the padding after the timestamps.
 
     @usableFromInline package var startsAt: Timestamp
-    /// The UTC offset that the time was posted with, shown again by the API. Unit: minutes east.
+    /// The UTC offset that `startsAt` was posted with, in minutes east. The API shows it again.
     @usableFromInline package var startOffset: Int16
     @usableFromInline package var endsAt: Timestamp
     @usableFromInline package var endOffset: Int16
-    /// Whether the end was set by `resolve_timeout` and not by the sender.
+    /// Whether `endsAt` was set by `resolve_timeout` and not by the sender.
     @usableFromInline package var isTimeout: Bool
-    /// Only in rows that version 0.3.0 wrote: a start had found it unconfirmed, and may have put off its end.
+    /// Set only in rows written by version 0.3.0: the alert was unconfirmed at startup, and its `endsAt` may
+    /// have been postponed.
     @usableFromInline package var hasFormat6Flag = false
     /// When it was last received.
     @usableFromInline package var updatedAt: Timestamp
@@ -31,15 +32,15 @@ package struct AlertTimes: Sendable, Hashable {
         self.isTimeout = isTimeout
     }
 
-    /// Whether the alert has ended; without an end it never does.
+    /// Whether the alert is resolved. An alert without `endsAt` never is.
     @inlinable
     package func isResolved(at moment: Timestamp) -> Bool { !endsAt.isZero && endsAt <= moment }
 
-    /// Whether the end had passed when it was posted.
+    /// Whether `endsAt` had already passed when the alert was posted.
     @inlinable
     package var isEndedBySender: Bool { endsAt <= updatedAt }
 
-    /// Whether the alert has run out, been ended or begun again between other times and these.
+    /// Whether the alert has expired, been resolved by its sender, or started again, compared with `old`.
     @inlinable
     package func isOtherState(than old: AlertTimes, at moment: Timestamp) -> Bool {
         isResolved(at: moment) != old.isResolved(at: moment) || isEndedBySender != old.isEndedBySender

@@ -4,7 +4,7 @@
 package struct BodyCursor {
     @usableFromInline let start: UnsafePointer<UInt8>
     @usableFromInline let end: Int
-    /// How far it has read. Unit: bytes.
+    /// The read offset, in bytes.
     @usableFromInline package var position = 0
 
     /// A cursor at the start of some bytes, which must outlive it.

@@ -2,12 +2,12 @@ package import AMText
 
 /// Turns a request to an inbound webhook into alerts.
 package protocol InboundConverter: Sendable {
-    /// All alerts of a request, or none.
-    /// - Parameter query: That of the URL, without its question mark.
+    /// Converts a request. Either all of its alerts are returned, or an error is thrown.
+    /// - Parameter query: The query of the URL, without the question mark.
     func post(from body: [UInt8], query: String, at now: Timestamp) throws(InboundFault) -> InboundPost
 }
 
-/// What one request to an inbound webhook says.
+/// The content of one request to an inbound webhook.
 package struct InboundPost: Sendable {
     package let webhook: String
     package var events: [InboundEvent] = []
@@ -21,10 +21,10 @@ package struct InboundPost: Sendable {
 
 /// A failure or a recovery that a service reports.
 package struct InboundEvent: Sendable {
-    /// That of a recovery ends as it starts.
+    /// For a recovery, `endsAt` equals `startsAt`.
     package var alert: PlainAlert
-    /// The labels that make an alert the same one, with empty values for those that it lacks; nil: the entry
-    /// has neither `identified_by` nor `event_time`.
+    /// The labels that identify the alert, with empty values for missing ones. Nil if the webhook has neither
+    /// `identified_by` nor `event_time`.
     package var identity: LabelSet?
     /// When it happened, as the service says.
     package var time: Timestamp?
@@ -36,9 +36,9 @@ package struct InboundEvent: Sendable {
     package var isRecovery: Bool { alert.endsAt == alert.startsAt }
 }
 
-/// Why a body gives no alerts.
+/// Why a request body could not be converted to alerts.
 package struct InboundFault: Error, Equatable {
-    /// The maximum size of the text, which may quote the body. Unit: bytes.
+    /// The maximum size of the message, in bytes. The message may quote the body.
     private static let longest = 1_000
 
     package let text: String

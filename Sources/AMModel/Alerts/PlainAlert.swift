@@ -1,13 +1,11 @@
 package import AMText
 
-/// An alert as text, as a client would post it: for tests, the simulation and code that creates alerts in the
-/// process.
+/// An alert with plain strings, as a client would post it. It is used by tests, the simulation and code that
+/// creates alerts inside the process.
 package struct PlainAlert: Sendable, Hashable {
     package var labels: LabelSet
     package var annotations: LabelSet
-    /// Nil: unset.
     package var startsAt: Timestamp?
-    /// Nil: unset.
     package var endsAt: Timestamp?
     package var generatorURL: String
     package init(

@@ -1,4 +1,4 @@
-/// A text as a dictionary key that compares bytes.
+/// A string as a dictionary key that compares bytes.
 package struct ByteKey: Hashable {
     package let text: String
 

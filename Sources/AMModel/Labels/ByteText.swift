@@ -1,5 +1,5 @@
-/// The engine compares all text by its bytes. Swift's own `==` on `String` takes "é" and "e" with a combining
-/// accent for equal; Alertmanager, its hashes and its peers take them for different labels.
+/// The engine compares all strings by their bytes. Swift's `==` treats "é" and "e" with a combining accent as
+/// equal, but they are different labels for Alertmanager, its hashes and its peers.
 extension String {
     @inlinable
     package func sameBytes(as other: String) -> Bool {
@@ -22,12 +22,12 @@ extension String {
         return text.withUTF8 { body(UnsafeRawBufferPointer($0)) }
     }
 
-    /// Whether this text sorts before another one by bytes, as Go compares strings.
+    /// Whether this string sorts before another one by bytes, as Go compares strings.
     package func precedesByBytes(_ other: String) -> Bool { compareTexts(self, other) < 0 }
 }
 
 extension UnsafeRawBufferPointer {
-    /// Appends the bytes with one copy. `append(contentsOf:)` takes raw bytes one by one.
+    /// Appends the bytes with one copy. `append(contentsOf:)` would copy raw bytes one by one.
     @inlinable
     package func append(to array: inout [UInt8]) {
         withMemoryRebound(to: UInt8.self) { array.append(contentsOf: $0) }

@@ -2,12 +2,12 @@
 package struct CommonLabels {
     /// The list of the first alert, as in an `AlertBody`.
     private var first: [UInt8] = []
-    /// Where the shared ones begin in it; nil: no list was added.
+    /// The offsets of the shared labels in `first`, or nil if no list was added yet.
     private var places: [Int]?
 
     package init() {}
 
-    /// Takes the list of one more alert.
+    /// Adds the list of one more alert.
     /// - Parameter list: Bytes that begin with a list in the format of `AlertBody`.
     package mutating func add(_ list: UnsafeRawBufferPointer) {
         var other = BodyCursor(list)
@@ -36,7 +36,7 @@ package struct CommonLabels {
         places = shared
     }
 
-    /// Moves through a sorted list up to a name. Returns: its value; nil: the list lacks it.
+    /// Advances through a sorted list up to a name, and returns its value, or nil if the list lacks the name.
     @inline(always)
     private static func value(
         of name: UnsafeRawBufferPointer, in list: inout BodyCursor, left: inout Int

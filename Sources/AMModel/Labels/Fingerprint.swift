@@ -25,7 +25,7 @@ extension Fingerprint {
         self.init(rawValue: hash.value)
     }
 
-    /// A fingerprint from 1 … 16 hexadecimal digits, as it is printed; nil for other text.
+    /// A fingerprint from 1 … 16 hexadecimal digits, as it is printed, or nil for other text.
     package init?(hex: String) {
         guard !hex.isEmpty, hex.utf8.count <= 16, hex.utf8.allSatisfy({ $0.isASCIIHexDigit }),
             let number = UInt64(hex, radix: 16)

@@ -19,8 +19,8 @@ extension Label: Hashable {
     }
 }
 
-/// Labels (or annotations) as text: names are unique and sorted by their bytes. The form that configuration,
-/// notifications and tests see; alerts in the table keep numbers instead (`LabelRun`).
+/// Labels or annotations as strings. Names are unique and sorted by their bytes. Configuration, notifications
+/// and tests use this form, while the alert table stores numbers instead (`LabelRun`).
 package struct LabelSet: Hashable, Sendable {
     /// Sorted by name in byte order, with unique names.
     package private(set) var labels: [Label]
@@ -45,7 +45,8 @@ package struct LabelSet: Hashable, Sendable {
         self.labels = sorted
     }
 
-    /// Labels that are already sorted and unique. Fault: if they are not.
+    /// Creates a set without sorting.
+    /// - Precondition: The labels are sorted by name, and the names are unique.
     package init(sorted labels: [Label]) {
         assert(zip(labels, labels.dropFirst()).allSatisfy { $0.name.precedesByBytes($1.name) })
         self.labels = labels

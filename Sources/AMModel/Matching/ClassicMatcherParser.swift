@@ -5,7 +5,7 @@ import AMText
 /// Source: pkg/labels/parse.go.
 enum ClassicMatcherParser {
     /// Parses a list, split at the commas outside quotes. Braces are optional and need not match.
-    /// - Parameter known: compiled matchers of the same input. They are reused where they are equal, so that
+    /// - Parameter known: Compiled matchers of the same input. They are reused where they are equal, so that
     ///   no regular expression is compiled twice.
     static func list(_ input: String, known: [Matcher] = []) throws(MatcherError) -> [Matcher] {
         var matchers: [Matcher] = []
@@ -32,7 +32,7 @@ enum ClassicMatcherParser {
     }
 
     /// The positions of name, operator and value: `^\s*([a-zA-Z_:][a-zA-Z0-9_:]*)\s*(=~|=|!=|!~)\s*(.*?)\s*$`
-    /// with ASCII white space.
+    /// with ASCII whitespace.
     private struct Parts {
         var name: Range<Int>
         var op: MatchOperator
@@ -68,7 +68,7 @@ enum ClassicMatcherParser {
         }
 
         private static func isSpace(_ byte: UInt8) -> Bool {
-            // In a Go regular expression the vertical tab is not white space.
+            // In a Go regular expression the vertical tab is not whitespace.
             switch byte {
             case 0x09, 0x0A, 0x0C, 0x0D, 0x20: true
             default: false
@@ -138,7 +138,7 @@ enum ClassicMatcherParser {
             default: isEscaped = false
             }
         }
-        // Only the last part loses white space of every kind, and only it may be missing.
+        // Only the last part is trimmed of Unicode whitespace, and only the last part may be empty.
         let rest = String(decoding: bytes[start...], as: UTF8.self).unicodeScalars
         if let first = rest.firstIndex(where: { !MatcherLexer.isSpace($0) }),
             let last = rest.lastIndex(where: { !MatcherLexer.isSpace($0) })

@@ -7,7 +7,7 @@ package enum MatcherDialect: Sendable, Hashable {
     /// Only the classic parser (`classic-mode`).
     case classic
 
-    /// Whether a text may name a label (of an alert, an annotation, a silence's matcher, `group_by`,
+    /// Whether a string may name a label (of an alert, an annotation, a silence's matcher, `group_by`,
     /// `equal`).
     /// Source: matcher/compat/parse.go IsValidLabelName.
     package func isValidLabelName(_ name: String) -> Bool {
@@ -17,8 +17,8 @@ package enum MatcherDialect: Sendable, Hashable {
         }
     }
 
-    /// Whether a text is a label name of the classic form `[a-zA-Z_][a-zA-Z0-9_]*`, which the deprecated keys
-    /// of the configuration require in every dialect.
+    /// Whether a string is a label name of the classic form `[a-zA-Z_][a-zA-Z0-9_]*`, which the deprecated
+    /// keys of the configuration require in every dialect.
     package static func isClassicLabelName(_ name: String) -> Bool {
         var isFirst = true
         for byte in name.utf8 {

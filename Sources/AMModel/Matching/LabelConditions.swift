@@ -3,7 +3,7 @@ import AMText
 /// A matcher and a summary of its regular expression.
 package struct Clause: Sendable {
     package let matcher: Matcher
-    /// The regular expression; nil: the matcher compares texts.
+    /// The regular expression, or nil for `=` and `!=`.
     package let pattern: RegexpSummary?
 
     package init(_ matcher: Matcher) {
@@ -14,7 +14,7 @@ package struct Clause: Sendable {
         }
     }
 
-    /// All values that satisfy the matcher; nil: not a short list.
+    /// All values that satisfy the matcher, or nil if they do not form a short list.
     package var values: [String]? {
         switch matcher.op {
         case .equal: [matcher.value]
@@ -34,7 +34,7 @@ package struct Clause: Sendable {
 package struct LabelCondition: Sendable {
     package let name: String
     package let clauses: [Clause]
-    /// All values that satisfy every matcher; nil: not a short list.
+    /// All values that satisfy every matcher, or nil if they do not form a short list.
     package let values: [String]?
     /// Whether no value satisfies all matchers; false if that is uncertain.
     let isImpossible: Bool
@@ -121,10 +121,10 @@ package struct LabelConditions: Sendable {
         labels = groups.map { LabelCondition(name: $0.name, $0.clauses) }
     }
 
-    /// A label whose condition no alert can satisfy; nil: none is known.
+    /// A label whose condition no alert can satisfy, or nil if none is known.
     package var impossible: LabelCondition? { labels.first(where: \.isImpossible) }
 
-    /// The condition for a label; nil: there is none.
+    /// The condition for a label, or nil if there is none.
     package func label(_ name: String) -> LabelCondition? { labels.first { $0.name.sameBytes(as: name) } }
 
     /// Whether all alerts that satisfy these conditions satisfy the matchers; false if that is uncertain.
@@ -179,7 +179,7 @@ package struct LabelConditions: Sendable {
             }
         }
         func matcher(_ op: MatchOperator, _ value: String) -> Clause? {
-            // A matcher that compares texts has no regular expression that could be invalid.
+            // `=` and `!=` matchers have no regular expression, so creating them cannot fail.
             (try? Matcher(name: name, op: op, value: value)).map(Clause.init)
         }
         var cases = values.map { [matcher(.equal, $0)].compactMap { $0 } }

@@ -30,13 +30,13 @@ package enum MatchOperator: UInt8, Sendable, Hashable, CaseIterable {
 package struct Matcher: Sendable {
     package let name: String
     package let op: MatchOperator
-    /// A text or a regular expression.
+    /// A string or a regular expression.
     package let value: String
-    /// The compiled form of `^(?:value)$`; nil for `=` and `!=`.
+    /// The compiled form of `^(?:value)$`, or nil for `=` and `!=`.
     package let regexp: Regexp?
 
     /// Compiles the regular expression, if there is one.
-    /// Throws: `RegexpError` with Go's text.
+    /// - Throws: `RegexpError` with Go's message.
     package init(name: String, op: MatchOperator, value: String) throws(RegexpError) {
         self.name = name
         self.op = op
@@ -47,19 +47,19 @@ package struct Matcher: Sendable {
         }
     }
 
-    /// The values that it names, whether it accepts or excludes them; nil: they cannot be listed.
+    /// The values that the matcher accepts or excludes, or nil if they cannot be listed.
     package var listedValues: [String]? {
         guard let regexp else { return [value] }
         return regexp.hasWildcard ? nil : Regexp.literalAlternatives(of: value)
     }
 
-    /// What all matches of its regular expression have. Never empty.
+    /// The literals that matches of the regular expression must have. Never empty.
     package var requiredTexts: [RequiredText] { regexp?.requiredTexts ?? [.nothing] }
 
     /// Whether a label's value (empty when missing) satisfies the matcher.
     package func matches(_ text: String) -> Bool { text.withBytes { matches(bytes: $0) } }
 
-    /// The same for the UTF-8 of a value.
+    /// Whether a label's value, given as UTF-8 bytes, satisfies the matcher.
     package func matches(bytes: UnsafeRawBufferPointer) -> Bool {
         let isMatch = regexp?.matchesWhole(bytes) ?? value.withBytes { $0.sameBytes(as: bytes) }
         return isMatch == (op == .equal || op == .regexp)

@@ -1,7 +1,7 @@
 import AMText
 
 /// Splits the input of the UTF-8 parser into tokens. Positions are counted in Unicode scalars from 0, which
-/// are the columns of the error texts.
+/// are the columns of the error messages.
 /// Source: matcher/parse/lexer.go.
 struct MatcherLexer {
     enum Kind: Equatable {
@@ -16,7 +16,7 @@ struct MatcherLexer {
     }
 
     private let input: [Unicode.Scalar]
-    /// The position after the last token that was taken.
+    /// The position after the last consumed token.
     private(set) var column = 0
 
     init(_ input: String) {
@@ -26,7 +26,7 @@ struct MatcherLexer {
         self.input = scalars
     }
 
-    /// Whether a scalar ends an unquoted text: white space, and the characters of the grammar.
+    /// Whether a scalar ends an unquoted string: whitespace, and the characters of the grammar.
     static func isReserved(_ scalar: Unicode.Scalar) -> Bool {
         switch scalar {
         case "{", "}", "!", "=", "~", ",", "\\", "\"", "'", "`": true
@@ -34,7 +34,7 @@ struct MatcherLexer {
         }
     }
 
-    /// White space as Go's unicode.IsSpace defines it.
+    /// Whitespace as Go's unicode.IsSpace defines it.
     static func isSpace(_ scalar: Unicode.Scalar) -> Bool {
         if scalar.isASCII {
             return scalar == " " || (0x09...0x0D).contains(scalar.value)
@@ -46,7 +46,7 @@ struct MatcherLexer {
         text(token.start, token.end)
     }
 
-    /// The next token without taking it; nil at the end of the input.
+    /// Returns the next token without consuming it, or nil at the end of the input.
     func peek() throws(MatcherError) -> Token? {
         var at = column
         while at < input.count, Self.isSpace(input[at]) { at += 1 }

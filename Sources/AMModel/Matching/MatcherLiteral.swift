@@ -3,8 +3,8 @@ import AMText
 /// Quoted text in a matcher: an interpreted string literal of Go in double quotes.
 /// Source: matcher/parse/token.go unquote; Go strconv.Unquote.
 enum MatcherLiteral {
-    /// The text of the literal; nil if the literal is invalid (an unknown escape, a raw newline, `\'`) or its
-    /// text is not valid UTF-8.
+    /// The text of the literal, or nil if the literal is invalid (an unknown escape, a raw newline, `\'`) or
+    /// its text is not valid UTF-8.
     static func decoded(_ literal: String) -> String? {
         let bytes = Array(literal.utf8)
         guard bytes.count >= 2, bytes.first == 0x22, bytes.last == 0x22 else { return nil }
@@ -26,7 +26,7 @@ enum MatcherLiteral {
         return String(validating: out, as: UTF8.self)
     }
 
-    /// Decodes the escape after a backslash. Returns: the number of its bytes; nil if it is invalid.
+    /// Decodes the escape after a backslash, and returns its length in bytes, or nil if it is invalid.
     private static func appendEscape(_ rest: ArraySlice<UInt8>, to out: inout [UInt8]) -> Int? {
         guard let letter = rest.first else { return nil }
         let simple: [UInt8: UInt8] = [

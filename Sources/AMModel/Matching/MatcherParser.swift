@@ -6,7 +6,7 @@ package struct MatcherParser: Sendable {
     package init(dialect: MatcherDialect) { self.dialect = dialect }
 
     /// Parses exactly one matcher, e.g. a `filter` parameter.
-    /// Returns: the matcher or Alertmanager's error, and a warning for the log.
+    /// - Returns: The matcher or Alertmanager's error, and a warning for the log.
     package func parseOne(
         _ input: String, origin: MatcherOrigin
     ) -> (result: Result<Matcher, MatcherError>, warning: MatcherWarning?) {
@@ -28,7 +28,7 @@ package struct MatcherParser: Sendable {
     }
 
     /// Parses a list of any number of matchers, e.g. a string of `matchers` in the configuration.
-    /// Returns: the matchers in input order or Alertmanager's error, and a warning for the log.
+    /// - Returns: The matchers in input order or Alertmanager's error, and a warning for the log.
     package func parseList(
         _ input: String, origin: MatcherOrigin
     ) -> (result: Result<[Matcher], MatcherError>, warning: MatcherWarning?) {
@@ -46,7 +46,7 @@ package struct MatcherParser: Sendable {
         return Self.choose(modern, classic, place, { $0 == $1 && !$0.isEmpty }, { $0 })
     }
 
-    /// Whether a text is a selector as Prometheus prints it, `{name="value", …}`: in braces, with at least
+    /// Whether a string is a selector as Prometheus prints it, `{name="value", …}`: in braces, with at least
     /// one matcher, and every value in double quotes. `parseList` can parse it.
     package static func isSelector(_ input: String) -> Bool {
         var lexer = MatcherLexer(input)

@@ -20,9 +20,9 @@ package struct MatcherWarning: Sendable, Hashable {
     package let kind: Kind
     package let input: String
     package let origin: MatcherOrigin
-    /// The error of the UTF-8 parser; empty for a disagreement.
+    /// The error of the UTF-8 parser, or empty for a disagreement.
     package let err: String
-    /// What to write instead: the matchers in canonical form joined by commas; empty for a disagreement.
+    /// What to write instead: the matchers in canonical form joined by commas, or empty for a disagreement.
     package let suggestion: String
 
     /// The message of the log line.

@@ -1,15 +1,15 @@
 import AMText
 
-/// Facts about the regular expression of a matcher that hold for all texts. It finds some of them, not all.
+/// A conservative analysis of a matcher's regular expression. What it reports is true, but it may miss facts.
 package struct RegexpSummary: Sendable {
     /// One alternative of the expression.
     private struct Branch: Sendable {
         var text: String
-        /// All texts that match; nil: not a short list.
+        /// All strings that match, or nil if they do not form a short list.
         var values: [String]?
         /// The text that every match begins with.
         var start: String
-        /// Set if every text with this prefix matches; the flag says whether more characters must follow.
+        /// Set if every string with this prefix matches; the flag says whether more characters must follow.
         var opening: (prefix: String, needsMore: Bool)?
     }
 
@@ -22,7 +22,7 @@ package struct RegexpSummary: Sendable {
         branches = (Self.alternatives(of: Self.unwrapped(text)) ?? [text]).map(Self.branch)
     }
 
-    /// All texts that match; nil: not a short list.
+    /// All strings that match, or nil if they do not form a short list.
     var values: [String]? {
         var all: [String] = []
         for branch in branches {
@@ -35,21 +35,21 @@ package struct RegexpSummary: Sendable {
     /// For each alternative, the text that its matches begin with.
     package var starts: [String] { branches.map(\.start) }
 
-    /// Whether every text matches (line breaks aside).
+    /// Whether every string matches (line breaks aside).
     var isUniversal: Bool {
         branches.contains { $0.opening.map { $0.prefix.isEmpty && !$0.needsMore } ?? false }
             || isAnythingButEmpty && matches("")
     }
 
-    /// Whether every text but the empty one matches (line breaks aside).
+    /// Whether every string but the empty one matches (line breaks aside).
     var isAnythingButEmpty: Bool {
         branches.contains { $0.opening.map { $0.prefix.isEmpty } ?? false }
     }
 
-    /// Whether a text matches.
+    /// Whether a string matches.
     func matches(_ text: String) -> Bool { regexp?.matchesWhole(text) ?? false }
 
-    /// Whether every text that matches this also matches the other one; false if that is uncertain.
+    /// Whether every string that matches this also matches the other one; false if that is uncertain.
     func isSubset(of other: RegexpSummary) -> Bool {
         other.isUniversal
             || branches.allSatisfy { branch in
@@ -58,7 +58,7 @@ package struct RegexpSummary: Sendable {
             }
     }
 
-    /// Whether no text matches both; false if that is uncertain.
+    /// Whether no string matches both; false if that is uncertain.
     func isDisjoint(with other: RegexpSummary) -> Bool {
         branches.allSatisfy { a in other.branches.allSatisfy { b in isDisjoint(a, b, other) } }
     }
@@ -106,7 +106,7 @@ package struct RegexpSummary: Sendable {
         }
     }
 
-    /// The content of a pair of parentheses around the whole expression; nil: there is none.
+    /// The content of a pair of parentheses around the whole expression, or nil if there is none.
     private static func withoutParentheses(_ bytes: [UInt8]) -> [UInt8]? {
         guard bytes.first == UInt8(ascii: "("), bytes.last == UInt8(ascii: ")") else { return nil }
         let skipped = bytes.starts(with: "(?:".utf8) ? 3 : 1
@@ -115,7 +115,7 @@ package struct RegexpSummary: Sendable {
         return alternatives(of: String(decoding: inner, as: UTF8.self)) == nil ? nil : inner
     }
 
-    /// The alternatives of an expression; nil: they cannot be separated without parsing it.
+    /// The alternatives of an expression, or nil if they cannot be separated without parsing it.
     private static func alternatives(of text: String) -> [String]? {
         // Flags and `\Q` also affect the text after them.
         let bytes = Array(text.utf8)

@@ -3,7 +3,7 @@ import AMText
 /// Parses matchers whose names and values may be any UTF-8 text, quoted or not.
 /// Source: matcher/parse/parse.go.
 struct UTF8MatcherParser {
-    /// What the grammar expects next. The raw value ends the error text.
+    /// What the grammar expects next. The raw value ends the error message.
     private enum Expected: String {
         case labelName = "expected label name"
         case labelValue = "expected label value"
@@ -88,7 +88,7 @@ struct UTF8MatcherParser {
         }
     }
 
-    /// The next token of any kind. An error of the lexer gets the text of what was expected.
+    /// Returns the next token of any kind. If the lexer fails, the error also says what was expected.
     private func peeked(expected: Expected) throws(MatcherError) -> MatcherLexer.Token? {
         do throws(MatcherError) {
             return try lexer.peek()
@@ -97,7 +97,7 @@ struct UTF8MatcherParser {
         }
     }
 
-    /// The next token, which must be an expected one; nil at the end of the input.
+    /// The next token, which must be an expected one, or nil at the end of the input.
     private func peek(
         expected: Expected, _ isExpected: (MatcherLexer.Kind) -> Bool
     ) throws(MatcherError) -> MatcherLexer.Token? {

@@ -1,22 +1,22 @@
 package import AMText
 
-/// What the key or the link of one call or text message for several groups acknowledges. A token is too short
-/// to list them, so it names this record of the notification log.
+/// The groups that one combined call or SMS covers, and that its key or link acknowledges. A token is too
+/// short to list them, so it refers to this record in the notification log.
 package struct Bundle: Sendable, Equatable {
-    /// The record outlasts its links.
+    /// How long the record is kept. It must outlive its links.
     package static let life = AckLink.lifetime + .hours(1)
 
-    /// The links that the groups would have had by themselves, without the time of sending. Sorted.
+    /// The links that the groups would have had in separate messages, without `sentAt`. Sorted.
     package let links: [AckLink]
 
     package static let keyPrefix = "bundle/"
-    /// What stands for a group's key in its link and in the notification log. It follows from the content, so
-    /// that retries and other nodes write the same record.
+    /// Replaces the group key in the link and in the notification log. It is derived from the content, so
+    /// retries and other nodes write the same record.
     package var groupKey: String { Self.keyPrefix + String(TextHash.of(text), radix: 16) }
 }
 
 extension Bundle {
-    /// nil: the notification is for one group, or nothing fires.
+    /// Returns nil if the notification is for a single group, or if no alert fires.
     package init?(_ notification: Notification) {
         let links = notification.bundled.compactMap { AckLink($0, sentAt: .zero) }
         guard !links.isEmpty else { return nil }
@@ -31,7 +31,7 @@ extension Bundle {
         }.joined(separator: " ")
     }
 
-    /// What cannot be read acknowledges nothing.
+    /// Parses `text`. Malformed links are skipped, so they acknowledge nothing.
     package init(text: String) {
         let links = text.split(separator: " ").compactMap { word -> AckLink? in
             let fields = word.split(separator: ",")
@@ -45,8 +45,8 @@ extension Bundle {
 }
 
 extension Notification {
-    /// One message for several notifications. It has the content of the one with the most urgent alert.
-    /// nil: there are none.
+    /// Combines several notifications into one message, which has the content of the notification with the
+    /// most urgent alert. Returns nil if `parts` is empty.
     package init?(bundling parts: [Notification]) {
         let lead = PageSummary(parts.flatMap(\.alerts)).lead
         guard let first = parts.first(where: { $0.alerts.contains { $0 == lead } }) ?? parts.first else {
@@ -62,7 +62,7 @@ extension Notification {
         }
     }
 
-    /// The notifications of the groups that it stands for.
+    /// The notifications of all groups that this message covers.
     package var parts: [Notification] { bundled.isEmpty ? [self] : bundled }
 
     /// Whether an alert fires that is neither acknowledged nor silenced.

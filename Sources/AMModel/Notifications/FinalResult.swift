@@ -1,16 +1,17 @@
-/// What became of a call or a text message after its service had accepted it.
+/// The final result of a call or an SMS after the service accepted it.
 package enum FinalResult: Sendable, Equatable {
-    /// It has arrived, or the call was taken.
+    /// The SMS was delivered, or the call was answered.
     case arrived
     /// The service or the network has failed, with the reason.
     case failed(String)
-    /// The telephone rang or was busy, and nobody took the call. With the service's word for that.
+    /// The phone rang or was busy, and nobody answered. The string is the service's status.
     case unanswered(String)
 
-    /// The word for a call that was taken, perhaps by a mailbox, and ended without a key.
+    /// The status of a call that was answered, perhaps by voicemail, and ended without a key press.
     package static let noKey = "no digit was pressed"
 
-    /// Whether a recorded error is that of `unanswered`. `model/records.js` of the web interface has the same words.
+    /// Whether a recorded error means `unanswered`. `model/records.js` of the web interface has the same
+    /// list.
     package static func isUnanswered(_ error: String) -> Bool {
         ["no-answer", "busy", noKey].contains(error)
     }

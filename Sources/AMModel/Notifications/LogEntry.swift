@@ -28,8 +28,7 @@ package struct LogKey: Sendable, Hashable {
         IntegrationID(receiver: receiver, kind: integration, index: index)
     }
 
-    /// Compared byte by byte: Swift's own comparison of texts takes composed and decomposed characters for
-    /// equal.
+    /// Compares bytes, because Swift's `==` treats composed and decomposed characters as equal.
     package static func == (a: LogKey, b: LogKey) -> Bool {
         a.index == b.index && a.groupKey.sameBytes(as: b.groupKey) && a.receiver.sameBytes(as: b.receiver)
             && a.integration.sameBytes(as: b.integration)
@@ -73,9 +72,9 @@ package struct LogEntry: Sendable, Hashable {
     package var expiresAt: Timestamp
     /// Fields from a peer or a file that this version does not know.
     package var unknownFields = UnknownFields()
-    /// Hashes of alerts that were reported as firing and not as resolved, and that must be notified anew if they
-    /// fire: they have ended since, or in a watched group a later notification left them out because they were
-    /// muted. Each node derives them.
+    /// Hashes of alerts that were reported as firing and not as resolved, and that must be notified again if
+    /// they fire. Either they have been resolved since, or, in a watched group, a later notification omitted
+    /// them because they were muted. Each node computes this list itself.
     package var stillOpen: [UInt64] = []
 
     /// Hashes of the alerts that were reported as firing and not yet as resolved.

@@ -14,7 +14,7 @@ package struct DeliveryID: Sendable, Hashable, Comparable {
 /// Everything that an integration needs to send one notification.
 package struct Notification: Sendable {
     package var id: DeliveryID
-    /// The configuration that it belongs to. The integration is looked up there.
+    /// The generation of the configuration in which the integration is looked up.
     package var generation: Int
     package var receiver: String
     package var receiverLabels: LabelSet
@@ -25,37 +25,38 @@ package struct Notification: Sendable {
     /// In the dispatcher's order, without the alerts that are not to be sent.
     package var alerts: [NotifiedAlert]
     /// All alerts of the flush, including those that are not sent. Templates in the labels of the route refer
-    /// to them.
-    /// In the dispatcher's order; empty if no label of the route is a template.
+    /// to them. In the dispatcher's order, or empty if no label of the route is a template.
     package var flushAlerts: [NotifiedAlert] = []
     package var reason: NotifyReason
-    /// The link that acknowledges its alerts, set when it is sent; empty: none.
+    /// The link that acknowledges the alerts. It is set when the notification is sent, and may be empty.
     package var ackURL = ""
-    /// The token of that link, for buttons. A server that offers no links sets it too; empty: none.
+    /// The token of that link, for buttons. It is set even if the server offers no links, and may be empty.
     package var ackToken = ""
-    /// Whom its receiver would wake by escalating.
+    /// The receivers that would be paged if the recipient escalated.
     package var nextReceivers: [String] = []
-    /// Nil unless it pages the receiver of a step.
+    /// Why an escalation step is paged, or nil if this notification is not for a step.
     package var stepCause: StepCause?
     /// How long `group_wait` or `group_interval` may have held back its new alerts.
     package var groupingDelay = GoDuration.zero
     /// When the group's timer fired.
     package var flushedAt: Timestamp
-    /// The flush in which it first came up, if the integration has a pause. It stays the same for retries.
+    /// The time of the first flush that produced this notification, if the integration has a pause. Retries
+    /// keep it.
     package var firstFlushedAt: Timestamp?
     /// The attempt is cancelled at this time.
     package var deadline: SteadyTime
-    /// If the notification could not be sent by this time, it must not be sent, because another node may
-    /// have sent it. The decision is then made again. nil: it may be sent at any time.
+    /// The notification must not be sent after this time, because another node may have sent it. The decision
+    /// is then made again. Nil means no limit.
     package var latestDeparture: SteadyTime?
-    /// The span around all attempts; nil: tracing is off.
+    /// The span around all attempts, or nil if tracing is off.
     package var trace: TraceContext?
     /// The number of the attempt, from 1.
     package var attempt: Int
     package var repeatInterval: GoDuration
-    /// What the integration stored at the last success; empty for a first notification.
+    /// What the integration stored at the last success, or empty for a first notification.
     package var receiverValues: [LogEntry.ReceiverPair]
-    /// If it stands for several groups: the notifications of all of them, the one whose content it has included.
+    /// For a message that combines several groups, all their notifications, including the one whose content
+    /// is used.
     package var bundled: [Notification] = []
 
     package init(
@@ -85,10 +86,10 @@ package struct Notification: Sendable {
 }
 
 extension Notification {
-    /// How it counts in limits of attempts: once for each 2 alerts, and at most 32 times.
+    /// How much it counts toward the limits on attempts: 1 for every 2 alerts, at least 1 and at most 32.
     package var weight: Int { min(max(1, alerts.count / 2), 32) }
 
-    /// The outcome of a notification that is too late to be sent; nil: it may be sent.
+    /// The outcome of a notification that is too late to be sent, or nil if it may be sent.
     package func outcome(ifTooLateAt now: SteadyTime) -> DeliveryOutcome? {
         guard let latestDeparture, now > latestDeparture else { return nil }
         let failure = DeliveryOutcome.Result.failed(text: "too late", retry: true, reason: .other)
@@ -100,26 +101,27 @@ extension Notification {
 
 package enum FailureReason: String, Sendable, Hashable, CaseIterable {
     case other, clientError, serverError, contextCanceled, contextDeadlineExceeded, authError, rateLimited
-    /// As in Alertmanager, only PagerDuty tells these from `other`.
+    /// As in Alertmanager, only PagerDuty distinguishes these from `other`.
     case templateError, fileReadError, configError, requestError
     /// They cannot happen here, but Alertmanager's metrics have them.
     case encodingError, missingContext
 }
 
-/// Whose failure a failed attempt is.
+/// What is to blame for a failed attempt.
 package enum DeliveryFault: Sendable {
-    /// There was no connection or no answer, or the service has reported a fault of its own.
+    /// There was no connection or no response, or the service reported an internal error.
     case destination
-    /// The service has refused this message, topic or key, or the message could not be made.
+    /// The service rejected this message, topic or key, or the message could not be built.
     case message
-    /// Nobody's, as long as the destination keeps taking messages.
+    /// The sender was rate limited. This is not a failure as long as the destination keeps accepting
+    /// messages.
     case tooFast
 }
 
 extension DeliveryOutcome {
     package static let deadlineExceeded = "context deadline exceeded"
 
-    /// nil: it was delivered, or says nothing about the message and its destination.
+    /// The cause of the failure, or nil after a success or if neither message nor destination is to blame.
     package var fault: DeliveryFault? {
         guard !wasTooLate, case .failed(_, let mayRetry, let reason) = result else { return nil }
         switch reason {
@@ -143,13 +145,13 @@ package struct DeliveryOutcome: Sendable {
     }
     package var id: DeliveryID
     package var result: Result
-    /// Unit: seconds.
+    /// The duration of the attempt.
     package var seconds: Double
-    /// How long the receiver asked to wait before the next attempt; zero: it did not ask.
+    /// How long the service asked to wait before the next attempt, or zero if it did not ask.
     package var retryAfter: GoDuration
     /// Whether no attempt was made, because it was too late.
     package var wasTooLate = false
-    /// Whom a delivered notification did not reach, and why; nil: it reached everybody.
+    /// The recipients that a delivered notification did not reach, and why. Nil if it reached everybody.
     package var unreached: String?
     /// Whether some recipients have the notification although the attempt failed.
     package var hasReachedSome = false

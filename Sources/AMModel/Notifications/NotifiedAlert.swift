@@ -3,9 +3,9 @@ package import AMText
 
 /// An alert in a notification.
 ///
-/// The texts of an alert from the table stay encoded: a burst of notifications waits in a sixth of the
-/// memory, and the usual webhook and the history need no strings. Each use of `labels`, `annotations` or
-/// `generatorURL` decodes them, so take `decoded` for repeated use.
+/// The strings of an alert from the table stay encoded. Queued notifications then need a sixth of the memory,
+/// and the default webhook and the history need no decoding. Each access to `labels`, `annotations` or
+/// `generatorURL` decodes them, so use `decoded` for repeated access.
 package struct NotifiedAlert: Sendable {
     private enum Texts: Sendable {
         indirect case decoded(labels: LabelSet, annotations: LabelSet, generatorURL: String)
@@ -15,22 +15,22 @@ package struct NotifiedAlert: Sendable {
     package var fingerprint: Fingerprint
     private var texts: Texts
     package var isResolved: Bool
-    /// Whether it fires, and that is news to the integration.
+    /// Whether the alert fires and is new to the integration.
     package var isNew = false
     package var startsAt: Timestamp
     package var startOffset: Int16
     package var endsAt: Timestamp
     package var endOffset: Int16
-    /// Most alerts have none, and a burst of notifications waits with many alerts.
+    /// Stored indirectly to save memory: most alerts have neither value, and many alerts may be queued.
     private var marks: Indirect<(acknowledgedBy: String, silence: NotifiedSilence?)>?
 
-    /// Who holds it while it fires; empty: nobody.
+    /// Who has acknowledged the firing alert, or empty if nobody has.
     package var acknowledgedBy: String {
         get { marks?.wrappedValue.acknowledgedBy ?? "" }
         set { if newValue != acknowledgedBy { marks = Indirect(wrappedValue: (newValue, silence)) } }
     }
 
-    /// Only the notice of a silence has silenced alerts.
+    /// The silence that mutes the alert. It is set only in the notice of a silence.
     package var silence: NotifiedSilence? {
         get { marks?.wrappedValue.silence }
         set { marks = Indirect(wrappedValue: (acknowledgedBy, newValue)) }
@@ -88,7 +88,7 @@ package struct NotifiedAlert: Sendable {
         }
     }
 
-    /// The same alert, with texts that are ready for use.
+    /// The same alert with its strings decoded.
     package var decoded: NotifiedAlert {
         guard case .encoded = texts else { return self }
         var alert = self
@@ -127,7 +127,7 @@ extension NotifiedAlert: Hashable {
     package func hash(into hasher: inout Hasher) { hasher.combine(fingerprint) }
 }
 
-/// The texts of the alerts of one notification, as the engine stores them.
+/// The strings of the alerts of one notification, as the engine stores them.
 package protocol EncodedAlerts: AnyObject, Sendable {
     func labels(of index: Int) -> LabelSet
     func details(of index: Int) -> (annotations: LabelSet, generatorURL: String)

@@ -1,6 +1,6 @@
 package import AMText
 
-/// What the notice of a silence says about it.
+/// The details of a silence, for the notice that reports it.
 package final class NotifiedSilence: Sendable {
     package let author: String
     package let comment: String

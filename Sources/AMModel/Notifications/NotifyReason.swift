@@ -49,7 +49,8 @@ package enum NotifyReason: Sendable, Hashable {
         }
     }
 
-    /// Whether it tells of an acknowledgement, a silence or a shift. That must not look or sound like a page.
+    /// Whether the notification reports an acknowledgement, a silence or a handover. Such a notice must not
+    /// look or sound like a page.
     package var isNotice: Bool { self == .acknowledged || self == .silenced || self == .handover }
 
     /// The kind of escalation step that has this reason, if any.

@@ -1,16 +1,17 @@
 internal import AMBytes
 package import AMText
 
-/// What the link in a notification allows: to acknowledge the alerts of that notification.
+/// The content of an acknowledgement link, which allows acknowledging the alerts of one notification.
 package struct AckLink: Sendable, Equatable {
-    /// Below the server's URL; the token follows.
+    /// The path below the server's URL. The token follows it.
     package static let path = "/ack/"
-    /// After the token, for the keys that are pressed in a call: any post to the link itself acknowledges.
+    /// The suffix after the token for key presses in a call. It is needed because any POST request to the
+    /// link itself acknowledges.
     package static let callPath = "/call"
-    /// The limit on how long a link works, and the longest acknowledgement that it makes.
+    /// How long a link is valid, and also the maximum duration of the acknowledgement that it creates.
     package static let lifetime = GoDuration.hours(24)
 
-    /// That of the group's key, or of the key of a `Bundle`.
+    /// The hash of the group key, or of the key of a `Bundle`.
     package var groupHash: UInt64
     package var receiverHash: UInt32
     /// The latest start among the firing alerts of the notification.
@@ -31,7 +32,7 @@ package struct AckLink: Sendable, Equatable {
 }
 
 extension AckLink {
-    /// nil: no alert of the notification fires unsilenced, or it is the notice of a handover.
+    /// Returns nil if all alerts of the notification are resolved or silenced, or if it is a handover notice.
     package init?(_ notification: Notification, sentAt: Timestamp) {
         guard notification.reason != .handover,
             let latest = notification.alerts.filter({ $0.state <= .acknowledged }).map(\.startsAt).max()
@@ -52,13 +53,13 @@ package struct AckKeys: Sendable {
         package var text: String
     }
 
-    /// The minimum length of a key, and the maximum number of keys, each of which costs a digest for every
-    /// request.
+    /// The minimum length of a key, and the maximum number of keys. Each key costs one HMAC per request.
     private static let shortest = 32
     private static let most = 16
-    /// A token has the signature, then group, receiver, seconds and nanoseconds of the latest start, and the
-    /// time of sending, little-endian. Seconds are counted from the year 1. So it ends in a letter: apps
-    /// leave a last `-` or `_` out of a link. Unit: bytes.
+    /// The sizes of a token's fields, in bytes. The signature is followed by the group, the receiver, seconds
+    /// and nanoseconds of the latest start, and the time of sending, all little-endian. Seconds are counted
+    /// from the year 1. This makes the token end in a letter, which matters because apps drop a trailing `-`
+    /// or `_` from a link.
     private static let widths = [8, 4, 5, 4, 5]
     package static let signatureLength = 16
     private static let linkPrefix = "amserver ack 1"
@@ -108,7 +109,7 @@ package struct AckKeys: Sendable {
         return token(signing: content, prefix: Self.linkPrefix)
     }
 
-    /// nil: none of the keys has signed this token.
+    /// Decodes a token. Returns nil if none of the keys has signed it.
     package func link(from token: String) -> AckLink? {
         guard var content = content(of: token, prefix: Self.linkPrefix),
             content.count == Self.widths.reduce(0, +)
@@ -125,12 +126,13 @@ package struct AckKeys: Sendable {
             sentAt: Timestamp(seconds: origin + Int64(fields[4])))
     }
 
-    /// - Parameter prefix: Is signed with the content, so that a token of one kind is none of another.
+    /// - Parameter prefix: Signed together with the content, so a token of one kind is not valid as another
+    ///   kind.
     package func token(signing content: [UInt8], prefix: String) -> String {
         Base64.unpaddedURL.encode(Self.signature(of: prefix.utf8 + content, key: secrets[0]) + content)
     }
 
-    /// nil: none of the keys has signed this token with this prefix.
+    /// Returns the content of a token, or nil if none of the keys has signed it with this prefix.
     package func content(of token: String, prefix: String) -> [UInt8]? {
         guard let bytes = try? Base64.unpaddedURL.decode(token), bytes.count > Self.signatureLength else {
             return nil

@@ -2,7 +2,7 @@ package import AMText
 
 /// What a person reads or hears after using a link or a button. It is plain text.
 package struct AckNotice: Sendable, Equatable {
-    /// What the token came with.
+    /// How the token was delivered.
     package enum Carrier: String, Sendable { case link, button, call }
 
     /// Without a full stop.
@@ -48,7 +48,7 @@ package struct AckNotice: Sendable, Equatable {
         AckNotice(title: "Not acknowledged", advice: "The reason: \(problem).")
     }
 
-    /// The same as `words` without its abbreviations, which a voice would spell.
+    /// Like `words`, but without abbreviations, which text-to-speech would spell out.
     static func spoken(_ duration: GoDuration) -> String {
         let parts = words(duration).split(separator: " ").map(String.init)
         return zip([""] + parts, parts).map { number, word in
@@ -56,7 +56,7 @@ package struct AckNotice: Sendable, Equatable {
         }.joined(separator: " ")
     }
 
-    /// A duration, rounded for people.
+    /// Formats a duration as rounded, human-readable text.
     package static func words(_ duration: GoDuration) -> String {
         let minutes = Int((duration.inSeconds / 60).rounded())
         if minutes < 1 { return "less than a minute" }

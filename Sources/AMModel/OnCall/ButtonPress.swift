@@ -1,6 +1,6 @@
 package import AMText
 
-/// Where a button is.
+/// The channel through which a button press arrives.
 package enum AckChannel: String, Sendable, CaseIterable {
     case call, slack, telegram, pushover
 
@@ -8,18 +8,19 @@ package enum AckChannel: String, Sendable, CaseIterable {
     package var integration: String { self == .call ? "twilio" : rawValue }
 }
 
-/// Somebody has pressed the button in a message, or a key in a call. It does what a post to the link of that
-/// notification does: `decide` says what to submit to the engine, and `PressResult` what to answer.
+/// A press of the button in a message, or of a key in a call. It has the same effect as a POST request to the
+/// notification's link: `decide` returns what to submit to the engine, and `PressResult` is the response.
 package struct ButtonPress: Sendable, Equatable {
-    /// The token of the buttons that `test-receiver` sends. A press is answered, and acknowledges nothing.
+    /// The token of the buttons that `test-receiver` sends. A press gets a response, but acknowledges
+    /// nothing.
     package static let testToken = "test"
-    /// The maximum length of the name of an author. Unit: Unicode scalars.
+    /// The maximum length of the name of an author, in Unicode scalars.
     package static let longestName = 100
     package static let defaultDuration = GoDuration.hours(1)
 
     package var token: String
     package var channel: AckChannel
-    /// Empty: the token's receiver.
+    /// Who pressed the button. If empty, the token's receiver is used.
     package var author: String
 
     package init(token: String, via channel: AckChannel, by author: String = "") {
@@ -29,7 +30,7 @@ package struct ButtonPress: Sendable, Equatable {
     }
 }
 
-/// What became of a press.
+/// The result of a button press.
 package struct PressResult: Error, Equatable {
     package enum Kind: Sendable {
         case acknowledged
@@ -45,7 +46,7 @@ package struct PressResult: Error, Equatable {
     }
 
     package var kind: Kind
-    /// For whoever has pressed. It may contain a person's name, so it must be escaped.
+    /// The message for the person who pressed. It may contain a person's name, so it must be escaped.
     package var notice: AckNotice
 
     package init(_ kind: Kind, _ notice: AckNotice) {

@@ -1,10 +1,11 @@
 package import AMText
 
-/// A message that sounds until somebody presses the service's own button, as Pushover's of priority 2 do.
-/// The service tells of the press only when it is asked with the receipt. So the receipt is kept in the entry
-/// of the notification log, where the first node finds it, whichever node has sent the message.
+/// The receipt of a message that keeps sounding until somebody presses the service's own button, like a
+/// Pushover message of priority 2. The service reports the press only when it is polled with the receipt. The
+/// receipt is therefore stored in the notification log, where the first node finds it, whichever node sent
+/// the message.
 package struct ButtonReceipt: Sendable, Hashable {
-    /// The limit on how long a receipt is followed. No message sounds for more than three hours.
+    /// How long a receipt is polled at most. No message sounds for more than three hours.
     package static let lifetime = GoDuration.minutes(190)
 
     package let id: String
@@ -14,30 +15,32 @@ package struct ButtonReceipt: Sendable, Hashable {
     package let latestStart: Timestamp
 
     package static let valueKey = "amserver_receipt"
-    /// The receipt before that one, so that it is cancelled even if no node has seen it as the first.
+    /// The key of the previous receipt. It is kept so that it is cancelled even if the first node never saw
+    /// it.
     package static let replacedKey = "amserver_replaced_receipt"
 
     package var integration: IntegrationID { key.integrationID }
 
-    /// Whether a text can be a receipt, and stand in a path. Pushover's have 30 letters and digits.
+    /// Whether a string is a valid receipt that is safe in a URL path. Pushover's have 30 letters and digits.
     package static func isValid(_ id: String) -> Bool {
         (1...64).contains(id.utf8.count) && id.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) }
     }
 
-    /// The values for the log entry of a message; nil: none of its alerts fires.
-    /// They are sorted by key, and a receipt has the form `ID SENT LATEST-START`.
+    /// The values for the log entry of a message, or nil if none of its alerts fires. They are sorted by key,
+    /// and a receipt has the form `ID SENT LATEST-START`.
     package static func values(keeping id: String, of sent: Notification, at now: Timestamp)
         -> [LogEntry.ReceiverPair]?
     {
         guard let link = AckLink(sent, sentAt: now) else { return nil }
-        // The alerts were free at the flush, by the clock of the cluster, which may be ahead of this one.
+        // The alerts were unacknowledged at the flush. That time is by the cluster's clock, which may be
+        // ahead of this node's.
         let text = "\(id) \(max(now, sent.flushedAt).rfc3339Nano()) \(link.latestStart.rfc3339Nano())"
         let replaced = sent.receiverValues.filter { $0.key == valueKey }.prefix(1)
         return [.init(key: valueKey, value: .text(text))]
             + replaced.map { .init(key: replacedKey, value: $0.value) }
     }
 
-    /// The latest receipt of an entry; nil: it has none that can be read.
+    /// Reads the latest receipt of an entry. Returns nil if the entry has no valid receipt.
     package init?(_ entry: LogEntry) { self.init(entry, Self.valueKey) }
 
     package init?(_ entry: LogEntry, _ valueKey: String) {
@@ -54,7 +57,7 @@ package struct ButtonReceipt: Sendable, Hashable {
     package func isTooOld(at now: Timestamp) -> Bool { now - sentAt > Self.lifetime }
 }
 
-/// What a node asks the service about a receipt.
+/// A request that a node sends to the service about a receipt.
 package enum ReceiptRequest: Sendable, Equatable {
     case read(ButtonReceipt)
     case cancel(ButtonReceipt)

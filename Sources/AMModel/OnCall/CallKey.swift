@@ -11,8 +11,8 @@ package enum CallKey: String, Sendable {
         return "Press 1 to acknowledge." + (receivers.isEmpty ? "" : " Press 2 to escalate to \(names).")
     }
 
-    /// A call names the step that is next at this time. Its token has only the second in which it was made, and a
-    /// step that was due earlier in that second must not pass for the next one.
+    /// The time that determines which step a call announces as the next one. The call's token has only whole
+    /// seconds, so this rounds up: a step that was due earlier in that second must not count as the next one.
     package static func promiseTime(ofCallAt sentAt: Timestamp) -> Timestamp {
         Timestamp(seconds: sentAt.seconds + 1)
     }

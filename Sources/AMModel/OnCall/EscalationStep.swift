@@ -1,8 +1,8 @@
 package import AMText
 
-/// A receiver that a route notifies in addition, some time after its own.
+/// An additional receiver that a route notifies some time after the route's own receiver.
 package struct EscalationStep: Sendable, Hashable {
-    /// From when the time is counted.
+    /// The event from which `after` is measured.
     package enum Condition: String, Sendable, CaseIterable {
         /// From the first notification of alerts that are still neither acknowledged nor muted.
         case unacknowledged
@@ -22,6 +22,6 @@ package struct EscalationStep: Sendable, Hashable {
 }
 
 extension Route {
-    /// Its receiver, and those of its steps.
+    /// The route's receiver, followed by the receivers of its steps.
     package var addressees: [String] { [receiver] + escalation.map(\.receiver) }
 }

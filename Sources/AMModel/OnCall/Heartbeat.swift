@@ -3,11 +3,11 @@ package import AMText
 /// Something that must report regularly: an entry of `heartbeats`.
 package struct Heartbeat: Sendable, Hashable {
     package var name: String
-    /// Firing alerts that match are beats; empty: no alert is.
+    /// Firing alerts that match count as beats. If empty, no alert does.
     package var matchers: [Matcher]
-    /// For how long a beat lasts.
+    /// How long after the last beat the heartbeat counts as missing.
     package var timeout: GoDuration
-    /// Those of its alert, besides `reservedLabels`.
+    /// The labels of the heartbeat's alert, in addition to `reservedLabels`.
     package var labels: LabelSet
     package var annotations: LabelSet
 
@@ -32,8 +32,8 @@ package struct Heartbeat: Sendable, Hashable {
                 + [Label("alertname", "HeartbeatMissing"), Label("heartbeat", name)])
     }
 
-    /// The annotations of an alert that begins at a time. The time of the last beat is its summary, or ends
-    /// its description if the file has a summary.
+    /// The annotations of the alert that starts at `start`. The time of the last beat becomes the summary, or
+    /// is appended to the description if a summary is configured.
     package func annotations(missingFrom start: Timestamp) -> LabelSet {
         let time = GoTimeLayout("2006-01-02 15:04:05").format(start - timeout, in: .utc)
         let key = annotations["summary"] == nil ? "summary" : "description"

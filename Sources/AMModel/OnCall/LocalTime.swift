@@ -1,12 +1,12 @@
 package import AMText
 
-/// What the calendar and the clock show in some time zone.
+/// A date and time of day without a time zone.
 package struct LocalTime: Sendable, Hashable {
     package static let secondsPerDay = 86_400
 
-    /// Unit: days since 1970-01-01.
+    /// Days since 1970-01-01.
     package var day: Int
-    /// Unit: seconds on the clock since midnight; more than a day reaches into the following days.
+    /// Wall-clock seconds since midnight. A value of more than one day carries over into the following days.
     package var second: Int
 
     package init(day: Int, second: Int) {
@@ -36,8 +36,8 @@ package struct LocalTime: Sendable, Hashable {
             .format(moment(in: .utc), in: .utc)
     }
 
-    /// When the clocks of a zone show this time. Of a time that they show twice it is the first; one that
-    /// they skip is late by the length of the gap. Source: RFC 5545 §3.3.5.
+    /// Converts to an instant in a time zone. An ambiguous time gives its first occurrence. A skipped time is
+    /// moved forward by the length of the gap. Source: RFC 5545 §3.3.5.
     package func moment(in zone: Zone) -> Timestamp {
         let shown = Timestamp(seconds: Int64(day * Self.secondsPerDay + second))
         let offsets = [shown - .hours(24), shown + .hours(24)].map { zone.offset(at: $0) }

@@ -10,14 +10,15 @@ package enum ManualPage {
 
     /// How long a page fires unless somebody resolves it, and how long its request ID is remembered.
     package static let lifetime = GoDuration.hours(24)
-    /// Unit: Unicode scalars.
+    /// In Unicode scalars.
     package static let maxSummaryLength = 500
-    /// Unit: bytes.
+    /// In bytes.
     package static let maxLinkLength = 2_000
     /// The rate limit of one sender.
     package static let maxPerWindow = 20
     package static let window = GoDuration.minutes(10)
-    /// The max number of pages of all senders within `lifetime`. The limits on alerts do not apply to pages.
+    /// The maximum number of pages of all senders within `lifetime`. The limits on alerts do not apply to
+    /// pages.
     package static let maxStored = 10_000
 }
 

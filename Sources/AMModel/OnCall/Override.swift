@@ -1,27 +1,28 @@
 package import AMText
 
-/// A participant takes shifts that the file gives to others. It is stored as a silence with the annotation
-/// `SilenceAnnotation.override`, whose matchers name the shifts.
+/// Assigns shifts to a stand-in instead of the configured participant. It is stored as a silence with the
+/// annotation `SilenceAnnotation.override`, whose matchers select the shifts.
 package struct Override: Sendable, Equatable {
     /// The name of the matcher for the on-call receiver.
     package static let receiverLabel = "amserver_on_call"
     /// The name of the matcher for the person who gives shifts away.
     package static let participantLabel = "amserver_member"
-    /// The limit on the overrides of one on-call receiver that have not ended.
+    /// The maximum number of current and future overrides of one schedule.
     package static let most = 1_000
-    /// With the ended ones, which say who was on call before. Beyond it, those that ended first are left out.
+    /// The limit including past overrides, which show who was on call. Above it, the earliest to end are
+    /// dropped.
     static let mostWithEnded = 2_000
 
-    /// That of its silence.
+    /// The ID of the override's silence.
     package var id: String
     /// Who takes the shifts.
     package var standIn: String
-    /// The on-call receiver whose shifts it takes; nil: those of all.
+    /// The schedule whose shifts are taken over, or nil for all schedules.
     package var receiver: String?
-    /// The person whose shifts it takes, with those that they have taken over; nil: those of all.
+    /// The person whose shifts are taken over, including shifts in which they stand in. Nil means everybody.
     package var replaced: String?
     package var startsAt: Timestamp
-    /// The end does not belong to it.
+    /// Exclusive.
     package var endsAt: Timestamp
     package var createdBy: String
     package var comment: String
@@ -34,18 +35,18 @@ package struct Override: Sendable, Equatable {
         (self.startsAt, self.endsAt, self.createdBy, self.comment) = (startsAt, endsAt, createdBy, comment)
     }
 
-    /// Whether it takes the shift that this participant has at a time.
+    /// Whether the override applies to the shift that this participant has at `moment`.
     package func takes(from participant: String, at moment: Timestamp) -> Bool {
         startsAt <= moment && moment < endsAt && replaced?.sameBytes(as: participant) != false
     }
 
-    /// Whether it may take shifts of an on-call receiver.
+    /// Whether the override may apply to shifts of this schedule.
     package func concerns(_ schedule: Schedule) -> Bool {
         guard receiver?.sameBytes(as: schedule.name) != false else { return false }
         return replaced.map(schedule.hasParticipant) != false || schedule.overrides.contains(where: follows)
     }
 
-    /// Whether it passes on shifts that the other one gives.
+    /// Whether this override replaces the stand-in of `other` while both are active.
     func follows(_ other: Override) -> Bool {
         replaced?.sameBytes(as: other.standIn) == true && startsAt < other.endsAt && other.startsAt < endsAt
     }

@@ -4,7 +4,7 @@ extension Receiver {
 }
 
 extension [Receiver] {
-    /// Those that the notice of a handover is meant for, whether a route names them or not.
+    /// The receivers that handover notices are addressed to, whether a route names them or not.
     package func reachedByHandovers(of schedules: [Schedule]) -> [Receiver] {
         let announced = Set(schedules.flatMap(\.announce).map(ByteKey.init))
         let participants = Set(schedules.flatMap(\.participants).map(ByteKey.init))

@@ -6,23 +6,23 @@ package struct Rotation: Sendable {
     package var participants: [String]
     /// A handover to the first participant. Shifts are counted from it in both directions.
     package var start = LocalTime(day: 0, second: 0)
-    /// The length of a shift: so many calendar days, and `seconds` more on the clock.
+    /// The length of a shift is this many calendar days plus `seconds` of wall-clock time.
     package var days = 7
     package var seconds = 0
     package var zone = Zone.utc
-    /// When the rotation counts; nil: always.
+    /// When the rotation is active. Nil means always.
     package var intervals: [TimeInterval]?
 
     package init(participants: [String]) { self.participants = participants }
 
-    /// The length of a shift in which the clocks do not change. Unit: seconds.
+    /// The length of a shift without a daylight saving change, in seconds.
     package var usualLength: Int { days * LocalTime.secondsPerDay + seconds }
 
     package func counts(at moment: Timestamp) -> Bool {
         intervals?.contains { $0.contains(moment) } ?? true
     }
 
-    /// Whose shift it is, whether the rotation counts or not.
+    /// Whose shift it is, whether the rotation is active or not.
     package func participant(at moment: Timestamp) -> String {
         participants[(shift(at: moment) % participants.count + participants.count) % participants.count]
     }
@@ -33,8 +33,8 @@ package struct Rotation: Sendable {
         LocalTime(day: start.day, second: start.second + shift * usualLength).moment(in: zone)
     }
 
-    /// The last shift that has begun. The time on the clock gives only a guess, since clocks repeat and
-    /// skip times.
+    /// The number of the last shift that has begun. Wall-clock time gives only an estimate, because daylight
+    /// saving changes repeat and skip times.
     private func shift(at moment: Timestamp) -> Int {
         let shown = LocalTime(moment, in: zone)
         let passed = (shown.day - start.day) * LocalTime.secondsPerDay + shown.second - start.second

@@ -2,10 +2,10 @@ package import AMText
 
 /// Who has the shift, with the overrides that the engine has put into the schedule.
 extension Schedule {
-    /// An override that decides at some time.
+    /// The override that is in effect at some time.
     package struct Cover: Sendable, Equatable {
         package var override: Override
-        /// Whom the file names then.
+        /// The participant who would be on call according to the configuration.
         package var replaces: String
     }
 
@@ -14,8 +14,8 @@ extension Schedule {
         cover(at: moment)?.override.standIn ?? participantInFile(at: moment)
     }
 
-    /// Who has the shift, and the handovers with which it began and ends. Unlike the result of `periods`, it
-    /// goes on where an override begins or ends and the participant stays the same.
+    /// Returns who has the shift, and the handovers at its start and end. Unlike a result of `periods`, the
+    /// shift is not split where an override begins or ends but the participant stays the same.
     package func shift(at moment: Timestamp) -> Period {
         var (start, lookBack) = (Timestamp?.none, GoDuration.zero)
         while start == nil, lookBack < Self.horizon {
@@ -38,8 +38,8 @@ extension Schedule {
         chain(at: moment).last.map { Cover(override: $0, replaces: participantInFile(at: moment)) }
     }
 
-    /// The override that takes the shift from the participant of the file, and those that pass it on from one
-    /// stand-in to the next. Overrides that lead back to the same person are a swap, and only the first of
+    /// Returns the override that replaces the configured participant, followed by the overrides that pass the
+    /// shift from one stand-in to the next. Overrides that form a cycle are a swap, and only the first of
     /// them counts.
     package func chain(at moment: Timestamp) -> [Override] {
         guard !overrides.isEmpty else { return [] }
@@ -54,7 +54,7 @@ extension Schedule {
         return chain
     }
 
-    /// Takes those of some overrides that concern it.
+    /// Sets `overrides` to those in `all` that concern this schedule.
     package mutating func choose(from all: [Override]) {
         overrides = []
         var others = all.filter { $0.receiver?.sameBytes(as: name) != false }

@@ -1,29 +1,29 @@
 package import AMText
 
-/// An on-call receiver: at each moment it stands for one of its participants, which are other receivers.
+/// An on-call receiver. At each moment it forwards to one of its participants, which are other receivers.
 package struct Schedule: Sendable {
     /// A time in which one participant is on call.
     package struct Period: Sendable, Equatable {
         package var participant: String
-        /// nil: no handover is within `horizon`.
+        /// Nil if there is no handover within `horizon`.
         package var startsAt: Timestamp?
         package var endsAt: Timestamp?
-        /// nil: the file decides.
+        /// The override in effect, or nil if the configuration decides.
         package var cover: Cover?
     }
 
-    /// The limit on the range of one question for periods, and how far beyond it handovers are looked for.
+    /// The maximum range of one query for periods, and how far beyond that range handovers are searched.
     package static let horizon = GoDuration.hours(90 * 24)
 
     package var name: String
-    /// The first rotation that counts decides. The last one has no intervals.
+    /// The first active rotation is in effect. The last one has no intervals, so it is always active.
     package var rotations: [Rotation]
-    /// Those that concern it, ended ones too. The engine fills them in from its silences.
-    /// Of two that match, the later one wins.
+    /// The overrides that concern this schedule, including past ones. The engine fills them in from its
+    /// silences. If two match, the later one wins.
     package internal(set) var overrides: [Override] = []
-    /// The receivers that are told of each of its handovers.
+    /// The receivers that are notified of each handover.
     package var announce: [String] = []
-    /// How long before a shift its participant is reminded of it; nil: never.
+    /// How long before a shift its participant is reminded, or nil for no reminder.
     package var remindBefore: GoDuration?
 
     package init(name: String, rotations: [Rotation]) {
@@ -41,7 +41,7 @@ package struct Schedule: Sendable {
         rotations.contains { $0.participants.contains { $0.sameBytes(as: name) } }
     }
 
-    /// The position of the rotation that decides.
+    /// The index of the rotation that is in effect.
     package func rotation(at moment: Timestamp) -> Int {
         guard let index = rotations.firstIndex(where: { $0.counts(at: moment) }) else {
             preconditionFailure("the last rotation of an on-call receiver always counts")
@@ -59,7 +59,7 @@ package struct Schedule: Sendable {
         return firstBoundary(after: moment, until: limit) { !participant(at: $0).sameBytes(as: current) }
     }
 
-    /// The same for the end of a period, which also comes where its `cover` changes.
+    /// Like `handover`, but a period also ends where its `cover` changes.
     package func endOfPeriod(after moment: Timestamp, until limit: Timestamp) -> Timestamp? {
         let (current, covered) = (participant(at: moment), cover(at: moment))
         return firstBoundary(after: moment, until: limit) {
@@ -107,14 +107,14 @@ package struct Schedule: Sendable {
         return parts
     }
 
-    /// Why periods are not listed for a range; nil: they are.
+    /// Returns the error message for an invalid range of `periods`, or nil if the range is valid.
     package static func rangeError(from start: Timestamp, to end: Timestamp) -> String? {
         if end < start { return "end must not be before start" }
         return end > start + horizon ? "start and end must be at most 90 days apart" : nil
     }
 
-    /// The whole periods that touch a range. One also ends where its `cover` changes.
-    /// In order, without gaps.
+    /// Returns the complete periods that overlap a range, in order and without gaps. A period also ends where
+    /// its `cover` changes.
     package func periods(from start: Timestamp, to end: Timestamp) -> [Period] {
         var periods: [Period] = []
         var begin: Timestamp?
@@ -132,8 +132,8 @@ package struct Schedule: Sendable {
 }
 
 extension Route {
-    /// The receivers that it names, and the participants of the on-call ones among them.
-    /// Without duplicates, its own first.
+    /// The receivers that the route names, and the participants of those that are schedules. There are no
+    /// duplicates, and the route's own receiver comes first.
     package func receiverNames(_ schedules: [Schedule]) -> [String] {
         if schedules.isEmpty, escalation.isEmpty { return [receiver] }
         var listed = Set<ByteKey>()
@@ -147,7 +147,8 @@ extension Route {
 extension Settings {
     package func schedule(named name: String) -> Schedule? { schedules.first { $0.name.sameBytes(as: name) } }
 
-    /// Any receiver as a schedule: an ordinary one is its own only participant.
+    /// Returns any receiver as a schedule. An ordinary receiver becomes a schedule with itself as the only
+    /// participant.
     package func asSchedule(_ name: String) -> Schedule {
         schedule(named: name) ?? Schedule(name: name, rotations: [Rotation(participants: [name])])
     }

@@ -1,10 +1,10 @@
 /// Finds the receiver of a person.
 extension Settings {
-    /// - Parameter name: The name under which somebody signs in, or that of their token.
+    /// - Parameter name: A login name, or the name of a token.
     package func receiver(ofUser name: String) -> String? { receiversByUser[Array(name.utf8)] }
 
-    /// - Parameter author: A name as the API records it: that of a user, `token:NAME`, or `PERSON (token:NAME)` for
-    ///   a token that names a person. The token's own receiver comes first.
+    /// - Parameter author: A name as the API records it: a user name, `token:NAME`, or `PERSON (token:NAME)`
+    ///   for a token that names a person. The token's own receiver takes precedence.
     package func receiver(ofAuthor author: String) -> String? {
         if let own = receiver(ofUser: author) { return own }
         guard author.hasSuffix(")"), let open = author.lastIndex(of: "(") else {

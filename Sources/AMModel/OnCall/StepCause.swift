@@ -1,7 +1,7 @@
 package import AMText
 
-/// Why the receiver of a step is paged. Unlike the `NotifyReason`, it also holds for the call that follows the step's
-/// text message, for new alerts and for repeats.
+/// Why the receiver of a step is paged. Unlike `NotifyReason`, it also applies to the call that follows the
+/// step's SMS, to new alerts and to repeats.
 package indirect enum StepCause: Sendable, Equatable {
     case escalated(by: String)
     case unacknowledged(for: GoDuration)

@@ -1,9 +1,9 @@
-/// The texts that identify routes and groups in the notification log, in log lines and in templates.
+/// The strings that identify routes and groups in the notification log, in log lines and in templates.
 /// Source: dispatch/route.go Route.Key and Route.ID, dispatch/dispatch.go aggrGroup.GroupKey.
 package enum GroupKey {
     /// The key of a route: the printed matcher lists from the root down, joined by slashes. Two siblings with
     /// equal matchers share it.
-    /// - Parameter parent: the parent's key; nil at the root.
+    /// - Parameter parent: The parent's key, or nil at the root.
     package static func routeKey(parent: String?, matchers: [Matcher]) -> String {
         guard let parent else { return matchers.listText }
         return parent + "/" + matchers.listText
@@ -11,7 +11,7 @@ package enum GroupKey {
 
     /// The id of a route: like its key, but after each route below the root come a slash and its index among
     /// its siblings, from 0. So ids are unique.
-    /// - Parameter parent: the parent's id and this route's index below it; nil at the root.
+    /// - Parameter parent: The parent's id and this route's index below it, or nil at the root.
     package static func routeID(parent: (id: String, index: Int)?, matchers: [Matcher]) -> String {
         guard let parent else { return matchers.listText }
         return parent.id + "/" + matchers.listText + "/" + String(parent.index)

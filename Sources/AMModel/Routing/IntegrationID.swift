@@ -1,4 +1,4 @@
-/// Names one integration of one receiver. Texts are compared byte by byte.
+/// Names one integration of one receiver. Strings are compared byte by byte.
 package struct IntegrationID: Sendable, Hashable, Comparable {
     package var receiver: String
     /// The kind of integration, e.g. `webhook`.
@@ -24,7 +24,7 @@ package struct IntegrationID: Sendable, Hashable, Comparable {
     /// For example `team/webhook[0]`.
     package var name: String { "\(receiver)/\(kind)[\(index)]" }
 
-    /// How the lines of the log name it and a group.
+    /// The log fields that identify this integration and a group.
     package func logFields(groupKey: String) -> [LogField] {
         [
             LogField("receiver", receiver), LogField("integration", "\(kind)[\(index)]"),
@@ -49,7 +49,7 @@ package struct IntegrationID: Sendable, Hashable, Comparable {
 }
 
 extension Receiver {
-    /// nil: it has no such integration.
+    /// Returns the integration with this ID, or nil if the receiver has none.
     package func integration(_ id: IntegrationID) -> IntegrationRef? {
         integrations.first { IntegrationID($0, of: self) == id }
     }

@@ -33,8 +33,8 @@ package struct Route: Sendable {
 
     /// Whether a step follows when nobody acknowledges.
     package var awaitsAcknowledgement: Bool { escalation.contains { $0.condition == .unacknowledged } }
-    /// Steps start again when a mute ends. Without a page, the backup would be woken for an alert of which the person
-    /// on call has not heard since.
+    /// Whether the end of a mute causes a page. Escalation restarts when a mute ends, so without a page the
+    /// backup would be woken before the person on call had heard of the alert again.
     package var pagesWhenUnmuted: Bool { notifyWhenUnmuted || awaitsAcknowledgement }
 
     /// A route with the root's defaults.
@@ -59,38 +59,40 @@ package struct IntegrationRef: Sendable, Hashable {
     package var kind: String
     /// Counted from 0 within its kind and receiver.
     package var index: Int
-    /// What people call its messages if the kind does not tell, such as `call`; empty: it does.
+    /// A name for its messages, such as `call`. Empty if the kind is descriptive enough.
     package var medium = ""
     /// Whether it reports resolved alerts.
     package var sendResolved: Bool
-    /// Whether it reports the end of alerts about whose beginning it could not notify.
+    /// Whether it reports resolved alerts for which no firing notification could be sent.
     package var notifyMissed: Bool
-    /// Whether it reports that somebody acknowledged alerts that are open here.
+    /// Whether it reports that somebody acknowledged alerts that it has reported as firing.
     package var notifyAcknowledged = false
-    /// Whether it reports that somebody silenced alerts that are open here.
+    /// Whether it reports that somebody silenced alerts that it has reported as firing.
     package var notifySilenced = false
     /// Whether it sends a resolved notification for open alerts even if they are muted.
     package var notifyResolvedWhenMuted = false
     /// Whether it gets the notice of a handover.
     package var notifyHandover = false
-    /// How long alerts must stay free after the escalation has reached its receiver, before it is notified;
-    /// zero: it is notified at once.
+    /// How long alerts must stay unacknowledged and unmuted, once the escalation has reached the receiver,
+    /// before this integration is notified. Zero means immediately.
     package var after = GoDuration.zero
-    /// For how long the button of its messages acknowledges; nil: they have none.
+    /// The duration of an acknowledgement made with the button in a message, or nil if messages have no
+    /// button.
     package var ackDuration: GoDuration?
-    /// The time limit of one attempt; zero: none, or the integration applies it itself.
+    /// The timeout of one attempt. Zero if there is none, or if the integration applies it itself.
     package var timeout = GoDuration.zero
-    /// The least time between the starts of two attempts, over all groups; zero: none.
+    /// The minimum time between the starts of two attempts, over all groups. Zero means no minimum.
     package var pause = GoDuration.zero
-    /// A hash of where it sends. Those of a kind that have a pause and the same hash share the pause; nil: it
-    /// shares it with none.
+    /// A hash of the destination. Integrations of one kind that have a pause and the same hash share the
+    /// pause. Nil if the pause is not shared.
     package var destination: UInt64?
-    /// With a pause: its messages pass those of a lower priority. The service's usual one is 0.
+    /// With a pause, queued messages with a higher priority are sent first. The service's default is 0.
     package var priority = 0
-    /// With a pause: one message stands for all groups that wait with the same sender; nil: each has its own.
+    /// With a pause, all queued groups with the same sender are combined into one message. Nil if each group
+    /// gets its own message.
     package var sender: UInt64?
-    /// A hash of all its settings, by which a reload tells whether a request under way is outdated.
-    /// nil: its URL is in a file, where an operator may have mended it, so each reload counts as a change.
+    /// A hash of all settings, which a reload uses to detect that a request in flight is outdated. Nil if the
+    /// URL is in a file: an operator may have corrected that file, so every reload counts as a change.
     package var settingsHash: UInt64? = 0
     package init(kind: String, index: Int, sendResolved: Bool, notifyMissed: Bool = false) {
         self.kind = kind
@@ -121,7 +123,7 @@ package struct InhibitRule: Sendable, Hashable {
     package var target: [Matcher]
     /// Names whose values must be equal on both sides. In the order of the file, without duplicates.
     package var equal: [String]
-    /// Whether both rules inhibit the same alerts. Compares texts by bytes.
+    /// Whether both rules inhibit the same alerts. Compares strings by bytes.
     package func isSame(as other: InhibitRule) -> Bool {
         source == other.source && target == other.target
             && equal.elementsEqual(other.equal) { $0.sameBytes(as: $1) }
@@ -154,13 +156,15 @@ package struct Settings: Sendable {
     package var receivers: [Receiver]
     /// The rotations of the on-call receivers among them, which have no integrations.
     package var schedules: [Schedule] = []
-    /// The keys of links and buttons, which are loaded with the configuration; nil: there are none.
+    /// The keys that sign links and buttons, or nil if there are none. They are loaded with the
+    /// configuration.
     package var ackKeys: AckKeys?
-    /// A hash of the file's text, by which the nodes of a cluster notice that their files differ; 0: unknown.
+    /// A hash of the file's content, which lets the nodes of a cluster detect that their files differ. 0 if
+    /// unknown.
     package var contentHash: UInt64 = 0
-    /// The share of flushes whose spans are recorded; nil: tracing is off.
+    /// The share of flushes whose spans are recorded, or nil if tracing is off.
     package var tracedFraction: Double?
-    /// nil: every valid silence is allowed.
+    /// If nil, every valid silence is allowed.
     package var silencePolicy: SilencePolicy?
     /// In file order, with unique names.
     package var heartbeats: [Heartbeat] = []

@@ -22,7 +22,7 @@ extension RouteTable {
         return steps
     }
 
-    /// Returns: whether the route matches.
+    /// Records the steps for a route and its children, and returns whether the route matches.
     private func visit(_ position: Int, _ labels: LabelSet, _ steps: inout [RouteStep]) -> Bool {
         let entry = entries[position]
         if let failed = entry.route.matchers.first(where: { !$0.matches(labels[$0.name] ?? "") }) {

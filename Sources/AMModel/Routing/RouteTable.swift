@@ -16,20 +16,20 @@ package struct RouteTable: Sendable {
         /// Positions of its children in order.
         package var children: [Int]
         package var receiver: Receiver
-        /// Its receiver, those of its escalation steps, and the participants and stand-ins of the on-call
-        /// ones.
+        /// The route's receiver, the receivers of its escalation steps, and the participants and stand-ins of
+        /// any schedules among them.
         package var recipients: [Receiver] = []
         /// Whether the route or one of its receivers has an on-call key.
         package var usesOnCall = false
         /// Whether one of its recipients has an integration with `after`.
         package var hasDelays = false
-        /// Its number among the routes that keep time and that have its key.
+        /// The route's number among the routes that have the same key and for which `keepsTime` is true.
         package var escalationNumber = 0
-        /// The receivers that one route with its key notifies as its own and another one in a step. The log
-        /// has one entry for both.
+        /// The receivers that one route with this key notifies directly and another notifies in an escalation
+        /// step. The notification log has one entry for both.
         package var sharedReceivers: Set<ByteKey> = []
 
-        /// Whether its groups count the time for which nobody has acknowledged.
+        /// Whether the route's groups track how long their alerts have been unacknowledged.
         package var keepsTime: Bool { hasDelays || !route.escalation.isEmpty }
 
         /// Whether a failure of its receiver makes a step or an integration due.
@@ -42,18 +42,19 @@ package struct RouteTable: Sendable {
             identity.utf8.starts(with: "\(key)|\"".utf8)
         }
 
-        /// One of `recipients`; without integrations if a reload has removed it.
+        /// Looks up a receiver in `recipients`. If a reload has removed it, the result has no integrations.
         package func recipient(named name: String) -> Receiver {
             recipients.first { $0.name.sameBytes(as: name) } ?? Receiver(name: name)
         }
     }
 
-    /// In pre-order, so each route stands before its children; the root is 0.
+    /// The routes in pre-order, so each comes before its children. The root is at index 0.
     package private(set) var entries: [Entry] = []
     /// The names of all receivers of the configuration.
     package private(set) var receiverNames: Set<ByteKey> = []
 
-    /// The table of a configuration's routing tree. Fault: if the receiver of a route does not exist.
+    /// Flattens the routing tree of a configuration.
+    /// - Precondition: The receiver of every route exists.
     package init(_ settings: Settings) {
         let receivers = Dictionary(settings.receivers.map { (ByteKey($0.name), $0) }) { first, _ in first }
         var seen = [ByteKey: Int](minimumCapacity: settings.route.children.count + 1)
@@ -73,7 +74,7 @@ package struct RouteTable: Sendable {
         // any order, each route is in one list
         for alike in byKey.values where alike.count > 1 {
             var shared = Set<ByteKey>()
-            // Those with steps come first, so that their numbers do not depend on who stands in.
+            // Routes with steps come first, so that their numbers do not depend on who stands in.
             let timed = alike.filter { entries[$0].keepsTime }
             let numbered =
                 timed.filter { !entries[$0].route.escalation.isEmpty }

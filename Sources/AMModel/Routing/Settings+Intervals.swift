@@ -14,8 +14,8 @@ extension Settings {
         !active.isEmpty && !active.contains { applies($0, at: moment) }
     }
 
-    /// The names of mute intervals, each as often as it has elements that apply. Alertmanager lists them so
-    /// for a group.
+    /// The names of mute intervals, each repeated once for every element that applies. This is how
+    /// Alertmanager lists them for a group.
     package func applyingElements(of names: [String], at moment: Timestamp) -> [String] {
         names.flatMap { name in elements(of: name).filter { $0.contains(moment) }.map { _ in name } }
     }

@@ -24,7 +24,7 @@ extension [TimeInterval] {
 }
 
 extension NamedTimeInterval {
-    /// When the interval next begins or ends; nil: not within a year.
+    /// When the interval next begins or ends, or nil if that is more than a year away.
     package func nextChange(after moment: Timestamp) -> Timestamp? {
         let isActive = contains(moment)
         return elements.boundaries(after: moment).first { contains($0) != isActive }

@@ -2,7 +2,7 @@ package import AMText
 
 /// The error of an invalid field of a time interval.
 package struct TimeIntervalError: Error, Sendable, Equatable {
-    /// Alertmanager's error text, e.g. `funday is not a valid weekday`.
+    /// Alertmanager's error message, e.g. `funday is not a valid weekday`.
     package let text: String
 
     package init(_ text: String) { self.text = text }
@@ -10,9 +10,9 @@ package struct TimeIntervalError: Error, Sendable, Equatable {
 
 extension TimeInterval {
     /// A range of minutes of the day from two clock times `HH:MM`, up to `24:00`.
-    /// Throws: `both start and end times must be provided`, `couldn't parse timestamp X, invalid format`,
-    /// `start time cannot be equal or greater than end time`.
     /// Source: timeinterval/timeinterval.go TimeRange.UnmarshalYAML.
+    /// - Throws: `both start and end times must be provided`, `couldn't parse timestamp X, invalid format`,
+    ///   `start time cannot be equal or greater than end time`.
     package static func parseTimeRange(start: String, end: String) throws(TimeIntervalError) -> Range {
         if start.isEmpty || end.isEmpty {
             throw TimeIntervalError("both start and end times must be provided")
@@ -25,8 +25,8 @@ extension TimeInterval {
     }
 
     /// Days of the week by name, `monday`, `monday:friday` or `friday:monday`; Sunday is 0.
-    /// Throws: `X is not a valid weekday`, `couldn't parse range X, invalid format`.
     /// Source: timeinterval/timeinterval.go WeekdayRange.UnmarshalYAML.
+    /// - Throws: `X is not a valid weekday`, `couldn't parse range X, invalid format`.
     package static func parseWeekdays(_ text: String) throws(TimeIntervalError) -> Range {
         try range(text) { member throws(TimeIntervalError) in
             guard let day = place(of: member, in: CivilDate.weekdayNames) else {
@@ -37,9 +37,10 @@ extension TimeInterval {
     }
 
     /// Days of the month, `5`, `-1` or `1:-1`.
-    /// Throws: `strconv.Atoi: parsing "X": invalid syntax`, `N is not a valid day of the month: out of
-    /// range`, `end day must be negative if start day is negative`, `end day E is always before start day B`.
     /// Source: timeinterval/timeinterval.go DayOfMonthRange.UnmarshalYAML.
+    /// - Throws: `strconv.Atoi: parsing "X": invalid syntax`,
+    ///   `N is not a valid day of the month: out of range`,
+    ///   `end day must be negative if start day is negative`, `end day E is always before start day B`.
     package static func parseDaysOfMonth(_ text: String) throws(TimeIntervalError) -> Range {
         let range = try range(text, member: number)
         for day in [range.begin, range.end] where day == 0 || day < -31 || day > 31 {
@@ -58,8 +59,8 @@ extension TimeInterval {
     }
 
     /// Months by name or number, `may`, `1:3`; numbers may lie outside 1 … 12.
-    /// Throws: `X is not a valid month`, `end month E is before start month B`.
     /// Source: timeinterval/timeinterval.go MonthRange.UnmarshalYAML.
+    /// - Throws: `X is not a valid month`, `end month E is before start month B`.
     package static func parseMonths(_ text: String) throws(TimeIntervalError) -> Range {
         let range = try range(text) { member throws(TimeIntervalError) in
             if let month = place(of: member, in: CivilDate.monthNames) { return month + 1 }
@@ -76,8 +77,8 @@ extension TimeInterval {
     }
 
     /// Years, `2020` or `2020:2022`.
-    /// Throws: `strconv.Atoi: parsing "X": invalid syntax`, `end year E is before start year B`.
     /// Source: timeinterval/timeinterval.go YearRange.UnmarshalYAML.
+    /// - Throws: `strconv.Atoi: parsing "X": invalid syntax`, `end year E is before start year B`.
     package static func parseYears(_ text: String) throws(TimeIntervalError) -> Range {
         let range = try range(text, member: number)
         if range.begin > range.end {
@@ -87,8 +88,8 @@ extension TimeInterval {
     }
 
     /// Sets the zone by its name; an empty name is UTC.
-    /// Throws: `unknown time zone X`, `time: invalid location name`.
     /// Source: timeinterval/timeinterval.go Location.UnmarshalYAML.
+    /// - Throws: `unknown time zone X`, `time: invalid location name`.
     package mutating func setLocation(_ name: String, from zones: ZoneDatabase) throws(TimeIntervalError) {
         do {
             let zone = try zones.zone(named: name)
@@ -137,7 +138,7 @@ extension TimeInterval {
         throw TimeIntervalError("strconv.Atoi: parsing \(Quote.quote(member)): \(reason)")
     }
 
-    /// A number of digits with an optional sign, as Go's `strconv.Atoi` reads it; nil: none, or too large.
+    /// Parses an integer as Go's `strconv.Atoi` does. Returns nil if it is invalid or too large.
     private static func integer(_ member: String) -> Int? { Int(member) }
 
     /// The bytes after an optional sign.
@@ -150,7 +151,7 @@ extension TimeInterval {
         names.firstIndex { $0.utf8.elementsEqual(name.utf8, by: { $0 | 0x20 == $1 }) }
     }
 
-    /// The name in lower case; empty for a number outside 1 … 12.
+    /// The name in lower case, or empty for a number outside 1 … 12.
     private static func monthName(_ month: Int) -> String {
         month >= 1 && month <= 12 ? CivilDate.monthNames[month - 1].lowercased() : ""
     }

@@ -12,19 +12,19 @@ package struct TimeInterval: Sendable {
             self.end = end
         }
     }
-    /// Minutes of the day, the end exclusive; nil: any. An empty list matches nothing (as for all fields).
+    /// Minutes of the day, with an exclusive end. In all fields, nil matches any time and an empty list never
+    /// matches.
     package var times: [Range]?
-    /// Days of the week, Sunday is 0; nil: any. A range may wrap around the end of the week.
+    /// Days of the week, where Sunday is 0. A range may wrap around the end of the week.
     package var weekdays: [Range]?
-    /// Days of the month, 1 … 31, or −31 … −1 from the month's end; nil: any.
+    /// Days of the month: 1 … 31, or −31 … −1 counted from the month's end.
     package var daysOfMonth: [Range]?
-    /// Months, January is 1; other numbers are possible; nil: any.
+    /// Months, where January is 1. Numbers outside 1 … 12 are possible.
     package var months: [Range]?
-    /// Years; nil: any.
     package var years: [Range]?
-    /// The name of the time zone as it is printed; empty: none was given, which means UTC.
+    /// The name of the time zone as it is printed, or empty if none was given, which means UTC.
     package var location: String
-    /// The rules of the time zone; nil: UTC.
+    /// The rules of the time zone. Nil means UTC.
     package var zone: Zone?
 
     /// An element that always matches.

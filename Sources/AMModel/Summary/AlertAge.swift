@@ -1,6 +1,6 @@
 package import AMText
 
-/// Tells a page about an older alert, such as a repeat or the first page of a stand-in, from that of a new outage.
+/// Describes an alert's age, so that a repeat or a stand-in's first page is not mistaken for a new outage.
 package struct AlertAge: Sendable {
     private let now: Timestamp
     private let reason: NotifyReason

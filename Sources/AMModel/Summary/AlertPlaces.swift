@@ -1,7 +1,7 @@
-/// The labels by which a page names the alerts of one kind, in the order of `LabelOrder`.
+/// The labels that a page shows to identify the alerts of one kind, in the order of `LabelOrder`.
 ///
-/// It starts with those that tell the alerts from others on the page. The caller adds further ones as far as its
-/// medium has room.
+/// It starts with the labels that distinguish these alerts from others on the page. The caller adds more as
+/// long as the message has space.
 package struct AlertPlaces: Sendable {
     /// One label of the named alerts.
     private struct Column: Sendable {
@@ -15,10 +15,10 @@ package struct AlertPlaces: Sendable {
         var length: Int { Set(values).reduce(name.count) { $0 + 1 + ($1?.count ?? 0) } }
     }
 
-    /// The max number of alerts of one name that are compared, of labels, and of labels that exceed `room` to tell
-    /// alerts apart.
+    /// The maximum numbers of compared alerts with one name, of labels, and of labels that may exceed `room`
+    /// because they are needed to distinguish alerts.
     private static let limits = (alerts: 30, labels: 100, distinguishing: 3)
-    /// The characters for the initial labels of the page's first alert name, and of each other name.
+    /// The character budget for the initial labels of the page's first alert name, and of each other name.
     private static let room = (first: 120, other: 40)
     /// A call always says the first of these that the alerts have.
     private static let hostLabels: [String] = ["node", "host", "hostname", "instance"]
@@ -27,9 +27,10 @@ package struct AlertPlaces: Sendable {
     private let alertCount: Int
 
     /// - Parameters:
-    ///   - kinds: All kinds of the page. A firing alert is also told from a resolved one of its name.
+    ///   - kinds: All kinds of the page. A firing alert is also distinguished from a resolved one of that
+    ///     name.
     ///   - pageLabels: The labels that all alerts of the page have.
-    ///   - known: Labels that the reader has been told.
+    ///   - known: Labels that the message has already shown.
     ///   - text: What the page says about an alert anyway. Values in it are not repeated.
     package init(
         of kind: PageSummary.Kind, among kinds: [PageSummary.Kind], pageLabels: LabelSet,
@@ -52,7 +53,8 @@ package struct AlertPlaces: Sendable {
             let isInText = zip(named, values).allSatisfy { alert, words in
                 guard let value = alert.labels[name], let words else { return true }
                 let label = Label(name, isSpoken ? words : value)
-                // A word that the rule also writes for another value is there by chance.
+                // A word that also appears in the annotations of an alert with another value is there by
+                // chance.
                 return LabelOrder.text(alert.text, contains: label)
                     && !compared.contains {
                         $0.labels[name] != value && LabelOrder.text($0.prose, contains: Label(name, value))
@@ -63,7 +65,7 @@ package struct AlertPlaces: Sendable {
         }
         let room = kinds[0].name == kind.name ? Self.room.first : Self.room.other
         if isSpoken {
-            // A text that names the pod and its namespace needs few labels after it.
+            // An annotation that names the pod and its namespace needs few labels after it.
             showAudible(of: named.map(\.labels), room: room - lengthInText)
         } else {
             show(room: room) { column, _ in pageLabels[column.name] == nil }
@@ -74,10 +76,11 @@ package struct AlertPlaces: Sendable {
         }
     }
 
-    /// What all of them have, as in `host db1, cluster eu`. It may be empty.
+    /// The labels that all alerts share, as in `host db1, cluster eu`. It may be empty.
     package var shared: String { Self.phrase(labels(of: 0, isUniform: true)) }
 
-    /// What tells them apart, as in `disk a, b, c and 2 more`. It is empty if their texts do that.
+    /// The labels that distinguish the alerts, as in `disk a, b, c and 2 more`. Empty if their annotations do
+    /// that.
     package var each: String {
         let alerts = (0..<min(alertCount, PageSummary.mostNamed)).map { labels(of: $0, isUniform: false) }
         guard alerts.contains(where: { !$0.isEmpty }) else { return "" }
@@ -90,13 +93,13 @@ package struct AlertPlaces: Sendable {
         return PageSummary.list(names, of: alertCount)
     }
 
-    /// Both in one phrase, as in `disk a, b on host db1`.
+    /// `each` and `shared` in one phrase, as in `disk a, b on host db1`.
     package var phrase: String { [each, shared].filter { !$0.isEmpty }.joined(separator: " on ") }
 
     /// The names of the labels that are not shown yet, in order.
     package var furtherLabels: [String] { columns.filter { !$0.isShown }.map(\.name) }
 
-    /// The same with some of `furtherLabels`.
+    /// Returns a copy that also shows the given labels from `furtherLabels`.
     package func showing(_ names: [String]) -> AlertPlaces {
         var places = self
         for index in columns.indices where names.contains(columns[index].name) {
@@ -105,7 +108,8 @@ package struct AlertPlaces: Sendable {
         return places
     }
 
-    /// Skips a label that is too long for the remaining room, so that it does not displace the shorter ones after it.
+    /// Skips a label that is too long for the remaining space, so that it does not displace shorter ones
+    /// after it.
     private mutating func show(room: Int, where isWanted: (Column, _ shown: [Column]) -> Bool) {
         var room = room
         for (index, column) in columns.enumerated() where !column.isShown && column.length <= room {
@@ -115,7 +119,8 @@ package struct AlertPlaces: Sendable {
         }
     }
 
-    /// A call has no further labels. It says the host, and then the labels that a listener can follow, each value once.
+    /// Selects all labels for a call: the host, then the labels that a listener can follow. Each value is
+    /// said once.
     private mutating func showAudible(of alerts: [LabelSet], room: Int) {
         let host = Self.hostLabels.first { name in alerts.contains { $0[name] != nil } }
         self = showing(host.map { [$0] } ?? [])
@@ -151,7 +156,8 @@ package struct AlertPlaces: Sendable {
         }
     }
 
-    /// "Shop fails" and "Payments fails" say more than the numbers of their monitors.
+    /// Shows headlines for alerts whose labels differ only in numbers. "Shop fails" and "Payments fails" say
+    /// more than the IDs of their monitors.
     private mutating func showHeadlines(
         of kind: PageSummary.Kind, among namesakes: [NotifiedAlert], _ wording: LabelWording
     ) {
@@ -177,7 +183,7 @@ package struct AlertPlaces: Sendable {
 }
 
 extension NotifiedAlert {
-    /// As much of its texts as a page may say.
+    /// The summary, description and message, truncated to what a page may include.
     fileprivate var prose: String {
         let all = annotations
         return ["summary", "description", "message"].map { PageSummary.line(all[$0] ?? "", limit: 300) }

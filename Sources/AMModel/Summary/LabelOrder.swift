@@ -1,15 +1,17 @@
 /// The order in which a page shows labels, and which of them its text already contains.
 ///
-/// `model/label-order.js` in the web interface has the same rules, and `Tests/Vectors/pages/labels.json` tests both.
+/// `model/label-order.js` in the web interface has the same rules, and `Tests/Vectors/pages/labels.json`
+/// tests both.
 package struct LabelOrder: Sendable {
-    /// The labels that Prometheus and its operator add to a scraped series, and the ID of a Kubernetes object.
+    /// The labels that Prometheus and its operator add to a scraped series, and the ID of a Kubernetes
+    /// object.
     private static let scrapeLabels: [String] = [
         "instance", "pod", "service", "namespace", "container", "job", "endpoint", "metrics_path",
         "prometheus", "prometheus_replica", "uid",
     ]
 
-    /// The labels that differ among the alerts, most values first; then those that other alerts of the page lack;
-    /// then those of the whole page. Ties are in alphabetical order, with the scrape labels last.
+    /// The labels that differ among the alerts, most values first; then those that other alerts of the page
+    /// lack; then those of the whole page. Ties are in alphabetical order, with the scrape labels last.
     /// `alertname` and `severity` are left out, because the title has them.
     package let names: [String]
 

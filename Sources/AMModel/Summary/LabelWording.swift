@@ -1,12 +1,12 @@
-/// Writes the value of a label for a text message or a call.
+/// Formats the value of a label for an SMS or a call.
 struct LabelWording {
-    /// The max length of a value; a URL may be twice as long. Unit: Unicode scalars.
+    /// The maximum length of a value, in Unicode scalars. A URL may be twice as long.
     private static let maxLength = 100
 
     let isSpoken: Bool
 
-    /// The value, shortened. If another value would then read the same, as two ports of one host do in a call, the
-    /// part in which they differ is added.
+    /// The value, shortened. If another value would then read the same, as two ports of one host do in a
+    /// call, the part in which they differ is added.
     func words(for value: String, among values: [String]) -> String {
         let short = shortened(value)
         let alike = Set(values.filter { $0 == value || shortened($0) == short })

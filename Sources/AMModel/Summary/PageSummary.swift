@@ -1,9 +1,9 @@
 internal import AMText
 
-/// Decides what a set of alerts is called, for text messages, calls and the page of a link.
+/// Summarises a set of alerts for SMS, calls and the web page of an acknowledgement link.
 ///
-/// It sorts them into kinds. Unacknowledged ones come first, among these the most severe, then those that are new
-/// to the receiver, and then the rarest, so that one name is not lost among forty of another.
+/// It sorts them into kinds. Unacknowledged ones come first, among these the most severe, then those that are
+/// new to the receiver, and then the rarest, so that one name is not lost among forty of another.
 package struct PageSummary: Sendable {
     package enum State: Sendable, Comparable, Hashable, CaseIterable {
         case firing, acknowledged, silenced, resolved
@@ -12,14 +12,14 @@ package struct PageSummary: Sendable {
     /// The alerts that have one state, name and severity.
     package struct Kind: Sendable {
         package let state: State
-        /// Empty: they have no such label.
+        /// The `alertname`, or empty if the alerts have none.
         package let name: String
         package let severity: String
         /// Never empty; the new ones first, and otherwise the latest.
         package fileprivate(set) var alerts: [NotifiedAlert] = []
     }
 
-    /// The maximum length of a name or a severity in a list. Unit: Unicode scalars.
+    /// The maximum length of a name or a severity in a list, in Unicode scalars.
     private static let longestName = 60
 
     /// The most urgent comes first.
@@ -48,7 +48,7 @@ package struct PageSummary: Sendable {
     /// The alert that a message describes.
     package var lead: NotifiedAlert? { kinds.first?.alerts.first }
 
-    /// The kinds, with the new firing alerts of each apart from those that the receiver knows.
+    /// The kinds, each split into its new firing alerts and the alerts that the receiver already knows.
     package var kindsByNews: [Kind] {
         kinds.flatMap { kind -> [Kind] in
             guard kind.isNew, let firstKnown = kind.alerts.firstIndex(where: { !$0.isNew }) else {
@@ -66,10 +66,10 @@ package struct PageSummary: Sendable {
         kinds.allSatisfy { $0.name == kinds[0].name && $0.severity == kinds[0].severity }
     }
 
-    /// So many things of a list are named, and the others are counted.
+    /// The maximum number of items that a list names. The rest are only counted.
     package static let mostNamed = 3
 
-    /// The first of some things, as in `db1, db2, db3 and 17 more`.
+    /// Formats the first items of a list, as in `db1, db2, db3 and 17 more`.
     static func list(_ names: [String], of count: Int) -> String {
         let named = names.prefix(mostNamed)
         return named.joined(separator: ", ") + (count > named.count ? " and \(count - named.count) more" : "")
@@ -78,11 +78,12 @@ package struct PageSummary: Sendable {
     /// The labels that all alerts have.
     package var sharedLabels: LabelSet { LabelSet(commonTo: kinds.flatMap(\.alerts).map(\.labels)) }
 
-    /// A text on one line, cut with three full stops: `…` would double the price of a text message. A URL is whole
-    /// or left out.
+    /// Puts a string on one line and truncates it with three dots, because `…` would double the price of an
+    /// SMS. A URL is kept whole or omitted.
     /// - Parameter urlAllowance: How many scalars of URLs do not count toward the limit.
     package static func line(_ text: String, limit: Int = longestName, urlAllowance: Int = 0) -> String {
-        // Only the start of a huge text is read. Its last word goes on until it is too long to pass for a whole URL.
+        // Only the start of a huge string is read. The last word is extended, so that a truncated URL is too
+        // long to be mistaken for a whole one.
         let (scalars, length) = (text.unicodeScalars, 8 * limit + urlAllowance)
         let lastWord = scalars.dropFirst(length).prefix(length).prefix { !$0.properties.isWhitespace }
         let words = (String(scalars.prefix(length)) + String(lastWord)).split(whereSeparator: \.isWhitespace)
@@ -90,7 +91,8 @@ package struct PageSummary: Sendable {
         return start.text + (start.isCut ? "..." : "")
     }
 
-    /// The first line that is not blank. Many public rules continue their description with a dump of all labels.
+    /// The first line that is not blank. Many public rules continue their description with a dump of all
+    /// labels.
     package static func firstLine(_ text: String) -> String {
         String(text.drop(while: \.isWhitespace).prefix { !$0.isNewline })
     }
@@ -108,7 +110,7 @@ extension PageSummary.Kind {
     /// For example `40 PodDown (warning)`; one alert has no number.
     package var countedTitle: String { alerts.count == 1 ? title : "\(alerts.count) \(title)" }
 
-    /// Between equals the older one comes first, because the cause of a storm usually does.
+    /// The sort key. In a tie the older alert comes first, because it is usually the cause of an alert storm.
     fileprivate var rank: (PageSummary.State, Severity, Int, Int, Timestamp, String) {
         (state, Severity(severity), alerts[0].isNew ? 0 : 1, alerts.count, alerts[0].startsAt, name)
     }
@@ -119,7 +121,7 @@ extension NotifiedAlert {
         isResolved ? .resolved : silence != nil ? .silenced : acknowledgedBy.isEmpty ? .firing : .acknowledged
     }
 
-    /// The annotation that says most briefly what is wrong; empty: it has none.
+    /// The annotation that says most briefly what is wrong, or empty if it has none.
     package var headline: String {
         let all = annotations
         return ["summary", "description", "message"].compactMap { all[$0] }.first { !$0.isEmpty } ?? ""

@@ -1,5 +1,5 @@
-/// How serious an alert is by its label `severity`, the most severe first. A word that is not known may be
-/// serious, so it stands above `info`. `model/severity.js` of the web interface has the same words.
+/// The level of an alert's `severity` label, the most severe first. An unknown word may be serious, so it
+/// ranks above `info`. `model/severity.js` of the web interface has the same words.
 package enum Severity: Comparable, Hashable, Sendable {
     case critical, error, warning, other, info, unset
 

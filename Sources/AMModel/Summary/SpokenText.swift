@@ -1,4 +1,4 @@
-/// Removes from a text what nobody can follow by ear: URLs, ports and long identifiers.
+/// Removes what a listener cannot follow: URLs, ports and long identifiers.
 package enum SpokenText {
     /// What is said in place of an identifier.
     package static let id = "an ID"
@@ -19,10 +19,11 @@ package enum SpokenText {
         return String(out.dropLast())
     }
 
-    /// The value of a label. Of a URL, that is the host.
+    /// Returns the spoken form of a label's value. A URL is reduced to its host.
     package static func of(value: String) -> String { LabelWording(isSpoken: true).shortened(value) }
 
-    /// Whether the value of a label contains a UUID or a hash, or is a long number such as that of an account.
+    /// Whether the value of a label contains a UUID or a hash, or is a long number such as that of an
+    /// account.
     static func hasID(_ value: String) -> Bool {
         containsHash(String(value.prefix(400))) || value.utf8.count > 6 && LabelOrder.isNumber(value)
     }

@@ -1,10 +1,10 @@
 internal import AMText
 
 extension ByteBuilder {
-    /// Appends a string of JSON with its quotes.
+    /// Appends a quoted JSON string.
     package mutating func append(json text: String) { text.withBytes { append(json: $0) } }
 
-    /// Appends a string of JSON with its quotes.
+    /// Appends a quoted JSON string.
     @inline(never)
     package mutating func append(json text: UnsafeRawBufferPointer) {
         let count = text.count

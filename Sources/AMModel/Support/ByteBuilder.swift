@@ -4,7 +4,7 @@
 package struct ByteBuilder: ~Copyable {
     @usableFromInline var base: UnsafeMutableRawPointer
     @usableFromInline var capacity: Int
-    /// The bytes below it are initialised. Never above `capacity`.
+    /// The number of initialised bytes. Never above `capacity`.
     @usableFromInline var used = 0
 
     @inlinable
@@ -92,7 +92,7 @@ package struct ByteBuilder: ~Copyable {
         append(UInt8(truncatingIfNeeded: rest))
     }
 
-    /// Appends a text as `BodyCursor.text` reads it.
+    /// Appends a string as `BodyCursor.text` reads it.
     @inlinable @inline(always)
     package mutating func append(text: UnsafeRawBufferPointer) {
         guard text.count < 0x80, let source = text.baseAddress else {
@@ -105,7 +105,8 @@ package struct ByteBuilder: ~Copyable {
         Self.copy(source, count: text.count, to: target + 1)
     }
 
-    /// The place for the next `count` bytes. Every write goes through it.
+    /// Reserves space for the next `count` bytes, and returns its address. Every write goes through this
+    /// method.
     @inlinable @inline(always)
     mutating func reserve(_ count: Int) -> UnsafeMutableRawPointer {
         if _slowPath(count > capacity &- used) { grow(by: count) }

@@ -1,4 +1,4 @@
-/// How many bytes at their starts are the same; compared eight at a time.
+/// Returns the length of the common prefix, comparing 16 or 8 bytes at a time.
 @inlinable @inline(always)
 package func commonPrefix(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPointer) -> Int {
     let shared = min(a.count, b.count)
@@ -21,7 +21,8 @@ package func commonPrefix(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPoint
     return at
 }
 
-/// Compares bytes as Go compares strings. Returns: a negative number, zero or a positive number.
+/// Compares bytes as Go compares strings.
+/// - Returns: A negative number, zero or a positive number.
 @inlinable @inline(always)
 package func compareBytes(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPointer) -> Int {
     if !a.isEmpty, !b.isEmpty, a[0] != b[0] { return Int(a[0]) &- Int(b[0]) }
@@ -29,7 +30,7 @@ package func compareBytes(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPoint
     return at < min(a.count, b.count) ? Int(a[at]) - Int(b[at]) : a.count - b.count
 }
 
-/// Compares two texts by their bytes. Returns: as `compareBytes`.
+/// Compares two strings by their bytes, with the same result as `compareBytes`.
 package func compareTexts(_ a: String, _ b: String) -> Int {
     a.withBytes { x in b.withBytes { y in compareBytes(x, y) } }
 }

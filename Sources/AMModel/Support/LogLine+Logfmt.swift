@@ -2,8 +2,8 @@ package import AMText
 
 extension LogLine {
     /// The line as Go's slog writes it in logfmt, without its newline.
-    /// Unit: `offsetSeconds` is the offset of the printed time, in seconds east of UTC.
     /// Source: Go log/slog TextHandler.
+    /// - Parameter offsetSeconds: The offset of the printed time, in seconds east of UTC.
     package func logfmt(at moment: Timestamp, offsetSeconds: Int) -> [UInt8] {
         var out: [UInt8] = Array("time=".utf8)
         moment.appendRFC3339(to: &out, fractionDigits: 3, offsetSeconds: offsetSeconds)

@@ -27,7 +27,7 @@ package struct LogField: Sendable, Equatable {
 /// A line for the log, as a value. The program writes it.
 package struct LogLine: Sendable {
     package var level: LogLevel
-    /// `component=…`; empty: none.
+    /// The value of `component=…`. If empty, the field is omitted.
     package var component: String
     package var message: String
     /// In printing order.
@@ -50,7 +50,7 @@ package struct LogLine: Sendable {
 }
 
 extension LogLine: Equatable {
-    /// Compares everything but the place in the source code.
+    /// Compares everything but the location in the source code.
     package static func == (a: LogLine, b: LogLine) -> Bool {
         a.level == b.level && a.component == b.component && a.message == b.message && a.fields == b.fields
     }

@@ -12,7 +12,7 @@ package enum ProgramVersion {
     /// The time of the commit, so that each build of it gives the same bytes.
     package static let buildDate = String(cString: am_commit_time())
     package static let language = "swift6.3"
-    /// The processor architecture by Go's name.
+    /// The CPU architecture, as Go names it.
     package static var architecture: String {
         #if arch(x86_64)
             "amd64"

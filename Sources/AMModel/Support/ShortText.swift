@@ -1,11 +1,11 @@
-/// A text that is appended often. It is stored inline and copied at its full capacity, which takes no call
-/// and no branch.
+/// A short string that is appended often. It is stored inline and always copied at its full capacity, which
+/// needs no call and no branch.
 @usableFromInline
 package struct ShortText<Storage: SIMD<UInt8> & BitwiseCopyable & Sendable>: Sendable {
     @usableFromInline var bytes: Storage
     @usableFromInline let count: UInt
 
-    /// Fault: if the text does not fit.
+    /// - Precondition: The string fits into `capacity`.
     @inlinable
     package init(_ text: some Collection<UInt8> = EmptyCollection()) {
         precondition(text.count <= Self.capacity, "a text is too long to be stored inline")

@@ -1,9 +1,9 @@
 /// Finds the URLs in prose, so that escaping and shortening leave them whole.
 ///
-/// Links to Kibana, Grafana and Loki contain unencoded brackets, quotes, pipes and asterisks. `text/links.js` in the
-/// web interface has the same rules, and `Tests/Vectors/pages/urls.json` tests both.
+/// Links to Kibana, Grafana and Loki contain unencoded brackets, quotes, pipes and asterisks. `text/links.js`
+/// in the web interface has the same rules, and `Tests/Vectors/pages/urls.json` tests both.
 package enum TextURLs {
-    /// The `urlAllowance` where length costs nothing, as in a chat or on a web page. Unit: Unicode scalars.
+    /// The `urlAllowance` for media where length costs nothing, such as a chat or a web page.
     package static let allowance = 4_000
 
     private static let schemes: [[UInt8]] = ["http://", "https://"].map { Array($0.utf8) }
@@ -55,8 +55,8 @@ package enum TextURLs {
         return pieces
     }
 
-    /// The first `limit` Unicode scalars of a text. A URL that does not fit becomes `...`, since a part of it would
-    /// be a broken link.
+    /// The first `limit` Unicode scalars of a string. A URL that does not fit becomes `...`, since a part of
+    /// it would be a broken link.
     /// - Parameter urlAllowance: How many scalars of URLs do not count toward the limit.
     package static func prefix(_ text: String, limit: Int, urlAllowance: Int = 0) -> (
         text: String, isCut: Bool
@@ -79,8 +79,8 @@ package enum TextURLs {
         return (out, false)
     }
 
-    /// Drops the punctuation of the surrounding sentence, as in `(see http://a/b).`. A closing bracket or quote
-    /// stays if the URL has the opening one.
+    /// Drops the punctuation of the surrounding sentence, as in `(see http://a/b).`. A closing bracket or
+    /// quote stays if the URL has the opening one.
     private static func endWithoutPunctuation(_ url: ArraySlice<UInt8>) -> Int {
         func count(_ sign: Unicode.Scalar) -> Int { url.count { $0 == UInt8(ascii: sign) } }
         var unpaired: [UInt8: Int] = [

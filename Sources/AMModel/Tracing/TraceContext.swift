@@ -18,7 +18,7 @@ package struct TraceContext: Sendable, Hashable {
         isSampled = Double(low >> 11) * 0x1p-53 < fraction
     }
 
-    /// Reads the header `traceparent`; nil if it is invalid. Later versions than 00 may have more fields.
+    /// Reads the header `traceparent`. Returns nil if it is invalid. Versions after 00 may have more fields.
     package init?(traceparent: String) {
         let texts = traceparent.split(separator: "-", maxSplits: 4, omittingEmptySubsequences: false)
         let fields = texts.prefix(4).compactMap { $0 == $0.lowercased() ? Hex.decode($0) : nil }

@@ -2,7 +2,7 @@ package import AMText
 
 /// One operation of a trace, as OpenTelemetry describes it.
 package struct TraceSpan: Sendable {
-    /// The numbers are those of OTLP.
+    /// The raw values match OTLP.
     package enum Kind: UInt64, Sendable {
         case `internal` = 1
         case server, client, producer
@@ -24,14 +24,14 @@ package struct TraceSpan: Sendable {
 
     package let name: String
     package let context: TraceContext
-    /// The id of the parent span; empty for the first span of a trace.
+    /// The id of the parent span, or empty for the first span of a trace.
     package let parentID: [UInt8]
     package let start: Timestamp
     package var end: Timestamp
     package var kind = Kind.internal
     package var attributes: Attributes = [:]
     package private(set) var events: [Event] = []
-    /// Why the operation failed; nil: it did not.
+    /// Why the operation failed, or nil if it succeeded.
     package var failure: String?
 
     package init(_ name: String, _ context: TraceContext, parent: TraceContext?, at start: Timestamp) {
