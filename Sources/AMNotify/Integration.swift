@@ -3,25 +3,25 @@ internal import AMText
 
 /// Sends notifications to one kind of service.
 ///
-/// The life of a value: 1 its section is decoded, 2 the section inherits from `global:`, 3 it is checked, 4
-/// the load succeeds as a whole or not at all, 5 `deliver` is called once for each attempt, concurrently for
-/// different groups, 6 the value is dropped with its configuration. The caller of `deliver` handles metrics,
-/// retries, the flush's deadline and log lines.
+/// When the configuration is loaded, the integration's section is decoded, inherits from `global:` and is
+/// validated. The load succeeds or fails as a whole. `deliver` is then called once for each attempt,
+/// concurrently for different groups, until the integration is released with its configuration. The caller of
+/// `deliver` handles metrics, retries, the flush's deadline and logging.
 package protocol Integration: Sendable {
     /// Sends a notification once.
-    /// Throws: `DeliveryFailure`, which says whether another attempt makes sense.
+    /// - Throws: `DeliveryFailure`, which indicates whether to retry.
     func deliver(_ notification: Notification, over context: IntegrationContext) async throws(DeliveryFailure)
         -> Receipt
 }
 
 /// The result of a successful delivery.
 package struct Receipt: Sendable {
-    /// Values that the next notification of this group brings back to the integration; nil: they stay as they
-    /// are.
+    /// Values to store in the notification log and pass to the integration with the group's next
+    /// notification. Nil keeps the stored values.
     package var keep: [LogEntry.ReceiverPair]?
-    /// Whom the notification did not reach, and why; nil: it reached everybody.
+    /// The recipients that the notification did not reach, and why. Nil if it reached all of them.
     package var unreached: String?
-    /// How to ask whether it has arrived; nil: the service does not say.
+    /// How to query the delivery status, or nil if the service does not report one.
     var question: StatusQuestion?
 
     package init(keep: [LogEntry.ReceiverPair]? = nil, unreached: String? = nil) {
@@ -31,16 +31,15 @@ package struct Receipt: Sendable {
 }
 
 package struct DeliveryFailure: Error, Sendable, Equatable {
-    /// For the log. It never contains a secret.
+    /// The error message for the log. It never contains a secret.
     package var text: String
     package var mayRetry: Bool
     package var reason: FailureReason
-    /// Whether some recipients have the notification all the same.
+    /// Whether some recipients got the notification despite the failure.
     package var hasReachedSome = false
-    /// How long to wait before the next attempt, unless the response has a header for that; zero: as usual.
+    /// The delay before the next attempt, unless a response header sets one. Zero means the usual backoff.
     var retryAfter = GoDuration.zero
-    /// The text is cut to this length after its secrets are hidden; nil: it stays whole. Unit: Unicode
-    /// scalars.
+    /// The length, in Unicode scalars, to which `text` is truncated after redaction. Nil means no limit.
     var longestText: Int?
 
     package init(_ text: String, mayRetry: Bool, reason: FailureReason = .other) {
@@ -50,10 +49,10 @@ package struct DeliveryFailure: Error, Sendable, Equatable {
     }
 }
 
-/// A failure that is described by a text.
+/// An error that consists of a message.
 package struct TextFailure: Error, Sendable, Equatable {
     package var text: String
-    /// Whether the time ran out, so that another attempt may succeed.
+    /// Whether the operation timed out, so that a retry may succeed.
     package var isTimeout: Bool
     package init(_ text: String, isTimeout: Bool = false) {
         self.text = text

@@ -2,11 +2,11 @@ import AMConfig
 package import AMModel
 import AMText
 
-/// The keys of an entry whose messages can have a button that acknowledges.
+/// The settings of an integration whose messages can have an acknowledge button.
 struct AckButtonKeys: Sendable, Hashable {
     /// Whether to offer a [button that acknowledges](on-call-rules.md#buttons). Needs `--web.ack-key-file`.
     var isOn = false
-    /// For how long the button acknowledges, at most `24h`. Default: `1h`.
+    /// How long an acknowledgement by the button lasts, at most `24h`. Default: `1h`.
     var duration: GoDuration?
 
     static let fields: [Field<AckButtonKeys>] = [
@@ -27,11 +27,11 @@ struct AckButtonKeys: Sendable, Hashable {
 }
 
 extension Notification {
-    /// Whether its entry has `ack_button`, and something fires that is not acknowledged.
+    /// Whether the integration has `ack_button` set and a firing alert is not acknowledged.
     package var hasButton: Bool {
         integration.ackDuration != nil && reason != .handover && needsAnswer
     }
 
-    /// The token for the button of this message; nil: it gets none.
+    /// The token for this message's button, or nil if the message has no button.
     var buttonToken: String? { hasButton && !ackToken.isEmpty ? ackToken : nil }
 }

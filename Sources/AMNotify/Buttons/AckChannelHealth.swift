@@ -1,12 +1,12 @@
 package import AMText
 
-/// Whether the presses of one app, bot or account reach this node, and when to try again if they do not.
+/// Tracks whether the button presses of one app, bot or account reach this node, and when to retry.
 package struct AckChannelHealth: Sendable {
-    /// The longest pause between two attempts, unless the service asks for more.
+    /// The maximum backoff between two attempts, unless the service asks for more.
     package static let longestPause = GoDuration.minutes(1)
-    /// The status names a channel that has been broken for so long.
+    /// How long a channel must be broken before the status shows a warning.
     package static let patience = GoDuration.minutes(1)
-    /// The maximum length of the text of a failure. Unit: Unicode scalars.
+    /// The maximum length of an error message, in Unicode scalars.
     package static let longestCause = 300
 
     /// The first failure since the last success.
@@ -14,7 +14,7 @@ package struct AckChannelHealth: Sendable {
     /// Whether a request has succeeded since the last failure.
     package private(set) var hasSucceeded = false
     private var pause = GrowingPause()
-    /// The last failure; empty: it works.
+    /// The last error message. Empty if the channel works.
     package private(set) var cause = ""
 
     package init() {}
@@ -27,10 +27,10 @@ package struct AckChannelHealth: Sendable {
         hasSucceeded = true
     }
 
+    /// Records a failure and returns the delay before the next attempt.
     /// - Parameters:
-    ///   - cause: It must contain no secrets.
-    ///   - retryAfter: The pause that the service has asked for.
-    /// Returns: the pause before the next attempt.
+    ///   - cause: The error message. It must contain no secrets.
+    ///   - retryAfter: The delay that the service has asked for.
     package mutating func failed(_ cause: String, at now: SteadyTime, retryAfter: GoDuration = .zero)
         -> GoDuration
     {
@@ -39,7 +39,7 @@ package struct AckChannelHealth: Sendable {
         return pause.next(atLeast: retryAfter)
     }
 
-    /// The sentence for the status; nil: there is nothing to say yet.
+    /// Returns the warning for the status, or nil if the channel works or has only just failed.
     /// - Parameter name: The first entry that uses the channel, such as `team/slack[0]`.
     package func warning(about name: String, at now: SteadyTime) -> String? {
         guard let brokenSince, now - brokenSince >= Self.patience else { return nil }
@@ -47,7 +47,7 @@ package struct AckChannelHealth: Sendable {
     }
 }
 
-/// The pauses after failures in a row: a second, and then twice the last.
+/// Exponential backoff for consecutive failures. It starts at one second and doubles each time.
 struct GrowingPause: Sendable {
     private var coming = GoDuration.seconds(1)
 

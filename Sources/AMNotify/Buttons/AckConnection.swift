@@ -3,8 +3,8 @@ internal import AMConfig
 package import AMModel
 package import AMText
 
-/// All settings with which a node asks a service for the presses of one app or bot. While they stay equal, so
-/// do its socket or its poll.
+/// The settings with which a node receives the button presses of one app or bot. The socket or long poll
+/// stays open as long as they do not change.
 package struct AckConnection: Sendable, Hashable {
     package var channel: AckChannel
     /// Slack's `app_url`, or Telegram's `api_url`.
@@ -19,14 +19,14 @@ package struct AckConnection: Sendable, Hashable {
         self.token = token
     }
 
-    /// A text of the service or the network without the secrets of this connection.
+    /// Redacts the secrets of this connection in a message from the service or the network.
     package func hidingSecrets(in text: String) -> String {
         // The part of a bot's token after the colon is the secret one.
         let parts = token.split(separator: ":").dropFirst().map(String.init)
         return SecretRedactor(hiding: [token] + parts + client.carriedSecrets.texts).hide(text)
     }
 
-    /// - Parameter seconds: The time limit.
+    /// Builds a POST request with a JSON body and a timeout of `seconds`.
     func post(_ body: JSONObject, to url: String, within seconds: Int) -> OutgoingRequest {
         let headers = HTTPFields([
             .init("User-Agent", "Alertmanager/\(ProgramVersion.compatible)"),
@@ -38,7 +38,7 @@ package struct AckConnection: Sendable, Hashable {
     }
 }
 
-/// Why a request for presses has failed. The text may contain secrets.
+/// A failed request for button presses. The error message may contain secrets.
 package struct AckChannelFailure: Error, Sendable, Equatable {
     package var text: String
     /// The pause that the service has asked for.
@@ -51,8 +51,8 @@ package struct AckChannelFailure: Error, Sendable, Equatable {
 }
 
 extension Result<IncomingResponse, TransportFailure> {
-    /// The body of an answer with `"ok": true`, as both Slack and Telegram give it.
-    /// - Parameter method: What was called, for the error text.
+    /// Returns the body of a successful response, which has `"ok": true` in both Slack and Telegram.
+    /// - Parameter method: The API method that was called, for the error message.
     func acceptedJSON(of method: String, at now: Timestamp) throws(AckChannelFailure) -> JSONValue {
         let response: IncomingResponse
         switch self {

@@ -2,13 +2,13 @@ internal import AMBytes
 internal import AMModel
 internal import AMText
 
-/// An integration whose buttons come back over a connection that the server holds.
+/// An integration whose button presses arrive over a connection that this server keeps open.
 protocol ButtonIntegration: Integration {
-    /// nil: its messages have no button.
+    /// Nil if the integration's messages have no button.
     var ackSource: AckSource? { get }
 }
 
-/// What one entry says about the connection for its buttons.
+/// The settings of one integration for receiving its button presses.
 struct AckSource: Sendable {
     var channel: AckChannel
     var url: String
@@ -16,20 +16,20 @@ struct AckSource: Sendable {
     var token: SecretAddress
 }
 
-/// Which connections a node must hold: one for each app and bot, with the settings of the first entry that has
-/// its token.
+/// Determines which connections a node must keep open: one for each app or bot. If several integrations have
+/// the same token, the settings of the first one are used.
 package struct AckSources: Sendable {
     /// A connection with the first entry that uses it.
     package struct Wanted: Sendable, Equatable {
         package var name: String
         package var connection: AckConnection
-        /// Why there is no token; nil: there is one.
+        /// Why the token is unavailable, or nil if it is available.
         package var obstacle: String?
     }
 
     /// In the order of the configuration.
     private var entries: [(name: String, source: AckSource)] = []
-    /// By the path of their file.
+    /// The tokens read from files, keyed by path.
     private var tokens: [String: Result<String, TextFailure>] = [:]
 
     init() {}
@@ -47,7 +47,7 @@ package struct AckSources: Sendable {
         Set(entries.compactMap { if case .file(let path) = $0.source.token { path } else { nil } }).sorted()
     }
 
-    /// Takes the content of one of `files`. A file that could be read before keeps its token when it fails.
+    /// Stores the result of reading one of `files`. After a read error, the file's previous token is kept.
     package mutating func read(_ path: String, _ content: Result<[UInt8], TextFailure>) {
         let token = content.map { SecretFileText.secret(in: $0) }
             .flatMap { $0.isEmpty ? .failure(TextFailure("\(path) is empty")) : .success($0) }
@@ -55,8 +55,10 @@ package struct AckSources: Sendable {
         tokens[path] = token
     }
 
-    /// Every node that has settled holds Slack's sockets. Only one polls a bot of Telegram, which allows no more.
-    /// - Parameter fetches: Whether this node is the one for the first entry that uses a bot.
+    /// Returns the connections that this node must keep open. Every settled node connects to Slack. Only one
+    /// node polls a Telegram bot, because Telegram allows only one poller.
+    /// - Parameter fetches: Whether this node polls a bot, given the name of the first integration that uses
+    ///   it.
     package func wanted(hasSettled: Bool, fetches: (String) -> Bool) -> [Wanted] {
         var seen: Set<[String]> = []
         return entries.compactMap { name, source in

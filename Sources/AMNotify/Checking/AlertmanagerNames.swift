@@ -1,9 +1,9 @@
 /// The names that templates can use in Alertmanager 0.35.
 ///
-/// Every other name that AMServer knows is its own. So a new function, field or built-in template needs no
-/// declaration for `check-config --compat` to report it.
+/// Every other name that AMServer knows is an extension. So `check-config --compat` reports a new function,
+/// field or built-in template without any change here.
 enum AlertmanagerNames {
-    /// Those of Go, then those that Alertmanager adds.
+    /// Go's functions, followed by the ones that Alertmanager adds.
     static let functions = words(
         """
         and call eq ge gt html index js le len lt ne not or print printf println slice urlquery

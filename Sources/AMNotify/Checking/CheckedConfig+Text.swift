@@ -26,7 +26,7 @@ extension CheckedConfig {
         return text + "\n"
     }
 
-    /// The findings with their places, then the timetable of the routes.
+    /// The findings with their source locations, followed by the timetable of the routes.
     package var explanation: String {
         var text = ""
         for finding in findings {
@@ -69,7 +69,8 @@ extension CheckedConfig {
         return text
     }
 
-    /// What Alertmanager would not read, the keys that it would refuse, and the names that it lacks.
+    /// Lists the inputs that Alertmanager would ignore, the keys it would reject, and the template names it
+    /// lacks.
     package var incompatibilities: String {
         var text = ""
         func add(_ place: SourceLocation, _ words: String) {
@@ -84,7 +85,7 @@ extension CheckedConfig {
         return text.isEmpty ? "" : text + "\n"
     }
 
-    /// The error text of the command for all files; nil: none failed.
+    /// Returns the command's error message for all files, or nil if none failed.
     package static func result(on files: [CheckedConfig]) -> String? {
         let failed = files.count(where: \.isFailed)
         return failed == 0 ? nil : "failed to validate \(failed) file(s)"

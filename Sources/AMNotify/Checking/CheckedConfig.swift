@@ -5,9 +5,9 @@ package import AMText
 /// The result of checking one configuration file.
 package struct CheckedConfig: Sendable {
     package struct LoadError: Sendable, Equatable {
-        /// Alertmanager's error text.
+        /// Alertmanager's error message.
         package var text: String
-        /// The place of the cause, if it is known.
+        /// The source location of the error, if known.
         package var place: SourceLocation?
     }
 
@@ -15,7 +15,7 @@ package struct CheckedConfig: Sendable {
     package struct Found: Sendable, Equatable {
         package var inhibitRules: Int
         package var receivers: Int
-        /// The patterns of template files, not the files.
+        /// The number of glob patterns in `templates`, not the number of files.
         package var templates: Int
     }
 
@@ -29,23 +29,23 @@ package struct CheckedConfig: Sendable {
 
     /// The path as it was given.
     package let path: String
-    /// Nil: the file can be loaded.
+    /// Why the file cannot be loaded, or nil if it can.
     package let refusal: LoadError?
-    /// Nil: the file is refused, or it is an access file.
+    /// Nil if the file is invalid or is an access file.
     package let found: Found?
-    /// Why the template files cannot be used; nil: they can.
+    /// Why the template files cannot be used, or nil if they can.
     package var templatesRefusal: String?
     /// The lines that a server would log while it reads the file.
     package var warnings: [LogLine] = []
-    /// The keys that Alertmanager would refuse.
+    /// The keys that Alertmanager would reject.
     package var ownKeys: [OwnKey] = []
     /// The files and variables that Alertmanager would not read.
     var ownInputs: [OwnInput] = []
-    /// What Alertmanager could not render; empty unless asked for.
+    /// The template names that Alertmanager lacks. Empty unless `findsOwnNames` is set.
     var ownNames: [OwnName] = []
-    /// What the review found. In the order of the file; empty unless asked for.
+    /// The review's findings, in file order. Empty unless `explains` is set.
     package var findings: [ReviewFinding] = []
-    /// All routes, each before its children; empty unless asked for.
+    /// All routes, each before its children. Empty unless `explains` is set.
     package var routes: [PlacedTimetable] = []
 
     init(path: String, refusal: LoadError) {
@@ -74,10 +74,11 @@ package struct CheckedConfig: Sendable {
         if explains { findings = all }
     }
 
-    /// Whether a server would refuse to start with the file.
+    /// Whether a server would fail to start with the file.
     package var isFailed: Bool { refusal != nil || templatesRefusal != nil }
 
-    /// Whether Alertmanager would refuse the file, miss a part of the configuration, or fail with its templates.
+    /// Whether Alertmanager would reject the file, miss a part of the configuration, or fail with its
+    /// templates.
     package var needsAMServer: Bool { !ownKeys.isEmpty || !ownInputs.isEmpty || !ownNames.isEmpty }
 
     /// Whether some finding points to a probable mistake.

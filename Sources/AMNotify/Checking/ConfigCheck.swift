@@ -142,7 +142,8 @@ package struct ConfigCheck: Sendable {
         }
     }
 
-    /// The named files that have a template, as a webhook's `url_file` may. The review reports unreadable ones.
+    /// Returns the secret files that contain a template, as a webhook's `url_file` may. Unreadable files are
+    /// skipped, because the review reports them.
     private func secretTemplates(
         _ configuration: Configuration<any Integration>
     ) -> [(text: String, place: SourceLocation)] {

@@ -2,12 +2,12 @@ package import AMConfig
 internal import AMModel
 internal import AMText
 
-// Entries that load, although nobody gets what was meant.
+// Finds integration settings that load without an error but do not deliver what the user intended.
 
 extension EmailSection {
     package func problems(on server: ServerFacts) -> [ReviewFinding] { envelopeProblems + headerProblems }
 
-    /// Constants that fail every delivery. A template can only be judged once it is rendered.
+    /// Finds literal values that fail every delivery. Templates can only be checked after rendering.
     private var envelopeProblems: [ReviewFinding] {
         var findings: [ReviewFinding] = []
         func report(_ key: String, _ cause: String, _ suggestion: String) {
@@ -33,7 +33,7 @@ extension EmailSection {
         return findings
     }
 
-    /// The recipients of a mail are those of `to`, whatever its headers say.
+    /// Warns about `Cc` and `Bcc` headers, which add no recipients: only the addresses in `to` get the email.
     private var headerProblems: [ReviewFinding] {
         func finding(_ name: String, _ text: String, _ suggestion: String) -> ReviewFinding {
             ReviewFinding(

@@ -3,19 +3,19 @@ internal import AMModel
 internal import AMTemplate
 internal import AMText
 
-/// Finds webhooks that put the texts of alerts into JSON or into a query as they are. They work until the first
-/// alert with a quote, a line end or a `#`.
+/// Finds webhooks that insert labels or annotations into JSON or a URL query without escaping them. Such
+/// webhooks work until the first alert that contains a quote, a line break or a `#`.
 package struct EscapingCheck {
     private static let plain = "1"
     private static let special = "1 \"&#\\\n1"
-    /// The limit on the names that a sample takes from a template.
+    /// The maximum number of words in a template that are used as label and annotation names of the sample.
     private static let mostNames = 200
 
     private let templates: TemplateCache
 
     package init(_ templates: TemplateCache) { self.templates = templates }
 
-    /// Each finding has its place in the file.
+    /// Returns the findings with their source locations.
     package func findings(_ configuration: Configuration<any Integration>) -> [ReviewFinding] {
         // Many receivers have the same template.
         var known: [[String]: Bool] = [:]
@@ -60,8 +60,8 @@ package struct EscapingCheck {
             == true
     }
 
-    /// The result for an alert that has every label and annotation that the template may name.
-    /// nil: it fails, which `TemplateCheck` reports.
+    /// Renders a template for an alert that has every label and annotation that the template may use.
+    /// - Returns: The output, or nil if rendering fails, which `TemplateCheck` reports.
     private func rendered(_ source: String, labels: String, annotations: String) -> String? {
         let words = source.split { !($0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_")) }.map(
             String.init)

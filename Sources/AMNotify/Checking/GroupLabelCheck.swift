@@ -2,18 +2,20 @@ internal import AMConfig
 internal import AMModel
 internal import AMText
 
-/// Finds templates that use a label of the group by which the route does not group: it is empty there.
+/// Finds templates that use `.GroupLabels.name` on a route that does not group by `name`, so the value is
+/// empty.
 struct GroupLabelCheck {
     private let outlines: [String: TemplateOutline]
 
-    /// - Parameter files: The texts of the template files, whose definitions are followed.
+    /// - Parameter files: The contents of the template files, used to follow calls to the templates they
+    ///   define.
     init(files: [String]) {
         outlines = files.reduce(into: [:]) { all, text in
             all.merge(TemplateOutline.definitions(in: text)) { $1 }
         }
     }
 
-    /// A route and its `group_by`; nil: it groups by all labels.
+    /// A route and its `group_by`. `names` is nil if the route groups by all labels.
     private struct Place {
         var path: ConfigPath
         var names: [String]?
@@ -53,8 +55,8 @@ struct GroupLabelCheck {
         return findings
     }
 
-    /// The routes that lead to the template's receiver; nil: the template belongs to a route. Routes below
-    /// that one inherit the template, but it is enough to check the route itself.
+    /// Returns the routes that lead to the template's receiver, or nil if the template belongs to a route.
+    /// Child routes inherit such a template, but it is enough to check the route itself.
     private static func places<Integration>(
         of path: ConfigPath, _ configuration: Configuration<Integration>, _ routes: [String: [Place]]
     ) -> [Place]? {
@@ -77,7 +79,7 @@ struct GroupLabelCheck {
                 + "alerts of the group agree on it.")
     }
 
-    /// The labels of the group that a text and the templates it calls use without a condition. Sorted.
+    /// Returns the sorted group labels that a template, or one that it calls, uses unconditionally.
     private func labels(of text: String) -> [String] {
         var wanted: Set<String> = []
         var guarded: Set<String> = []

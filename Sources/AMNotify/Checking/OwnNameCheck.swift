@@ -9,8 +9,8 @@ struct OwnName: Sendable, Hashable {
     let place: SourceLocation
 }
 
-/// Finds the names of AMServer in the templates that a user has written. Alertmanager loads most such files, and
-/// then fails each notification.
+/// Finds uses of AMServer's extensions in user templates. Alertmanager loads most such files, and then fails
+/// each notification.
 struct OwnNameCheck {
     private static let ownFields = Set(
         [TemplateData.type, TemplateAlert.type, TemplateAlert.listType].flatMap { type -> [String] in
@@ -18,7 +18,7 @@ struct OwnNameCheck {
         }
     ).subtracting(AlertmanagerNames.fields)
 
-    /// These give maps, whose keys are the user's: `.Annotations.Summary` is not our field `.Summary`.
+    /// Names that return maps with user-defined keys: `.Annotations.Summary` is not our field `.Summary`.
     private static let mapSources: Set<String> = [
         "Labels", "Annotations", "GroupLabels", "CommonLabels", "CommonAnnotations", "RouteLabels", "Remove",
         "dict",
@@ -26,11 +26,11 @@ struct OwnNameCheck {
 
     private let builtIn: TemplateSet
     private var definedInFiles: Set<String> = []
-    /// Each with a function that gives the place of a position in it.
+    /// The names used by each template, with a function that converts a position in it to a source location.
     private var texts: [(names: TemplateNames, place: (Int) -> SourceLocation)] = []
 
-    /// Leaves out texts that cannot be parsed, which `TemplateCheck` and the loading of files report.
-    /// - Parameter secrets: The contents of files such as `url_file`, each with the place of its setting.
+    /// Skips templates that cannot be parsed. `TemplateCheck` and `TemplateLoading` report them.
+    /// - Parameter secrets: The contents of files such as `url_file`, each with the location of its setting.
     init<Integration>(
         _ configuration: Configuration<Integration>, files: [(path: String, text: String)],
         secrets: [(text: String, place: SourceLocation)], zones: ZoneDatabase
@@ -52,7 +52,7 @@ struct OwnNameCheck {
         }
     }
 
-    /// Sorted by place.
+    /// The extensions in use, sorted by source location.
     var found: [OwnName] {
         let ownTemplates = Set(builtIn.definedNames).subtracting(AlertmanagerNames.templates).subtracting(
             definedInFiles)
@@ -88,13 +88,15 @@ struct OwnNameCheck {
         }
     }
 
-    /// Without the defaults of settings, for which Alertmanager has texts of its own.
+    /// Returns the templates that the user wrote. Default values are excluded, because Alertmanager has its
+    /// own.
     private static func writtenTemplates<Integration>(
         of configuration: Configuration<Integration>
     ) -> [(text: String, place: SourceLocation)] {
         let places = configuration.places
         let templates = configuration.templateTexts
-        // A text may stand elsewhere than its path says: in `global`, or in a mail header with another spelling.
+        // A template may not be at its own path: it can be in `global`, or in an email header spelled
+        // differently.
         let elsewhere = places.paths(ofTexts: Set(templates.map(\.text)))
         return templates.compactMap { template in
             let place = places.place(of: template.path) ?? elsewhere[template.text].flatMap(places.place(of:))

@@ -2,7 +2,8 @@ import AMConfig
 import AMTemplate
 import AMText
 
-/// Finds texts in the `payload` of webhooks that do not arrive as texts, because they are read as YAML.
+/// Finds strings in a webhook's `payload` that are not sent as strings, because their output is parsed as
+/// YAML.
 struct PayloadCheck {
     private static let suggestion =
         "`payload_as_text: true` keeps the texts of a payload as they are, and `body` sends exactly what its "
@@ -15,7 +16,7 @@ struct PayloadCheck {
         var known: [String: (ReviewFinding.Severity, String)?] = [:]
         return configuration.allTemplateTexts.compactMap { template in
             let steps = template.path.steps
-            // The keys of a payload are templates too, but always texts.
+            // The keys of a payload are templates too, but always stay strings.
             guard steps.count > 4, steps[2] == .key("webhook_configs"), steps[4] == .key("payload"),
                 steps.last != .key(template.text),
                 configuration.places.place(of: ConfigPath(Array(steps[..<4])).key("payload_as_text")) == nil
@@ -34,7 +35,7 @@ struct PayloadCheck {
         let compiled = set.compile(string.source, as: .text)
         let limits = RenderLimits(steps: 200_000, output: 1 << 20, depth: 1_000)
         for sample in SampleNotification.all {
-            // `TemplateCheck` reports templates that fail. A blank result lacks a label of the real alerts.
+            // `TemplateCheck` reports templates that fail. Blank output means that the sample lacks a label.
             guard
                 let text = try? compiled.render(
                     .pointer(sample.data), at: SampleNotification.moment, limits: limits

@@ -1,7 +1,7 @@
 internal import AMModel
 internal import AMText
 
-/// An invented group of alerts for trying out templates.
+/// A made-up group of alerts for testing templates.
 struct SampleNotification: Sendable {
     /// Describes the sample in the text of a finding.
     let name: String

@@ -17,7 +17,7 @@ package struct TemplateCheck: Sendable {
         self.init(TemplateCache(set), isComplete: isComplete)
     }
 
-    /// Leaves the compiled texts in a cache, for the integrations.
+    /// Stores the compiled templates in `cache`, so that the integrations can reuse them.
     package init(_ cache: TemplateCache, isComplete: Bool = true) {
         self.cache = cache
         self.isComplete = isComplete
@@ -37,24 +37,24 @@ package struct TemplateCheck: Sendable {
 
         package let sort: Sort
         package let template: ConfiguredTemplate
-        /// Nil: the template belongs to a route.
+        /// Nil if the template belongs to a route.
         package let receiver: String?
-        /// The place of the template in the file, or else of what contains it.
+        /// The source location of the template, or else of the nearest enclosing setting.
         package let place: SourceLocation?
         /// What is wrong. Errors of the template engine keep their text.
         package let words: String
-        /// Empty: there is none.
+        /// How to fix the problem. May be empty.
         package let suggestion: String
     }
 
-    /// The faults that show without any alert. A load warns of them, or fails if it is strict.
-    /// In the order of the receivers' fields.
+    /// Returns the errors that can be found without rendering, in the order of the receivers' fields. Loading
+    /// a configuration logs them as warnings, or fails in strict mode.
     package func faults<Integration>(of configuration: Configuration<Integration>) -> [Fault] {
         check(configuration, samples: [])
     }
 
-    /// These faults, and those that show with sample notifications. Only the first sample that fails is
-    /// reported.
+    /// Returns the errors of `faults(of:)`, plus those found by rendering sample notifications. Only the
+    /// first failing sample of each template is reported.
     package func faultsWithSamples<Integration>(of configuration: Configuration<Integration>) -> [Fault] {
         check(configuration, samples: SampleNotification.all)
     }
@@ -73,7 +73,7 @@ package struct TemplateCheck: Sendable {
     private func check<Integration>(
         _ configuration: Configuration<Integration>, samples: [SampleNotification]
     ) -> [Fault] {
-        // Most receivers use the same few texts.
+        // Most receivers use the same few templates.
         var known: [Key: Result?] = [:]
         var faults: [Fault] = []
         for template in configuration.templateTexts {
@@ -96,7 +96,7 @@ package struct TemplateCheck: Sendable {
         return faults
     }
 
-    /// The maximum number of texts for which similar names are searched.
+    /// The maximum number of distinct templates that get "Did you mean" suggestions.
     private static let mostAdvised = 500
 
     private func check(
@@ -170,7 +170,7 @@ extension TemplateCheck.Fault {
             severity, code, at: template.path, "\(template.path): \(words)", suggestion: suggestion)
     }
 
-    /// Logged at a start or a reload.
+    /// The warning that is logged at startup or on reload.
     package var logLine: LogLine {
         var fields: [LogField] = []
         if let receiver { fields.append(LogField("receiver", receiver)) }
@@ -183,7 +183,7 @@ extension TemplateCheck.Fault {
             fields)
     }
 
-    /// The error text of a strict load.
+    /// The error message of a strict load.
     package var refusal: String {
         let line = place.map { "\($0.words): " } ?? ""
         return "\(line)\(template.path): \(words)"

@@ -1,5 +1,5 @@
-/// The labels of the group and the templates that a text mentions, found without parsing the language. This
-/// is enough for a hint.
+/// The group labels and templates that a template refers to. They are found by scanning, without a full
+/// parse, which is accurate enough for a hint.
 struct TemplateOutline: Sendable {
     /// Labels that are used without a condition.
     private(set) var groupLabels: Set<String> = []
@@ -7,7 +7,7 @@ struct TemplateOutline: Sendable {
     private(set) var guardedLabels: Set<String> = []
     private(set) var calls: Set<String> = []
 
-    /// - Parameter text: Templates that it defines are not followed.
+    /// Scans a template's source. Calls to other templates are recorded but not followed.
     init(of text: some StringProtocol) {
         for action in Self.actions(of: Array(text.utf8)) { read(action) }
     }
@@ -52,7 +52,7 @@ struct TemplateOutline: Sendable {
         }
     }
 
-    /// The texts between `{{` and `}}`.
+    /// Returns the contents of each `{{ … }}` action.
     private static func actions(of bytes: [UInt8]) -> [[UInt8]] {
         var all: [[UInt8]] = []
         var at = 0

@@ -2,15 +2,15 @@ internal import AMBytes
 internal import AMModel
 internal import AMText
 
-/// Sends the HTTP requests of one attempt, with the client settings of the integration and within the time
-/// that is left. Words the failure when no response comes.
+/// Sends the HTTP requests of one attempt with the integration's client settings, within the remaining time.
+/// Converts transport errors to `DeliveryFailure`.
 struct AttemptHTTPClient {
     private let http: @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>
     private let millisecondsLeft: @Sendable () -> Int
     @Indirect private var client: HTTPClientOptions
-    /// The time limit of one request; zero: the time that is left for the attempt.
+    /// The timeout of each request. If zero, only the attempt's deadline applies.
     private var limit = GoDuration.zero
-    /// The integration whose limit it is, for the error text.
+    /// The name of the integration, for the timeout's error message.
     private var integration = ""
     private var userAgent: String
 
@@ -23,7 +23,7 @@ struct AttemptHTTPClient {
     /// The user agent of integrations for which Alertmanager leaves it to Go's HTTP library.
     static let libraryAgent = "Go-http-client/1.1"
 
-    /// A copy with a limit for each request.
+    /// Returns a copy with a timeout for each request.
     func limited(to limit: GoDuration, of integration: String) -> AttemptHTTPClient {
         var copy = self
         copy.limit = limit
@@ -39,14 +39,14 @@ struct AttemptHTTPClient {
     }
 
     /// Posts JSON to a URL that is a secret.
-    /// Throws: why no response came, without the URL. It may be retried, unless the attempt was cancelled.
+    /// - Throws: The transport error, without the URL. It is retryable unless the attempt was cancelled.
     func post(
         _ body: [UInt8], to url: String, _ extra: [HTTPFields.Field] = []
     ) async throws(DeliveryFailure) -> IncomingResponse {
         try await response(to: "POST", url, body, extra)
     }
 
-    /// The same with any method and content type.
+    /// Like `post`, but with any method and content type.
     func response(
         to method: String, _ url: String, _ body: [UInt8], _ extra: [HTTPFields.Field] = [],
         as type: String? = "application/json"
@@ -58,8 +58,8 @@ struct AttemptHTTPClient {
         }
     }
 
-    /// The error text for a request that exceeds the integration's own limit; nil: the attempt ends earlier.
-    /// Read it before the request is sent.
+    /// The error message for a request that exceeds the integration's timeout, or nil if there is no such
+    /// timeout or the attempt's deadline comes first. Read it before the request is sent.
     var timeoutText: String? {
         let own = Int(min(limit.nanoseconds / 1_000_000, Int64(Int32.max)))
         guard own > 0 && own < millisecondsLeft() else { return nil }
@@ -67,7 +67,7 @@ struct AttemptHTTPClient {
     }
 
     /// Sends a JSON request, or one without a body, and waits for the response.
-    /// - Parameter type: The content type; nil: none is sent.
+    /// - Parameter type: The content type, or nil to omit the header.
     func send(
         _ method: String, _ url: String, _ body: [UInt8] = [], _ extra: [HTTPFields.Field] = [],
         as type: String? = "application/json"

@@ -1,17 +1,17 @@
 internal import AMModel
 internal import AMText
 
-/// The key `timeout`: ends an attempt, with all its requests, before the flush ends.
+/// Implements the `timeout` setting, which ends an attempt and all its requests before the flush's deadline.
 struct AttemptTimeout: Sendable {
     private let text: String
-    /// What is left of the flush, now and when the attempt must end. Unit: milliseconds.
+    /// The milliseconds until the flush's deadline: now, and at the moment when this timeout expires.
     private let leftOfFlush: @Sendable () -> Int
     private let leftAtEnd: Int
 
-    /// Clocks and timers round, so that a wait may end this much too early. Unit: milliseconds.
+    /// How many milliseconds too early a wait may end, because clocks and timers round.
     private static let rounding = 5
 
-    /// Starts the time. Nil: the integration has no limit, or the flush ends first.
+    /// Starts the timeout. Returns nil if the integration has none or the flush's deadline comes first.
     init?(of notification: Notification, over context: IntegrationContext) {
         let limit = notification.integration.timeout
         guard limit > .zero else { return nil }
@@ -23,7 +23,7 @@ struct AttemptTimeout: Sendable {
 
     var millisecondsLeft: Int { max(1, leftOfFlush() - leftAtEnd) }
 
-    /// Makes the requests of a context, and its reads of files, end with this time.
+    /// Applies this timeout to the requests and file reads of `context`.
     func limit(_ context: inout IntegrationContext) {
         context.millisecondsLeft = { _ in millisecondsLeft }
         context.readFile = { [read = context.readFile, pause = context.machine.pause] path in
@@ -33,7 +33,8 @@ struct AttemptTimeout: Sendable {
                     await pause(millisecondsLeft)
                     return nil
                 }
-                // The first to end cancels the other. A read that is cancelled fails with its file's name.
+                // The first task to finish cancels the other. A cancelled read fails with an error that names
+                // the file.
                 for await content in group {
                     group.cancelAll()
                     if let content { return content }
@@ -43,12 +44,12 @@ struct AttemptTimeout: Sendable {
         }
     }
 
-    /// If the time is over, a failure that says so and is retried; otherwise the same one.
+    /// Returns a retryable timeout error if the timeout has expired, and otherwise `failure` unchanged.
     func explaining(_ failure: DeliveryFailure) -> DeliveryFailure {
         guard millisecondsLeft <= Self.rounding, failure.reason != .contextCanceled else { return failure }
         var explained = failure.prefixed(text + ": ")
         explained.mayRetry = true
-        // As for Alertmanager's own timeouts: in the metrics, a deadline is that of the flush.
+        // As in Alertmanager, the metrics count only the flush's deadline as an exceeded deadline.
         if failure.reason == .contextDeadlineExceeded { explained.reason = .other }
         return explained
     }

@@ -4,22 +4,23 @@ package import AMModel
 package import AMText
 internal import Synchronization
 
-/// One attempt of an integration. It honours the pause that a service asks for, whatever the integration
-/// itself makes of the response.
+/// One attempt of an integration to deliver a notification. A `Retry-After` from the service is honoured
+/// regardless of how the integration interprets the response.
 ///
-/// Alertmanager gives a notification up at `429 Too Many Requests`. AMServer tries again within the flush's
-/// time, and not before the service allows it. Source: RFC 9110 §10.2.3, §15.5.
+/// Alertmanager drops a notification on `429 Too Many Requests`. AMServer retries until the flush's deadline,
+/// but not before the service allows it. Source: RFC 9110 §10.2.3, §15.5.
 package enum DeliveryAttempt {
     /// The result of an attempt.
     package struct Ending: Sendable {
         package var result: DeliveryOutcome.Result
-        /// How long the service asked to wait; zero: it did not.
+        /// How long the service asked to wait, or zero if it did not ask.
         package var retryAfter: GoDuration
-        /// Whom a delivered notification did not reach, and why; nil: it reached everybody.
+        /// The recipients that a delivered notification did not reach, and why. Nil if it reached all of
+        /// them.
         package var unreached: String?
         /// Whether some recipients have the notification although the attempt failed.
         package var hasReachedSome = false
-        /// How to ask whether a delivered notification has arrived; nil: the service does not say.
+        /// How to query the notification's delivery status, or nil if the service does not report one.
         package var question: StatusQuestion?
 
         package init(result: DeliveryOutcome.Result, retryAfter: GoDuration) {
@@ -28,15 +29,15 @@ package enum DeliveryAttempt {
         }
     }
 
-    /// Longer pauses are shortened to this.
+    /// The maximum `Retry-After` delay. Longer delays are clamped.
     package static let longestPause = GoDuration.seconds(3_600)
 
-    /// The maximum size of the text about recipients that were not reached. Unit: bytes.
+    /// The maximum size of `unreached`, in bytes.
     package static let longestUnreached = 500
 
     /// Delivers a notification once.
-    /// - Parameter secrets: Those of the configuration. They are hidden in the ending and in the log, as are
-    ///   secrets that the attempt reads elsewhere.
+    /// - Parameter secrets: The configuration's secrets. They are redacted in the result and in the log, as
+    ///   are secrets that the attempt reads elsewhere.
     package static func make(
         _ notification: Notification, by integration: any Integration, over context: IntegrationContext,
         hiding secrets: LazyValue<SecretRedactor> = LazyValue { SecretRedactor(hiding: []) }
@@ -68,7 +69,7 @@ package enum DeliveryAttempt {
             ending.question = receipt.question
             ending.question?.hide = { seen.hide($0) }
             ending.question?.request.dialer = kind
-            // Owners are served round-robin, so questions that hang delay no notification.
+            // Owners are served round-robin, so status requests that hang delay no notification.
             ending.question?.request.owner = "status of " + owner
             return ending
         } catch {
@@ -86,8 +87,8 @@ package enum DeliveryAttempt {
         }
     }
 
-    /// The pause that a response asks for; zero: none.
-    /// - Parameter now: When the response came, for a pause that is given by its end.
+    /// Returns the retry delay that a response asks for, or zero if there is none.
+    /// - Parameter now: When the response arrived. Needed if `Retry-After` is a date.
     static func pause(_ answer: IncomingResponse, at now: Timestamp) -> GoDuration {
         guard answer.status == 429 || answer.status == 503 else { return .zero }
         // Discord's `Retry-After` may count milliseconds. This header always counts seconds, with a fraction.
@@ -116,8 +117,8 @@ private final class LastAnswer: Sendable {
     private let kept = Mutex((status: 0, retryAfter: GoDuration.zero))
     private let hasLostBody = Atomic(false)
 
-    /// The failure of an attempt in which a success came from where a redirect led, as from a sign-in page. The
-    /// endpoint of a webhook may answer in this way, so that decides for itself.
+    /// Returns an error if a redirect dropped the request body and its target, such as a sign-in page,
+    /// responded with 2xx. Webhooks are exempt, because some endpoints report success in this way.
     func lostBody(of integration: any Integration) -> DeliveryFailure? {
         guard hasLostBody.load(ordering: .relaxed), !(integration is Webhook) else { return nil }
         return DeliveryFailure(

@@ -7,7 +7,7 @@ extension HTTPClientOptions {
     ///
     /// CA and client certificates in files are read once here, so that a missing file makes the load fail.
     /// The client reads them again at each use.
-    /// Throws: Alertmanager's error text.
+    /// - Throws: Alertmanager's error message.
     /// Source: prometheus/common config/http_config.go NewRoundTripperFromConfigWithContext,
     /// NewTLSConfigWithContext.
     package init(_ settings: HTTPClientSettings, _ files: FileAccess) throws(ConfigError) {
@@ -49,7 +49,8 @@ extension HTTPClientOptions {
         }
     }
 
-    /// A secret given in place or by file. A reference is refused, since there is no secret manager.
+    /// Returns a secret that is given inline or as a file. A reference is rejected: there is no secret
+    /// manager.
     fileprivate static func secret(
         _ text: String, _ file: String, _ reference: String, _ what: String
     ) throws(ConfigError) -> Secret? {
@@ -127,7 +128,7 @@ extension OAuth2Options {
 
 extension HTTPClientOptions.TLS {
     /// Checks that the files can be read.
-    /// Throws: Alertmanager's error text.
+    /// - Throws: Alertmanager's error message.
     package init(_ settings: TLSClientSettings, _ files: FileAccess) throws(ConfigError) {
         try self.init(readLater: settings)
         if !settings.minVersion.isEmpty && !settings.maxVersion.isEmpty

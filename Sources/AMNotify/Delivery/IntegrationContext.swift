@@ -6,24 +6,24 @@ package import AMText
 package struct IntegrationContext: Sendable {
     /// Sends a request and waits for the response.
     package var http: @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>
-    /// Reads a file; one that hangs ends in a timeout. The failure has Go's error text.
+    /// Reads a file. A read that hangs times out. Errors have Go's error messages.
     package var readFile: @Sendable (String) async -> Result<[UInt8], TextFailure>
-    /// The server's address for users, `--web.external-url`.
+    /// The server's URL for users, `--web.external-url`.
     package var externalURL: String
     /// The base of signed links: `--web.ack-url`, or else `externalURL`.
     package var ackBaseURL: String
     /// `Alertmanager/VERSION`.
     package var userAgent: String
-    /// The time that is left for this attempt. Unit: milliseconds.
+    /// The time that is left for this attempt, in milliseconds.
     package var millisecondsLeft: @Sendable (Notification) -> Int
     package var log: @Sendable (LogLine) -> Void
     /// The server's time zone, for templates.
     @Indirect package var localZone = Zone.utc
     /// Reports a field whose template failed, although its message is sent.
     package var noteTemplateFailure: @Sendable (Notification, TemplateFailure) -> Void = { _, _ in }
-    /// Reports a recipient that a mail server refused, with its reply, while others got the mail.
+    /// Reports a recipient that the SMTP server rejected, and the server's reply, when others got the email.
     package var noteRefusedRecipient: @Sendable (Notification, String, String) -> Void = { _, _, _ in }
-    /// Reports a secret that came up during the attempt, so that logs and dry runs hide it.
+    /// Registers a secret that was obtained during the attempt, so that logs and dry runs redact it.
     package var noteSecret: @Sendable (String) -> Void = { _ in }
     @Indirect package var machine: Machine
 
@@ -31,11 +31,11 @@ package struct IntegrationContext: Sendable {
     package struct Machine: Sendable {
         /// The time by the wall clock.
         package var now: @Sendable () -> Timestamp
-        /// An environment variable; nil: it is not set.
+        /// An environment variable, or nil if it is not set.
         package var variable: @Sendable (String) -> String?
         /// Random bits that cannot be predicted.
         package var randomSource: @Sendable () -> UInt64
-        /// Waits, or returns early when the notification is cancelled. Unit: milliseconds.
+        /// Sleeps for a number of milliseconds. Returns early if the notification is cancelled.
         package var pause: @Sendable (Int) async -> Void
 
         package init(

@@ -12,11 +12,11 @@ package final class LoadedConfiguration: Sendable {
     /// The configuration printed again, with defaults and without secrets.
     package var original: String { printed.value }
     private let printed: LazyValue<String>
-    /// The length of its files. Unit: bytes.
+    /// The total size of the configuration files, in bytes.
     package let size: Int
-    /// What is probably wrong with it, for the status.
+    /// Probable mistakes in the configuration, which the status shows.
     package let statusWarnings: [String]
-    /// Where spans are sent; nil: tracing is off.
+    /// Where spans are sent, or nil if tracing is off.
     package let collector: TraceCollector?
     /// Where the presses of buttons in Slack and Telegram come from.
     package let ackSources: AckSources
@@ -28,10 +28,11 @@ package final class LoadedConfiguration: Sendable {
     private let redactor: LazyValue<SecretRedactor>
     private let offersLinks: Bool
 
-    /// Creates the integrations of some receivers; nil: of those that a route names.
-    /// - Parameter offersLinks: false: `ackKeys` sign the tokens of buttons alone.
-    /// - Parameter problems: For the status.
-    /// Throws: the first receiver whose integrations cannot be created, with the errors of all of them.
+    /// Creates the integrations of `receivers`, or of all receivers that routes use if it is nil.
+    /// - Parameter offersLinks: Whether messages get acknowledgement links. If false, `ackKeys` only sign
+    ///   button tokens.
+    /// - Parameter problems: Findings to show in the status.
+    /// - Throws: The errors of the first receiver whose integrations cannot be created.
     package init(
         _ configuration: Configuration<any Integration>, _ resources: IntegrationResources,
         receivers: Set<String>? = nil, collector: TraceCollector? = nil, ackKeys: AckKeys? = nil,
@@ -91,7 +92,8 @@ package final class LoadedConfiguration: Sendable {
 
 extension LoadedConfiguration {
     /// Sends a notification once, with the labels of its route rendered.
-    /// - Parameter note: Gets the labels that fail, which are left out; by default they are logged.
+    /// - Parameter note: Called for each label that fails to render and is omitted. If nil, the error is
+    ///   logged.
     package func deliver(
         _ notification: Notification, in context: IntegrationContext,
         note: (@Sendable (_ label: String, _ failure: String) -> Void)? = nil
@@ -123,7 +125,7 @@ extension LoadedConfiguration {
             notification, by: integration, over: context, hiding: redactor)
     }
 
-    /// Whether the certificate of some mail server is checked against the system's authorities.
+    /// Whether the certificate of any SMTP server is verified against the system's CAs.
     package var mailNeedsSystemRoots: Bool {
         integrations.values.contains { ($0 as? Email)?.needsSystemRoots == true }
     }
@@ -137,7 +139,7 @@ extension LoadedConfiguration {
         }
     }
 
-    /// The labels of a route for a group of alerts. One that fails is left out, and reported to `note`.
+    /// Renders a route's labels for a group of alerts. A label that fails is omitted and reported to `note`.
     package func rendered(
         _ labels: LabelSet, for group: RouteLabels.Group, in context: IntegrationContext,
         note: (_ label: String, _ failure: String) -> Void
@@ -147,7 +149,7 @@ extension LoadedConfiguration {
 }
 
 extension DeliveryAttempt.Ending {
-    /// For a notification whose integration is in no configuration that is still known.
+    /// The result for a notification whose integration has been removed from the configuration.
     package static func notConfigured(_ notification: Notification) -> DeliveryAttempt.Ending {
         let integration = notification.integration
         let name = "\(notification.receiver)/\(integration.kind)[\(integration.index)]"

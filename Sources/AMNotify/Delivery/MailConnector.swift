@@ -1,11 +1,11 @@
 package import AMBytes
 package import AMText
 
-/// An OAuth 2.0 token for logging in at a mail server.
+/// An OAuth 2.0 token for logging in at an SMTP server.
 package struct LoginToken: Sendable {
     /// `Bearer TOKEN`.
     package var authorization: String
-    /// To be called when the server refuses the token, so that the next attempt fetches a new one.
+    /// To be called when the server rejects the token, so that the next attempt fetches a new one.
     package var forget: @Sendable () -> Void
 
     package init(authorization: String, forget: @escaping @Sendable () -> Void) {
@@ -14,11 +14,10 @@ package struct LoginToken: Sendable {
     }
 }
 
-/// Connects to mail servers, and has the host name and the time zone for mails.
+/// Connects to SMTP servers, and provides the host name and time zone for email headers.
 package struct MailConnector: Sendable {
     package var connect: @Sendable (MailServer) async -> Result<any MailConnection, TransportFailure>
-    /// Returns a cached or a new token. Takes the settings, the user agent and the time limit. Unit:
-    /// milliseconds.
+    /// Returns a cached or new token. The arguments are the settings, user agent and timeout in milliseconds.
     package var token: @Sendable (OAuth2Options, String, Int) async -> Result<LoginToken, TransportFailure> =
         {
             _, _, _ in .failure(TransportFailure(.setup, "tokens cannot be fetched from here"))
@@ -27,7 +26,7 @@ package struct MailConnector: Sendable {
     package var hostname: String
     /// The time zone of the `Date` header.
     package var zone: Zone
-    /// The mails that some recipients still wait for. They outlive a reload.
+    /// The emails that have not reached all recipients yet. They survive a reload.
     let unfinished = UnfinishedMails()
 
     package init(
@@ -39,7 +38,7 @@ package struct MailConnector: Sendable {
         self.connect = connect
     }
 
-    /// Refuses every connection, for callers that send no mail.
+    /// Rejects every connection, for callers that send no email.
     package static let closed = MailConnector(
         hostname: "localhost", zone: .utc,
         connect: { _ in .failure(TransportFailure(.setup, "mail cannot be sent from here")) })

@@ -1,16 +1,16 @@
 internal import AMConfig
 internal import AMText
 
-/// Finds what a service may repeat of a URL that is a secret as a whole.
+/// Finds the parts of a secret URL that a service may echo, so that they can be redacted.
 ///
-/// | part | hidden |
+/// | part | redacted |
 /// | --- | --- |
-/// | the path, with and without the query | unless it has only usual words |
-/// | a usual word, such as `alerts` | no |
-/// | the last segment of the path; any part with other characters than small letters | everywhere |
-/// | another word | after `/` or `=`, so that a sentence may still use it |
+/// | the path, with and without the query | unless it has only common words |
+/// | a common word, such as `alerts` | no |
+/// | the last path segment, and any part that is not all lowercase letters | everywhere |
+/// | any other word | only after `/` or `=`, so that a sentence may still use it |
 enum SecretURL {
-    /// Words of paths that are no secret, and that errors use too.
+    /// Common path segments that are not secret and also appear in error messages.
     private static let usualWords: Set<String> = [
         "alert", "alerting", "alertmanager", "alerts", "api", "callback", "channel", "channels", "connect",
         "connection", "create", "critical", "default", "endpoint", "error", "errors", "event", "events",
@@ -22,7 +22,7 @@ enum SecretURL {
         "webhooks", "workflows",
     ]
 
-    /// The texts to hide.
+    /// Returns the strings to redact.
     static func traces(of address: String) -> [String] {
         guard let url = try? GoURL(parsing: address) else { return [] }
         let segments = url.escapedPath.split(separator: "/").map(String.init)
@@ -43,8 +43,8 @@ enum SecretURL {
         return texts.filter { $0.utf8.count >= Secret.shortestHidden }
     }
 
-    /// A part as it was sent, decoded, and escaped again in the ways that `SecretRedactor` does not know.
-    /// - Parameter mark: What must stand before the part if it is a word.
+    /// Returns a URL part as sent, decoded, and re-escaped in the ways that `SecretRedactor` does not cover.
+    /// - Parameter mark: The prefix that is required if the part is a plain lowercase word.
     private static func forms(_ sent: String, _ decoded: String, after mark: String) -> [String] {
         guard sent.utf8.count >= Secret.shortestHidden, !usualWords.contains(sent) else { return [] }
         if sent.utf8.allSatisfy({ (UInt8(ascii: "a")...UInt8(ascii: "z")).contains($0) }) {

@@ -9,7 +9,7 @@ internal import Synchronization
 final class SeenSecrets: Sendable {
     private struct Content: Sendable {
         var texts: [String] = []
-        /// They are searched for secrets only if there is a text to hide them in.
+        /// Searched for secrets lazily, only when there is a string to redact.
         var requests: [OutgoingRequest] = []
     }
 
@@ -23,7 +23,7 @@ final class SeenSecrets: Sendable {
         readFile = context.readFile
     }
 
-    /// Makes a context note secrets when they are read, and hide them when something is logged.
+    /// Wraps the callbacks of `context` to record secrets as they are read and to redact them in log output.
     func observe(_ context: inout IntegrationContext) {
         context.readFile = { [self, read = context.readFile] path in
             let found = await read(path)
@@ -47,8 +47,9 @@ final class SeenSecrets: Sendable {
 
     private func note(_ text: String) { content.withLock { $0.texts.append(text) } }
 
-    /// Notes the secrets in a request, and those in the files that the HTTP client reads for it.
-    /// Returns: the failure of a file that hangs. The client reports other failures itself.
+    /// Records the secrets in a request and in the files that the HTTP client reads for it.
+    /// - Returns: The error if a file read times out, otherwise nil. The client reports other read errors
+    ///   itself.
     func note(_ request: OutgoingRequest) async -> TextFailure? {
         content.withLock { $0.requests.append(request) }
         for path in request.options.carriedSecrets.files {
@@ -95,12 +96,13 @@ final class SeenSecrets: Sendable {
         let content = content.withLock { $0 }
         let texts = content.texts + content.requests.flatMap(Self.secrets)
         let whole = known.value.hiding(SecretRedactor.traces(of: texts))
-        // Short parts are hidden only where their own URL was called: elsewhere they are plain words.
+        // Short URL parts are redacted only in attempts that requested that URL. Elsewhere they may be
+        // ordinary words.
         let secretURLs = content.requests.map(\.url).filter { whole.hide($0).hasPrefix(SecretRedactor.mask) }
         return whole.hiding(secretURLs.flatMap(SecretURL.traces))
     }
 
-    /// The password in a URL whose other parts are shown; empty: none.
+    /// Returns the password in a URL, or an empty array if there is none.
     fileprivate static func password(of address: String) -> [String] {
         guard address.utf8.contains(UInt8(ascii: "@")), let url = try? GoURL(parsing: address) else {
             return []
@@ -110,14 +112,14 @@ final class SeenSecrets: Sendable {
 }
 
 extension SecretRedactor {
-    /// From this length on, a part of a secret URL is hidden in the texts of all integrations. Unit: bytes.
+    /// The minimum length, in bytes, at which a part of a secret URL is redacted for all integrations.
     private static let shortestPart = 16
 
-    /// Hides these secrets in every form in which a service may repeat them. Make it once for a
-    /// configuration, which may have thousands.
+    /// Creates a redactor for every form in which a service may echo these secrets. Create it only once per
+    /// configuration, which may have thousands of secrets.
     package init(tracesOf secrets: [Secret]) { self.init(hiding: Self.traces(of: secrets.map(\.revealed))) }
 
-    /// The secrets, their parts, and what base64 text shows of them.
+    /// Returns the secrets, their parts, and the substrings that they produce inside Base64 data.
     fileprivate static func traces(of secrets: [String]) -> [String] {
         let texts = secrets.map { $0.trimmingWhiteSpace() }.filter { $0.utf8.count >= Secret.shortestHidden }
         return texts + texts.flatMap(parts) + texts.flatMap(Base64.standard.certainParts)
@@ -135,7 +137,7 @@ extension SecretRedactor {
 }
 
 extension HTTPClientOptions {
-    /// The secrets that the client adds to requests: those given in place, and the files of the others.
+    /// The secrets that the client adds to requests: inline values and the paths of secret files.
     var carriedSecrets: (texts: [String], files: [String]) {
         var secrets = (headers + proxyConnectHeaders).flatMap(\.values).filter(\.isInFile)
         var texts: [String] = []
@@ -165,7 +167,7 @@ extension HTTPClientOptions.Secret {
 }
 
 extension HTTPClientOptions.Proxy {
-    /// The password in the proxy's URL; empty: none.
+    /// The password in the proxy's URL, or an empty array if there is none.
     fileprivate var password: [String] {
         guard case .url(let text, _) = self else { return [] }
         return SeenSecrets.password(of: text)

@@ -2,28 +2,28 @@ internal import AMBytes
 package import AMModel
 package import AMText
 
-/// What a service says about a call or a message that it has accepted.
+/// The delivery status of a call or message that a service has accepted.
 package enum MessageStatus: Sendable, Equatable {
-    /// It is under way. With the service's word for that.
+    /// Delivery is in progress. The value is the service's status string.
     case pending(String)
-    /// It has ended without a failure. With the service's word for that.
+    /// Delivery has succeeded. The value is the service's status string.
     case ended(String)
-    /// It has not arrived, and why.
+    /// Delivery has failed. The value is the reason.
     case failed(String)
-    /// Nobody has taken the call. With the service's word for that.
+    /// Nobody picked up the call. The value is the service's status string.
     case unanswered(String)
-    /// The question got no usable answer, and why.
+    /// The status request got no usable response. The value is the reason.
     case unknown(String)
 }
 
-/// How to ask for the status of one call or message.
+/// A request for the delivery status of one call or message.
 package struct StatusQuestion: Sendable {
     var request: OutgoingRequest
     var read: @Sendable (IncomingResponse) -> MessageStatus
     /// Hides the secrets of the attempt.
     var hide: @Sendable (String) -> String = { $0 }
 
-    /// The maximum length of the text of a failure. Unit: Unicode scalars.
+    /// The maximum length of an error message, in Unicode scalars.
     private static let longestText = 500
 
     package func ask(over context: IntegrationContext) async -> MessageStatus {
@@ -37,17 +37,17 @@ package struct StatusQuestion: Sendable {
     }
 }
 
-/// When to ask for the status of a call or a message, and when to stop. An attempt does not wait for it,
-/// because a telephone rings for longer than the other nodes of a cluster wait.
+/// The schedule for polling the status of a call or message. The attempt does not wait for the result,
+/// because a phone rings for longer than the other nodes of a cluster wait before they notify.
 package struct StatusInquiry: Sendable {
-    /// The time between two questions, which is also the time limit of each.
+    /// The polling interval, which is also the timeout of each request.
     package static let interval = GoDuration.seconds(5)
-    /// How long the status is asked for. Twilio lets a telephone ring for one minute.
+    /// The maximum duration of polling. Twilio lets a phone ring for one minute.
     package static let longest = GoDuration.minutes(2)
 
-    /// When to ask next; nil: the inquiry is over.
+    /// When to poll next, or nil if polling has finished.
     package private(set) var nextAt: SteadyTime?
-    /// The last usable answer, or else why there was none.
+    /// The last known status, or else the reason why there is none.
     package private(set) var status = MessageStatus.unknown("there was no time to ask")
     private let end: SteadyTime
 
@@ -57,10 +57,11 @@ package struct StatusInquiry: Sendable {
         nextAt = Self.interval <= limit ? acceptedAt + Self.interval : nil
     }
 
-    /// The statuses of a message that is still with the service, and that of a call that somebody has taken.
+    /// The statuses of a message that the service has not sent yet, and the status of a call that was picked
+    /// up.
     private static let words = (unsent: ["accepted", "scheduled", "queued", "sending"], taken: "in-progress")
 
-    /// What became of the message, once the inquiry is over; nil: it is not known.
+    /// The outcome after polling has finished, or nil if it is unknown.
     package var result: FinalResult? {
         switch status {
         case .ended, .pending(Self.words.taken): .arrived

@@ -4,12 +4,12 @@ internal import AMModel
 /// What a status code means for a notification, unless the integration has a rule of its own: 2xx is a
 /// success, 5xx is retried, everything else is a failure.
 enum StatusRule {
-    /// Throws: `DeliveryFailure` with the body as details.
+    /// - Throws: `DeliveryFailure` with the body as details.
     static func check(_ answer: IncomingResponse) throws(DeliveryFailure) {
         try check(answer, details: String(decoding: answer.body, as: UTF8.self))
     }
 
-    /// Throws: `DeliveryFailure` with these details, if there are any.
+    /// - Throws: `DeliveryFailure` with these details, if there are any.
     /// - Parameter alsoRetried: The statuses that are retried besides 5xx.
     static func check(
         _ answer: IncomingResponse, details: @autoclosure () -> String, alsoRetried: Set<Int> = []

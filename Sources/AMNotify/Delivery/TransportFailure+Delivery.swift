@@ -2,8 +2,9 @@ internal import AMBytes
 internal import AMModel
 
 extension TransportFailure {
-    /// The failure of an attempt. Its text has no part of the URL, unless that is no secret.
-    /// - Parameter ownLimit: The text when the integration's own limit ran out; nil: it has none.
+    /// Converts this error to a `DeliveryFailure`. Its message omits the URL unless `isURLShown` is true.
+    /// - Parameter ownLimit: The message to use if the integration's own timeout expired, or nil if it has
+    ///   none.
     func delivery(ownLimit: String?, isURLShown: Bool = false) -> DeliveryFailure {
         let shown = isURLShown ? text : redactedText
         switch kind {

@@ -3,8 +3,7 @@ package import AMConfig
 package import AMText
 internal import Synchronization
 
-/// Records what an integration would send, and sends nothing. Every request gets a response that most
-/// services might give.
+/// Records what an integration would send, and sends nothing. Every request gets the same canned response.
 package final class DryRun: Sendable {
     private enum Step: Sendable {
         case request(OutgoingRequest)
@@ -29,7 +28,7 @@ package final class DryRun: Sendable {
         state = Mutex(State(secrets: []))
     }
 
-    /// The response to every request: a success for all integrations that look into it.
+    /// The response to every request. Every integration that inspects the body treats it as a success.
     private static let answer = IncomingResponse(
         status: 200, headers: HTTPFields([HTTPFields.Field("Content-Type", "application/json")]),
         body: Array(
@@ -38,10 +37,10 @@ package final class DryRun: Sendable {
             "event_id":"made-up","sid":"madeup","receipt":"madeup","issues":[]}
             """#.utf8))
 
-    /// The number of requests and mails.
+    /// The number of requests and emails.
     package var count: Int { state.withLock { $0.steps.count } }
 
-    /// A copy of a context that records requests and mails instead of sending them.
+    /// A copy of a context that records requests and emails instead of sending them.
     package func recordingContext(in context: IntegrationContext) -> IntegrationContext {
         var copy = context
         copy.http = { [self] request in
@@ -54,7 +53,7 @@ package final class DryRun: Sendable {
             return .success(mail)
         }
         copy.mail.token = { _, _, _ in .success(LoginToken(authorization: "Bearer made-up") {}) }
-        // The files that integrations read during a delivery hold keys, tokens and addresses.
+        // The files that integrations read during a delivery contain keys, tokens and secret URLs.
         copy.readFile = { [self] path in
             let content = await context.readFile(path)
             if case .success(let bytes) = content { hide(String(decoding: bytes, as: UTF8.self)) }
@@ -87,7 +86,7 @@ package final class DryRun: Sendable {
         return out
     }
 
-    /// Everything that would have been sent, each request and mail split into its texts.
+    /// Everything that would have been sent, with each request and email split into fields.
     package var messages: [DryRunMessage] {
         let (steps, secrets) = state.withLock { ($0.steps, $0.secrets) }
         let redactor = redactor.hiding(secrets)
@@ -99,7 +98,7 @@ package final class DryRun: Sendable {
         }
     }
 
-    /// A text about the dry run, with the secrets hidden.
+    /// Redacts the secrets of this dry run in a string.
     package func redacted(_ text: String) -> String {
         redactor.hiding(state.withLock { $0.secrets }).hide(text)
     }

@@ -1,7 +1,7 @@
 internal import AMBytes
 internal import Synchronization
 
-/// A mail server that accepts everything, offers encryption but no authentication, and forwards nothing.
+/// An SMTP server that accepts everything, offers encryption but no authentication, and forwards nothing.
 final class DryRunMailServer: MailConnection {
     /// The state of the session, and what the client sent.
     struct Session: Sendable {
@@ -14,7 +14,7 @@ final class DryRunMailServer: MailConnection {
         fileprivate var replies = [MailReply(code: 220, lines: ["ready"])]
     }
 
-    /// The server for which the mail is meant.
+    /// The server for which the email is meant.
     let server: MailServer
     private let state: Mutex<Session>
 

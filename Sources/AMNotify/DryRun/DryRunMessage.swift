@@ -1,16 +1,16 @@
 internal import AMBytes
 internal import AMText
 
-/// The texts of one request or mail of a dry run, by name and with the secrets hidden.
+/// The fields of one request or email of a dry run, with secrets redacted.
 package struct DryRunMessage: Sendable {
     package struct Field: Sendable, Equatable {
-        /// The place of the text: `payload.summary`, `attachments[0].title`, `subject`,
+        /// The field's path, such as `payload.summary`, `attachments[0].title`, `subject` or
         /// `header.content-type`.
         package let path: String
         /// Numbers and booleans as they are written.
         package let value: String
-        /// Whether it is part of the message: not of the URL, a request's headers, or a body that is also
-        /// split.
+        /// Whether the field is message content. False for the URL, request headers, and a raw body that is
+        /// also split into fields.
         package let isContent: Bool
 
         init(_ path: String, _ value: String, isContent: Bool = true) {
@@ -20,7 +20,7 @@ package struct DryRunMessage: Sendable {
         }
     }
 
-    /// All texts. In the order in which they are written.
+    /// All fields, in the order in which they are written.
     package let fields: [Field]
 
     private init(_ fields: [Field], _ redactor: SecretRedactor) {
@@ -29,7 +29,8 @@ package struct DryRunMessage: Sendable {
         }
     }
 
-    /// The fields are `url`, `method`, `header.NAME`, the raw `body`, and the texts in the body if it is JSON
+    /// The fields are `url`, `method`, `header.NAME`, the raw `body`, and the values in the body if it is
+    /// JSON
     /// or a form. Without a body, the parameters of the URL follow.
     init(_ request: OutgoingRequest, _ redactor: SecretRedactor) {
         var fields = [
@@ -41,7 +42,7 @@ package struct DryRunMessage: Sendable {
         let text = String(decoding: request.body, as: UTF8.self)
         let type = request.headers["Content-Type"] ?? ""
         var parts: [Field] = []
-        // A body that is neither JSON nor a form stays one text.
+        // A body that is neither JSON nor a form stays a single field.
         if let json = try? JSONValue(parsing: request.body), json.isCollection {
             Self.add(json, at: "", to: &parts)
         } else if type.hasPrefix("application/x-www-form-urlencoded") {

@@ -1,7 +1,7 @@
 internal import AMBytes
 internal import AMText
 
-/// Reads a mail that this program wrote, and decodes its headers and parts.
+/// Reads an email that this program wrote, and decodes its headers and parts.
 /// Source: RFC 2045, RFC 2046, RFC 2047.
 struct ParsedMail {
     struct Header {
@@ -9,7 +9,7 @@ struct ParsedMail {
         var value: String
     }
 
-    /// In the order of the mail.
+    /// In the order of the email.
     private(set) var headers: [Header] = []
     private var parts: [(type: String, text: String)] = []
 
@@ -33,7 +33,7 @@ struct ParsedMail {
         }
     }
 
-    /// The text of the first part of a type; nil: there is none.
+    /// The text of the first part of a type, or nil if there is none.
     func part(ofType type: String) -> String? { parts.first { $0.type == type }?.text }
 
     private mutating func read(part lines: [[UInt8]]) {
@@ -81,7 +81,7 @@ struct ParsedMail {
         return out
     }
 
-    /// The byte that two hexadecimal digits stand for; nil: these are no such digits.
+    /// Returns the byte that two hexadecimal digits encode, or nil if the digits are invalid.
     private static func hex(_ bytes: [UInt8], _ at: Int) -> UInt8? {
         guard at + 1 < bytes.count else { return nil }
         let digits = bytes[at...(at + 1)]

@@ -2,13 +2,16 @@ package import AMModel
 package import AMText
 internal import Synchronization
 
-// A shadow renders each notification as for sending, on a machine that may lack the secrets of the receivers.
+// A shadow node renders each notification as if to send it, on a machine that may lack the receivers'
+// secrets.
 extension LoadedConfiguration {
-    /// What a missing file holds. A number passes for a token, a topic and a chat; an address needs the second one.
+    /// Placeholders for a missing file, tried in order. The number is a valid token, topic or chat ID. The
+    /// second one is for files that must contain a URL.
     private static let madeUpContents = ["1", "https://made-up.invalid/"]
 
     /// Renders a notification in a dry run.
-    /// Returns: why it would fail, or would not be sent as its templates say; nil: it would.
+    /// - Returns: Why the notification would fail or differ from its templates, or nil if there is no
+    ///   problem.
     package func rehearse(_ notification: Notification, in context: IntegrationContext) async -> String? {
         for content in Self.madeUpContents {
             let (dryRun, notes) = (DryRun(hiding: []), RehearsalNotes())
@@ -17,7 +20,7 @@ extension LoadedConfiguration {
             let seen = notes.seen
             if let failure = seen.failures.first { return dryRun.redacted(failure) }
             guard case .failed(let text, _, _) = ending.result else { return nil }
-            // What is made up, the answers too, may not be what an integration expects.
+            // Ignore failures that the placeholder files or canned responses may have caused.
             if text.contains("template") || !seen.hasMadeUpFile && dryRun.count == 0 { return text }
             if !seen.hasMadeUpFile { break }
         }
@@ -41,7 +44,7 @@ private final class RehearsalNotes: Sendable {
     func observing(_ context: IntegrationContext, missingFilesHold content: String) -> IntegrationContext {
         var copy = context
         copy.noteTemplateFailure = { [self] _, failure in add(failure.description) }
-        // Its lines would be about the made-up answers.
+        // The log lines would only be about the canned responses.
         copy.log = { _ in }
         copy.readFile = { [self] path in
             if case .success(let bytes) = await context.readFile(path) { return .success(bytes) }
@@ -56,7 +59,8 @@ private final class RehearsalNotes: Sendable {
 }
 
 extension FileAccess {
-    /// For creating integrations that only rehearse: a file that cannot be read passes for a certificate or a token.
+    /// File access for dry runs. An unreadable file is replaced by a placeholder that is accepted as a
+    /// certificate or token.
     package var withMadeUpFiles: FileAccess {
         FileAccess(read: { (try? read($0)) ?? Array("-----BEGIN CERTIFICATE-----".utf8) }, glob: glob)
     }

@@ -5,7 +5,7 @@ package import AMText
 package struct TestAlert: Sendable {
     /// The default `alertname`.
     package static let name = "AMServerTest"
-    /// The text of the annotations `summary` and `mark`. Only the former can be replaced.
+    /// The value of the `summary` and `mark` annotations. Only `summary` can be overridden.
     package static let text = "This is a test, sent by amserver test-receiver. Nothing is wrong."
     /// The annotation that every test has.
     package static let mark = "amserver_test"
@@ -33,9 +33,9 @@ package struct TestAlert: Sendable {
         self.now = now
     }
 
-    /// The notification for an integration. A resolved test has the group key of the firing one, so that it
-    /// closes what that one opened.
-    /// - Parameter deadline: When the attempt ends.
+    /// Returns the notification for an integration. A resolved test has the same group key as a firing test,
+    /// so it closes the incident that the firing test opened.
+    /// - Parameter deadline: The deadline of the attempt.
     package func notification(
         to receiver: Receiver, _ integration: IntegrationRef, number: UInt64, until deadline: SteadyTime
     ) -> Notification {

@@ -3,16 +3,16 @@ internal import AMModel
 internal import AMTemplate
 internal import AMText
 
-/// Reads the body of one request, and the JSON within its texts, as values for templates. Numbers keep their
-/// digits as texts, and null is the empty text.
+/// Parses the body of one request, and JSON embedded in its strings, into template values. Numbers become
+/// strings with their original digits, and null becomes the empty string.
 final class BodyReader {
     private var valuesLeft = InboundLimits.values
     /// Set if the JSON that was read last has too many values or levels.
     private var exceededLimit: JSONError?
-    /// Each label and annotation reads the same embedded text again.
+    /// Caches parsed embedded JSON, because each label and annotation template parses the same string again.
     private var embedded: [TemplateText: Result<TemplateValue, InboundFault>] = [:]
 
-    /// Gzip is recognised by its first bytes.
+    /// Decompresses the body if it starts with the gzip magic number.
     static func unpacked(_ body: [UInt8]) throws(InboundFault) -> [UInt8] {
         guard body.starts(with: [0x1F, 0x8B]) else { return body }
         guard let content = Gzip.decompress(body, limit: InboundLimits.unpackedBytes) else {
@@ -22,9 +22,10 @@ final class BodyReader {
         return content
     }
 
-    /// JSON if the body begins with a brace or a bracket, else a form. Senders get content types wrong. The query
-    /// adds the fields that the body lacks. A body with a syntax error has only those.
-    /// Throws: it is empty or beyond a limit.
+    /// Parses the body as JSON if it begins with a brace or bracket, and otherwise as a form. The content
+    /// type is ignored, because senders get it wrong. Query parameters add the fields that the body lacks.
+    /// After a syntax error, the value has only the query parameters.
+    /// - Throws: `InboundFault` if the request is empty or exceeds a limit.
     func value(ofBody sent: [UInt8], query: String) throws(InboundFault)
         -> (value: TemplateValue, syntaxError: String?)
     {
@@ -123,7 +124,7 @@ final class BodyReader {
         }
     }
 
-    /// A name that comes several times has a list.
+    /// Converts form fields to a map. A repeated name gets a list of its values.
     private static func members(_ fields: [FormFields.Field]) -> [TemplateText: TemplateValue] {
         var members: [TemplateText: [TemplateValue]] = [:]
         for field in fields {

@@ -5,7 +5,7 @@ internal import AMText
 enum EventTime {
     static func parse(_ text: String) -> Timestamp? {
         guard (1...64).contains(text.utf8.count) else { return nil }
-        // A service that has no time may send a zero one.
+        // A service may send a zero time if it has no timestamp.
         return (unix(text) ?? iso(text)).flatMap { $0 > .epoch ? $0 : nil }
     }
 

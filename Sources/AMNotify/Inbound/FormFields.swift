@@ -2,8 +2,8 @@ internal import AMBytes
 internal import AMModel
 internal import AMText
 
-/// Reads a form, URL-encoded or in parts. Unlike `URLQuery` it takes what a sender has failed to escape, such
-/// as the `;` and the `%` of `disk; 97% full`, because a refusal would lose the alert.
+/// Parses a URL-encoded or multipart form. Unlike `URLQuery`, it accepts characters that a sender failed to
+/// escape, such as the `;` and `%` in `disk; 97% full`, because rejecting the request would lose the alert.
 enum FormFields {
     typealias Field = (name: String, value: String)
 
@@ -12,7 +12,7 @@ enum FormFields {
 
     static func isWhiteSpace(_ byte: UInt8) -> Bool { byte == 0x20 || (0x09...0x0D).contains(byte) }
 
-    /// Plain text has no fields. nil: it begins like a multipart form, but lacks the last boundary.
+    /// Returns the fields, or nil if a multipart form lacks its final boundary. Plain text has no fields.
     static func read(_ body: [UInt8], isBody: Bool = true) throws(InboundFault) -> [Field]? {
         let start = body.firstIndex { !isWhiteSpace($0) } ?? 0
         let text = body[start..<(body.lastIndex { !isWhiteSpace($0) } ?? -1) + 1]
@@ -68,14 +68,14 @@ enum FormFields {
         return fields
     }
 
-    /// Takes a line with its end, and returns it without.
+    /// Consumes a line and returns it without its line ending.
     private static func nextLine(_ rest: inout ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         let line = rest.prefix { $0 != 0x0A }
         rest = rest[line.endIndex...].dropFirst()
         return line.last == 0x0D ? line.dropLast() : line
     }
 
-    /// The name in `Content-Disposition: form-data; name="status"`; nil: it is another header.
+    /// Returns the name in `Content-Disposition: form-data; name="status"`, or nil for any other header.
     private static func name(in header: ArraySlice<UInt8>) -> String? {
         let key = "Content-Disposition:"
         guard GoUTF8.string(Array(header.prefix(key.utf8.count))).equalsIgnoringASCIICase(key) else {

@@ -2,10 +2,10 @@ internal import AMModel
 internal import AMTemplate
 internal import AMText
 
-/// Makes the alerts of one request. All its templates share one set of limits.
+/// Converts one request to alerts. All its templates share one set of limits.
 ///
-/// The service will not post again, so only a body that has no text or is beyond a limit is refused. What cannot
-/// be parsed, or what the templates do not understand, fires, with a warning.
+/// The service will not retry, so a body is rejected only if it is empty, is corrupt gzip or exceeds a limit.
+/// A body that cannot be parsed or does not match the templates becomes a firing alert, with a warning.
 struct InboundConversion {
     private let webhook: InboundWebhook
     private let context: RenderContext
@@ -34,7 +34,8 @@ struct InboundConversion {
 
     mutating func run() throws(InboundFault) -> InboundPost {
         if let syntaxError {
-            // The templates give only the labels for routing, and may well fail without their fields.
+            // Only the labels are rendered, for routing. Their templates may fail, because the body's fields
+            // are missing.
             let labels = try pairs(webhook.labels, context.data).filter { !$0.value.isEmpty }
             try addUnknown(sent, labels: LabelSet(labels))
             post.warnings = [
@@ -67,7 +68,8 @@ struct InboundConversion {
         }
     }
 
-    /// Some services list what fails, so their recovery has no elements.
+    /// Handles a request without a `for_each` list or with an empty one. Some services list only what is
+    /// failing, so their recovery message has no elements.
     private mutating func addWithoutElements(isEmptyList: Bool, isMissing: Bool) throws(InboundFault) {
         // A template that needs an element may fail now.
         let warnings = post.warnings
@@ -111,12 +113,14 @@ struct InboundConversion {
     /// How well the templates fit a body.
     private enum Shape {
         case known
-        /// The labels have found no field, but other templates have. The labels' fields may be optional.
+        /// The label templates found none of their fields, but other templates did. Those fields may be
+        /// optional.
         case doubtful
         case unknown
     }
 
-    /// The alert starts now. The engine merges it with one that fires already, which keeps that one's start.
+    /// Renders one event. Its alert starts now. If the alert is already firing, the engine keeps the earlier
+    /// start.
     private mutating func event(of dot: TemplateValue) throws(InboundFault) -> (InboundEvent, Shape) {
         (context.fields, failures) = ((0, 0), 0)
         let all = try pairs(webhook.labels, dot)
@@ -138,7 +142,8 @@ struct InboundConversion {
         )
     }
 
-    /// A label may depend on an object without reading a field of it.
+    /// Renders the labels for an empty body. A label can depend on an object without reading any of its
+    /// fields, which shows only in a comparison with this result.
     private func labelsOfNothing() -> [Label] {
         webhook.labels.map {
             Label(
@@ -164,7 +169,7 @@ struct InboundConversion {
         }
     }
 
-    /// A time that lies ahead counts as now, or it would make every later post look old.
+    /// Renders `event_time`. A future time is clamped to now, or it would make every later update look stale.
     private mutating func eventTime(_ dot: TemplateValue) throws(InboundFault) -> Timestamp? {
         let text = try trimmed(webhook.eventTime, dot)
         if let time = EventTime.parse(text) { return min(time, context.now) }
@@ -174,7 +179,7 @@ struct InboundConversion {
         return nil
     }
 
-    /// People follow this link, so it must be one of the web.
+    /// Renders `generator_url`. Users click this link, so only http and https URLs are allowed.
     private mutating func generatorURL(_ dot: TemplateValue) throws(InboundFault) -> String {
         let text = try trimmed(webhook.generatorURL, dot)
         if let url = try? GoURL(parsing: text), ["http", "https"].contains(url.scheme), !url.host.isEmpty {
@@ -186,7 +191,7 @@ struct InboundConversion {
 
     private static func quoted(_ text: String) -> String { Quote.quote(Truncate.runes(text, 100).text) }
 
-    /// Leaves out those whose template fails.
+    /// Renders labels or annotations, omitting each one whose template fails.
     private mutating func pairs(_ templates: [InboundWebhook.Template], _ dot: TemplateValue)
         throws(InboundFault) -> [Label]
     {
@@ -204,7 +209,7 @@ struct InboundConversion {
         return try text(template, dot)?.trimmingWhiteSpace() ?? ""
     }
 
-    /// nil: the template has failed.
+    /// Renders a template, or returns nil if it fails.
     private mutating func text(_ template: InboundWebhook.Template, _ dot: TemplateValue) throws(InboundFault)
         -> String?
     {
@@ -213,7 +218,8 @@ struct InboundConversion {
             text = try template.compiled.render(dot, root: context.data, within: context).string
         } catch {
             if context.isExhausted { throw InboundFault("\(template.key): \(error.message)") }
-            // What it has made before it failed was work too, and the message may quote the body.
+            // Partial output counts toward the limit, and so does the error message, which may quote the
+            // body.
             try charge(context.takeDiscardedBytes() + error.message.utf8.count, for: template.key)
             failures += 1
             warn(template.key, error.message)
@@ -231,7 +237,7 @@ struct InboundConversion {
         }
     }
 
-    /// Once for each setting, however many elements there are.
+    /// Adds a warning at most once per setting, regardless of the number of elements.
     private mutating func warn(_ key: String, _ text: String) {
         if warnedKeys.insert(key).inserted { post.warnings.append(InboundFault("\(key): \(text)").text) }
     }

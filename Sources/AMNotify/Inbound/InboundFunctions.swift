@@ -2,8 +2,8 @@ internal import AMModel
 internal import AMTemplate
 internal import AMText
 
-/// The functions in the templates of inbound webhooks: those of notifications, `fromJson`, and versions of
-/// those that would fail on a missing field or on the lists of JSON.
+/// The template functions of inbound webhooks: the notification functions, `fromJson`, and lenient versions
+/// of the functions that would fail on a missing field or a JSON array.
 enum InboundFunctions {
     static func table(zones: ZoneDatabase) -> FunctionTable {
         AlertmanagerFunctions.table(zones: zones).adding([fromJSON, index, join] + comparisons)
@@ -15,7 +15,7 @@ enum InboundFunctions {
             preconditionFailure("The templates of an inbound webhook are rendered with the body's reader.")
         }
         if arguments[0].isEmpty { return .text("") }
-        // The text is only an envelope: what counts is whether a field is found within it.
+        // The JSON string itself does not count as a found field. Only fields found inside it count.
         context.fields.found = max(0, context.fields.found - 1)
         do throws(InboundFault) {
             return try reader.value(ofEmbedded: AlertmanagerFunctions.text(arguments, 0))
@@ -37,7 +37,7 @@ enum InboundFunctions {
         return item.isEmpty ? .text("") : item
     }
 
-    /// A form has a text in place of a list of one element.
+    /// Also accepts a single string, because a form field that occurs once is not a list.
     private static let join = TemplateFunction("join", TemplateParameters([.string, .anything])) {
         arguments, context in
         let elements = if case .list(let list) = arguments[1] { list.elements } else { [arguments[1]] }
@@ -49,7 +49,7 @@ enum InboundFunctions {
         return .text(TemplateText(out))
     }
 
-    /// A text that is compared with a number is read as one. If it is none, only `ne` is true.
+    /// A string that is compared with a number is parsed as a number. If that fails, only `ne` is true.
     private static let comparisons = ["eq", "ne", "lt", "le", "gt", "ge"].map { name in
         replacing(name) { (original, arguments, context) throws(TemplateCallError) in
             guard arguments.count > 1 else { return try original(arguments, context) }
@@ -64,8 +64,8 @@ enum InboundFunctions {
         }
     }
 
-    /// Values of one type; nil: only one is a number. `true` and `false` become texts, so that a missing field equals
-    /// neither.
+    /// Converts two values to the same type, or returns nil if only one of them is numeric. Booleans become
+    /// strings, so that a missing field equals neither `true` nor `false`.
     private static func comparable(_ pair: [TemplateValue]) -> [TemplateValue]? {
         var (values, texts, hasNumber) = (pair, [String](), false)
         for (place, value) in pair.enumerated() {

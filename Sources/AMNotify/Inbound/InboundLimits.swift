@@ -1,19 +1,19 @@
 internal import AMTemplate
 
-/// What one body of an inbound webhook may cost. The HTTP server limits its size.
+/// Resource limits for one request to an inbound webhook. The HTTP server limits the body size.
 enum InboundLimits {
-    /// What a body in gzip unpacks to. Unit: bytes.
+    /// The maximum decompressed size of a gzip body, in bytes.
     static let unpackedBytes = 16 << 20
-    /// Its fields and elements, with those that `fromJson` reads.
+    /// The maximum number of JSON values, including the ones that `fromJson` parses.
     static let values = 2_000_000
-    /// Its nested lists and objects.
+    /// The maximum nesting depth of arrays and objects.
     static let depth = 500
-    /// The elements of `for_each`.
+    /// The maximum number of elements in `for_each`.
     static let alerts = 100_000
-    /// All its alerts together. Unit: bytes.
+    /// The maximum total size of the resulting alerts, in bytes.
     static let alertBytes = 128 << 20
-    /// What a label or an annotation counts beside its name and value. Unit: bytes.
+    /// The bytes that each label or annotation counts in addition to its name and value.
     static let pairOverhead = 32
-    /// The steps are those of all templates for all elements.
+    /// The step limit applies to the sum of all templates over all elements.
     static let rendering = RenderLimits(steps: 20_000_000, output: 16 << 20, depth: 1_000)
 }

@@ -7,9 +7,9 @@ package import AMText
 package final class InboundWebhook: InboundConverter {
     /// The template of one key.
     struct Template: Sendable {
-        /// As errors name it: `labels.alertname`.
+        /// The setting's key in error messages, such as `labels.alertname`.
         let key: String
-        /// That of the label or the annotation.
+        /// The name of the label or annotation.
         let name: String
         let compiled: CompiledTemplate
     }
@@ -26,11 +26,11 @@ package final class InboundWebhook: InboundConverter {
     let lasts: GoDuration
     private let identifiedBy: [String]
 
-    /// How long an alert fires that no recovery follows.
+    /// How long an alert fires if no recovery message is expected for it.
     var noticeLasts: GoDuration { min(lasts, .hours(1)) }
 
-    /// Those of a configuration, by name.
-    /// Throws: the first template that cannot be compiled, with its place.
+    /// Compiles the inbound webhooks of a configuration, keyed by name.
+    /// - Throws: The first template error, with its source location.
     package static func all<Integration>(of configuration: Configuration<Integration>, zones: ZoneDatabase)
         throws(ConfigError) -> [String: InboundWebhook]
     {
@@ -74,8 +74,9 @@ package final class InboundWebhook: InboundConverter {
         identifiedBy = settings.identifiedBy
     }
 
-    /// `InboundEvent.identity`. An alert that has none of the labels of `identified_by` is identified by all.
-    /// - Parameter labels: With the empty ones.
+    /// Returns the labels for `InboundEvent.identity`. If the alert has none of the labels in
+    /// `identified_by`, all its labels identify it.
+    /// - Parameter labels: All rendered labels, including empty ones.
     func identity(among labels: [Label]) -> LabelSet? {
         if identifiedBy.isEmpty, eventTime == nil { return nil }
         let named = labels.filter { identifiedBy.contains($0.name) }
@@ -90,7 +91,7 @@ package final class InboundWebhook: InboundConverter {
     }
 
     /// Converts a body as `post` does.
-    /// - Returns: The post, and whether the body could be parsed. If not, its alert only quotes it.
+    /// - Returns: The result, and whether the body could be parsed. If not, the alert only quotes the body.
     package func preview(_ body: [UInt8], at now: Timestamp) throws(InboundFault)
         -> (post: InboundPost, isParsed: Bool)
     {

@@ -1,10 +1,10 @@
 internal import AMBytes
 internal import AMText
 
-/// Mends JSON into whose texts a script has pasted a message without escaping it.
+/// Repairs JSON in which a script has pasted a message into a string without escaping it.
 enum PastedTexts {
     /// Escapes line breaks, other control characters, and backslashes that begin no escape, as in `C:\Windows`.
-    /// nil: there are none.
+    /// - Returns: The repaired JSON, or nil if there is nothing to escape or the result would be too large.
     static func escaped(_ json: [UInt8]) -> [UInt8]? {
         let backslash = UInt8(ascii: "\\")
         var (rest, out, isInText) = (json[...], [UInt8](), false)

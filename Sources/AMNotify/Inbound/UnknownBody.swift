@@ -1,13 +1,13 @@
 internal import AMModel
 internal import AMText
 
-/// A body that cannot be parsed, or that the labels of its entry do not fit. It may report an outage, so a person gets
-/// to read it.
+/// A body that cannot be parsed or does not match the webhook's label templates. It may report an outage, so
+/// it becomes an alert for a person to read.
 struct UnknownBody {
-    /// The maximum size of the part that is shown. Unit: bytes.
+    /// The maximum size of the part that is shown, in bytes.
     static let longest = 2_048
 
-    /// Its first lines, joined.
+    /// The beginning of the body, on one line.
     let start: String
 
     init(_ bytes: [UInt8]) {
@@ -17,8 +17,8 @@ struct UnknownBody {
 
     var quoted: String { Quote.quote(Truncate.runes(start, 200).text) }
 
-    /// It keeps the labels by which the entry's alerts are routed. One more tells it from them, and from the next
-    /// such body.
+    /// Returns an alert that quotes the body. It keeps `labels`, so it is routed like the webhook's other
+    /// alerts. The `unknown_body` label distinguishes it from them and from other unknown bodies.
     func alert(labels: LabelSet, webhook: String) -> PlainAlert {
         let digest = Fingerprint(of: [webhook: start]).description.suffix(8)
         return PlainAlert(

@@ -2,8 +2,8 @@ import AMBytes
 package import AMConfig
 internal import AMText
 
-/// Warns of services that have ended or will end, and says what to do. The findings' paths begin at the
-/// entry.
+/// Warns about services that are or will be discontinued, and suggests what to do. The paths of the findings
+/// are relative to the integration's entry.
 enum EndingServices {
     /// Whether a host is one of the domains, or below one.
     private static func isHost(_ url: WebURL?, below domains: String...) -> Bool {
@@ -19,7 +19,8 @@ enum EndingServices {
     }
 
     /// Source: Microsoft 365 developer blog, "Retirement of Office 365 connectors within Microsoft Teams".
-    /// - Parameter file: The key of a file with the URL, in a section that only connectors use; empty: none.
+    /// - Parameter file: The key of the URL file setting, if it is set in a section that only connectors use.
+    ///   Otherwise empty.
     fileprivate static func connector(_ url: WebURL?, file: String = "") -> [ReviewFinding] {
         let isConnector = isHost(
             url, below: "webhook.office.com", "outlook.office.com", "outlook.office365.com")
@@ -31,7 +32,7 @@ enum EndingServices {
                 + "address to msteamsv2_configs.")
     }
 
-    /// Azure Logic Apps still have such addresses, so this is only a note.
+    /// Azure Logic Apps still have such URLs, so this is only a note.
     fileprivate static func oldWorkflow(_ url: WebURL?) -> [ReviewFinding] {
         guard isHost(url, below: "logic.azure.com") else { return [] }
         return ends(

@@ -1,7 +1,8 @@
 package import AMConfig
 
 extension IntegrationCatalogue where Integration == any AMNotify.Integration {
-    /// All kinds of integrations. A new one is a folder beside this file and a line at the end of this list.
+    /// All kinds of integrations. A new one is a directory beside this file and a line at the end of this
+    /// list.
     /// Source: config.Config.UnmarshalYAML, config.Receiver, config/receiver BuildReceiverIntegrations.
     package static let known = IntegrationCatalogue(
         [

@@ -1,8 +1,8 @@
 import AMConfig
 import AMText
 
-// The destinations by which entries share a pause, and the pause of each kind that has one by default. A file
-// stands for what it contains.
+// Entries with the same `destination` share a minimum interval (`pause`), and some kinds have a default
+// interval. If the destination is in a file, the file's path identifies it.
 
 extension DingTalkSection {
     static let defaultPause = GoDuration.milliseconds(3_200)
@@ -32,28 +32,28 @@ extension MatrixSection {
 extension NtfySection {
     static let defaultPause = GoDuration.milliseconds(1_000)
     var destination: String? { serverURL?.text }
-    /// Counted from that of firing alerts without the key.
+    /// The configured priority relative to 4, the default for firing alerts.
     var queuePriority: Int { Ntfy.priority(named: priority.trimmingWhiteSpace()).map { $0 - 4 } ?? 0 }
 }
 
 extension PushoverSection {
     package var destination: String? { userKeyFile.isEmpty ? userKey.revealed : userKeyFile }
-    /// Counted from that of firing alerts without the key.
+    /// The configured priority relative to 2, the default for firing alerts.
     package var queuePriority: Int {
         Int(priority.trimmingWhiteSpace()).flatMap { (-2...2).contains($0) ? $0 - 2 : nil } ?? 0
     }
 }
 
 extension TwilioSection {
-    /// A call rings for a minute, and then takes its time to be heard. Text messages only wait for each other so
-    /// that a storm makes few of them.
+    /// A call rings for a minute, and listening to it takes more time. SMS are spaced out only so that an
+    /// alert storm produces few of them.
     var defaultPause: GoDuration { isCall ? .minutes(2) : .seconds(15) }
-    /// An entry with another account or sender may be there in case this one fails.
+    /// Identifies the account and sender. An entry with a different one may be a fallback for this entry.
     var sender: String? {
         [apiURL?.text ?? "", accountSID, apiKeySID, authToken.revealed, authTokenFile, from].joined(
             separator: "\n")
     }
-    /// A text message does not wait for a call to the same telephone.
+    /// An SMS does not wait for a call to the same telephone.
     var destination: String? { (isCall ? "call " : "text ") + to }
 }
 

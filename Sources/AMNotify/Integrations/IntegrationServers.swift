@@ -2,7 +2,8 @@ import AMBytes
 import AMConfig
 import AMText
 
-// The server of each kind of integration that has more than one. A file with a URL stands for its server.
+// Identifies the server for each kind of integration that can use more than one. If the URL is in a file, the
+// file's path identifies the server.
 
 extension WebhookSection {
     /// The URL may be a template, so it is not parsed.
@@ -23,7 +24,7 @@ extension SNSSection {
 }
 
 extension SlackSection {
-    /// Other chat servers take Slack's messages too.
+    /// Other chat servers accept Slack's message format too.
     package var server: String {
         apiURL.host == "slack.com" || apiURL.host.hasSuffix(".slack.com") ? "" : apiURL.host
     }
@@ -62,6 +63,6 @@ extension NtfySection {
 }
 
 extension WebURL? {
-    /// With its port; empty: there is no URL.
+    /// The host with its port, or an empty string if there is no URL.
     fileprivate var host: String { self?.url.host.lowercased() ?? "" }
 }

@@ -6,7 +6,7 @@ extension Notification {
     /// It has 64 lower-case hexadecimal digits. Source: notify/notify.go Key.Hash.
     var groupHash: String { Hex.encode(Digest.sha256(groupKey)) }
 
-    /// The one of four colours that suits it.
+    /// Selects the colour for this notification's state.
     func color<Color>(firing: Color, acknowledged: Color, handover: Color, resolved: Color) -> Color {
         if reason.isNotice { return reason == .handover ? handover : acknowledged }
         return isFiring ? firing : resolved

@@ -3,11 +3,13 @@ import AMModel
 import AMText
 
 extension Notification {
-    /// Lets a service recognize a retry whose first attempt it has taken, although the response was lost.
+    /// An idempotency key. It lets a service recognize a retry of a request that it accepted but whose
+    /// response was lost.
     ///
-    /// The attempts of one flush have the same id while they report the same alerts, even if annotations
-    /// change. Every other notification has another id, also with the same content: the time of the flush, to
-    /// the nanosecond, is part of the digest. With a pause it is that of the flush in which it came up.
+    /// The attempts of one flush have the same ID while they report the same alerts, even if annotations
+    /// change. Every other notification has a different ID, even with the same content, because the digest
+    /// includes the flush time in nanoseconds. A notification queued by `pause` uses the time of its first
+    /// flush.
     var uuid: String {
         var parts = [
             IntegrationID(self).name, groupKey, (firstFlushedAt ?? flushedAt).rfc3339Nano(), reason.rawValue,

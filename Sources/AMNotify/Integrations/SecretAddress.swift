@@ -1,7 +1,7 @@
 internal import AMConfig
 internal import AMText
 
-/// A secret URL or token. It is in the configuration, or in a file that is read at each attempt. White space
+/// A secret URL or token. It is in the configuration, or in a file that is read at each attempt. Whitespace
 /// around it is ignored. `SecretKey` adds the checks of its two keys, and `SecretText` makes it a template.
 enum SecretAddress: Sendable {
     case url(String)
@@ -12,7 +12,7 @@ enum SecretAddress: Sendable {
         self = url.map { .url($0.text) } ?? .file(file)
     }
 
-    /// The token in the configuration wins over the file.
+    /// The token in the configuration takes precedence over the file.
     init(_ token: Secret, file: String) {
         self = token.isEmpty && !file.isEmpty ? .file(file) : .url(token.revealed.trimmingWhiteSpace())
     }
@@ -24,7 +24,7 @@ enum SecretAddress: Sendable {
         }
     }
 
-    /// Refuses an entry that sets neither or both.
+    /// Rejects an entry that sets neither or both.
     static func check(_ url: WebURL?, _ file: String) throws(ConfigError) {
         if url == nil && file.isEmpty {
             throw ConfigError("one of webhook_url or webhook_url_file must be configured")
@@ -35,15 +35,15 @@ enum SecretAddress: Sendable {
     }
 
     /// The current value.
-    /// - Parameter key: The key that names the file.
-    /// Throws: the file cannot be read; retried only if it hangs.
+    /// - Parameter key: The name of the file setting, for the error message.
+    /// - Throws: An error if the file cannot be read. Only a timeout is retryable.
     func current(
         _ context: IntegrationContext, key: String = "webhook_url_file"
     ) async throws(DeliveryFailure) -> String {
         try await current(context, refusal: "read \(key): ")
     }
 
-    /// - Parameter refusal: The beginning of the error text.
+    /// - Parameter refusal: The beginning of the error message.
     func current(_ context: IntegrationContext, refusal: String) async throws(DeliveryFailure) -> String {
         switch self {
         case .url(let url): url

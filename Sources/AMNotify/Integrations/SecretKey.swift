@@ -1,7 +1,7 @@
 import AMConfig
 import AMText
 
-/// A secret that is no template. It is in the configuration under `KEY`, or in the file that `KEY_file`
+/// A secret that is not a template. It is in the configuration under `KEY`, or in the file that `KEY_file`
 /// names, which is read at each attempt.
 struct SecretKey: Sendable {
     private let key: String
@@ -16,12 +16,12 @@ struct SecretKey: Sendable {
 
     var isSet: Bool { !secret.isEmpty || !file.isEmpty }
 
-    /// The secret in the configuration. Nil: there is none, or a printed configuration hides it.
+    /// The inline secret, or nil if there is none or it is the mask from a printed configuration.
     var written: String? {
         secret.isEmpty || secret.revealed == Secret.mask ? nil : SecretAddress(secret, file: "").written
     }
 
-    /// Refuses an entry that sets both keys, or neither of a required secret.
+    /// Rejects an entry that sets both keys, or neither of a required secret.
     func check(isRequired: Bool = false) throws(ConfigError) {
         if isRequired && !isSet { throw ConfigError("one of \(key) or \(key)_file must be configured") }
         if !secret.isEmpty && !file.isEmpty {
@@ -29,8 +29,8 @@ struct SecretKey: Sendable {
         }
     }
 
-    /// The current value without the white space around it; empty: neither key is set.
-    /// Throws: the file is empty or cannot be read; retried only if it hangs.
+    /// Returns the current value without surrounding whitespace, or an empty string if neither key is set.
+    /// - Throws: An error if the file is empty or cannot be read. Only a timeout is retryable.
     func current(_ context: IntegrationContext) async throws(DeliveryFailure) -> String {
         let text = try await SecretAddress(secret, file: file).current(context, key: key + "_file")
         if text.isEmpty, !file.isEmpty {

@@ -8,7 +8,7 @@ enum SecretText: Sendable {
     /// A path. Templates in the file may call those of the set.
     case file(String, TemplateSet)
 
-    /// The text in the configuration wins over the file.
+    /// The text in the configuration takes precedence over the file.
     init(_ secret: Secret, file: String, _ resources: IntegrationResources) {
         switch SecretAddress(secret, file: file) {
         case .url(let text): self = .text(resources.text(text).asSecret())
@@ -17,8 +17,8 @@ enum SecretText: Sendable {
     }
 
     /// The current template.
-    /// - Parameter refusal: The beginning of the error text if the file cannot be read.
-    /// Throws: the file cannot be read; retried only if it hangs.
+    /// - Parameter refusal: The beginning of the error message if the file cannot be read.
+    /// - Throws: An error if the file cannot be read. Only a timeout is retryable.
     func template(_ context: IntegrationContext, refusal: String) async throws(DeliveryFailure)
         -> MessageTemplate
     {
@@ -33,8 +33,8 @@ enum SecretText: Sendable {
 
 extension IntegrationContext {
     /// Reads a secret from a file.
-    /// - Parameter refusal: The beginning of the error text.
-    /// Throws: the file cannot be read; retried only if it hangs.
+    /// - Parameter refusal: The beginning of the error message.
+    /// - Throws: An error if the file cannot be read. Only a timeout is retryable.
     func secret(of path: String, refusal: String) async throws(DeliveryFailure) -> String {
         switch await readFile(path) {
         case .success(let bytes): return SecretFileText.secret(in: bytes)

@@ -1,8 +1,7 @@
 internal import AMText
 
 extension String {
-    /// The lines without the white space around them, with one blank between them. A text of one line stays
-    /// as it is.
+    /// The lines, trimmed and joined with single spaces. A string without line breaks is returned unchanged.
     var onOneLine: String {
         guard unicodeScalars.contains(where: Self.isLineEnd) else { return self }
         return unicodeScalars.split(whereSeparator: Self.isLineEnd)

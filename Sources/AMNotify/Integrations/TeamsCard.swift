@@ -4,7 +4,7 @@ internal import AMText
 
 /// Keeps messages within the limits of Microsoft Teams, for connectors and workflows.
 enum TeamsCard {
-    /// The largest request. Teams refuses messages of about 28 KB. Unit: bytes.
+    /// The maximum request size, in bytes. Teams rejects messages of about 28 KB.
     static let largest = 28_000
 
     /// A request whose text lists as many alerts as Teams accepts.
@@ -15,14 +15,14 @@ enum TeamsCard {
         // A title is too large only if labels of the group are. It must leave space for the text.
         let short = body(title, "").count > largest / 2 ? Truncate.runes(title, 1_000).text : title
         let text = rendering.message(text, "text") { body(short, $0).count <= largest }
-        // Teams refuses a card without any text.
+        // Teams rejects a card without any text.
         return body(short.isBlank && text.isBlank ? rendering.plainTitle : short, text)
     }
 
-    /// Applies `StatusRule`. Connectors also respond with 200 when Teams refused the message, and say so in
+    /// Applies `StatusRule`. Connectors also respond with 200 when Teams rejected the message, and say so in
     /// the body: `Webhook message delivery failed with error: Microsoft Teams endpoint returned HTTP error
     /// 429 …`.
-    /// Throws: the text of the body; retried if Teams is busy or broken, or gives no status.
+    /// - Throws: An error with the body. It is retryable if the body reports 429, 5xx or no status.
     static func check(_ answer: IncomingResponse) throws(DeliveryFailure) {
         try StatusRule.check(answer)
         let text = String(decoding: answer.body, as: UTF8.self).trimmingWhiteSpace()

@@ -34,7 +34,7 @@ enum AlertmanagerFunctions {
             }
         },
         onText("base64encode") { text, limit in
-            // This many bytes give a text that is longer than the limit.
+            // Encode only enough bytes to exceed the limit.
             .text(Base64.url.encode(Array(text.bytes.prefix(limit / 4 * 3 + 3))))
         },
         TemplateFunction("base64decode", TemplateParameters([.string])) {

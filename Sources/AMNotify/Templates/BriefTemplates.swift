@@ -3,9 +3,9 @@
 enum BriefTemplates {
     static let source = blocks + defaults
 
-    /// Paragraphs are separated by empty lines, because DingTalk joins single lines. `uid` is left out: it is
-    /// the longest label of a pod, and tells a reader nothing. So are names that begin with `__`, and a long name
-    /// that the text has already.
+    /// Paragraphs are separated by empty lines, because DingTalk joins single lines. `uid` is omitted,
+    /// because it is a pod's longest label and means nothing to a reader. Also omitted are labels whose names
+    /// begin with `__`, and long values that the alert's text already contains.
     private static let blocks = ##"""
 
         {{ define "__subject_brief" -}}

@@ -7,7 +7,7 @@ enum BuiltInTemplates {
     /// The files, in the order in which they are loaded.
     static let files = [texts, DefaultEmailTemplate.source]
 
-    /// All but the HTML page for e-mails.
+    /// All but the HTML page for emails.
     static let texts = blocks + chat + pagers + BriefTemplates.source + TelephoneTemplates.source
 
     /// The building blocks of the others.
@@ -260,7 +260,7 @@ enum BuiltInTemplates {
 
         """##
 
-    /// For pagers, phones and mail.
+    /// For pagers, phones and email.
     private static let pagers = ##"""
         {{ define "pagerduty.default.description" }}{{ template "__subject" . }}{{ end }}
         {{ define "pagerduty.default.client" }}{{ template "__alertmanager" . }}{{ end }}

@@ -1,4 +1,4 @@
-/// The default HTML page for e-mails. It uses tables and inline styles, which all mail programs support,
+/// The default HTML page for emails. It uses tables and inline styles, which all email programs support,
 /// loads nothing, has one column that fits a phone, and follows a dark theme. Classes only serve dark themes
 /// and narrow screens: the page works without them.
 enum DefaultEmailTemplate {

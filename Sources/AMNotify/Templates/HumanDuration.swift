@@ -34,8 +34,8 @@ enum HumanDuration {
         GoFormat.sprintf("%.4g", [.float(value)], limit: 64).string
     }
 
-    /// The seconds that a value stands for: a number, the text of one, or a duration.
-    /// Throws: `can't convert T to float`, or Go's error text for a string that is not a number.
+    /// Converts a number, a numeric string or a duration to seconds.
+    /// - Throws: `can't convert T to float`, or Go's error message for a string that is not a number.
     static func seconds(_ value: TemplateValue) throws(TemplateCallError) -> Double {
         switch value {
         case .float(let number): return number

@@ -74,7 +74,7 @@ enum Strings {
         .list(TemplateList(texts.map { .text($0) }, type))
     }
 
-    /// Joins texts with a separator. Stops soon after the limit.
+    /// Joins strings with a separator. Stops soon after the limit.
     static func joined(_ texts: [TemplateText], _ separator: TemplateText, limit: Int) -> TemplateText {
         if texts.count == 1 { return texts[0] }
         var out: [UInt8] = []

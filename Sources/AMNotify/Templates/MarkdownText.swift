@@ -28,7 +28,7 @@ enum MarkdownText {
         return out
     }
 
-    /// The text without mentions, tags, images, or links that hide their address. Emphasis can still happen.
+    /// Disables mentions, tags, images, and links that hide their URL. Emphasis is not disabled.
     static func inert(_ bytes: [UInt8]) -> [UInt8] {
         var out: [UInt8] = []
         var endOfLastURL = 0
@@ -44,9 +44,9 @@ enum MarkdownText {
                     rest.starts(with: ":".utf8)
                         ? rest.dropFirst().first.map { !(0x30...0x39).contains($0) } ?? true
                         : rest.first.map("([".utf8.contains) ?? false
-                // A block of code that is not closed would take in the link and the mentions after it.
+                // An unclosed code block would swallow the link and the mentions after it.
                 case UInt8(ascii: "`"), UInt8(ascii: "~"): rest.starts(with: [byte, byte])
-                // Chinese has no blanks between words.
+                // Chinese has no spaces between words.
                 case UInt8(ascii: "@"):
                     place >= endOfLastURL
                         && (place == 0 || bytes[place - 1] >= 0x80 || !isWord(bytes[place - 1]))
@@ -88,7 +88,7 @@ enum MarkdownText {
     private static func needsBackslash(_ byte: UInt8, between before: UInt8?, and after: UInt8?) -> Bool {
         switch byte {
         case UInt8(ascii: "`"): true
-        // An asterisk between blanks is no markup.
+        // An asterisk between spaces is no markup.
         case UInt8(ascii: "*"): !(before == 0x20 && after == 0x20)
         // A backslash before anything else is no markup.
         case UInt8(ascii: "\\"): after.map(isPunctuation) ?? false

@@ -22,7 +22,7 @@ enum MarkupFunctions {
         return .text(TextURLs.prefix(text.string, limit: Int(limit), urlAllowance: TextURLs.allowance).text)
     }
 
-    /// The maximum size of the text to escape, which may become several times as long. Unit: bytes.
+    /// The maximum input size, in bytes. Escaping can make a string several times as long.
     private static let longest = 8 << 20
 
     private static func function(

@@ -23,7 +23,7 @@ struct MessageJSON {
         truncated = notification.alerts.count - kept
     }
 
-    /// - Parameter limit: The most alerts in the list. Everything else covers all alerts.
+    /// - Parameter limit: The maximum number of alerts to list. The other fields still cover all alerts.
     func bytes(showing limit: Int = .max) -> [UInt8] {
         var out = ByteBuilder(capacity: 1280 + alerts.count * 768)
         field("{\"receiver\":", Regexp.quoteMeta(notification.receiver), &out)
@@ -65,8 +65,8 @@ struct MessageJSON {
     }
 
     /// - Parameters:
-    ///   - body: The alert's texts. They are encoded as an `AlertBody`.
-    ///   - time: Room for the text of a time.
+    ///   - body: The alert's labels, annotations and URL, encoded as an `AlertBody`.
+    ///   - time: A scratch buffer for formatting timestamps.
     private func append(
         _ alert: NotifiedAlert, body: UnsafeRawBufferPointer, _ time: inout [UInt8], _ out: inout ByteBuilder
     ) {

@@ -3,11 +3,11 @@ internal import AMModel
 package import AMTemplate
 package import AMText
 
-/// A text of the configuration that is a template. It is compiled once, when the configuration is loaded. As
-/// in Alertmanager, its errors show only when it is rendered.
+/// A configuration string that is a template. It is compiled once, when the configuration is loaded. As in
+/// Alertmanager, its errors are reported only when it is rendered.
 package struct MessageTemplate: Sendable {
     package let source: String
-    /// Nil: the text has nothing to render.
+    /// Nil if the source is a literal that needs no rendering.
     let compiled: CompiledTemplate?
     package let engine: TemplateSet.Engine
     /// Whether the result must not be shown.
@@ -18,7 +18,7 @@ package struct MessageTemplate: Sendable {
         self.init(source, engine, set.compile)
     }
 
-    /// Shares the compiled template with the equal texts of a configuration.
+    /// Uses `cache`, so that equal strings in a configuration share one compiled template.
     package init(_ source: String, as engine: TemplateSet.Engine, in cache: TemplateCache) {
         self.init(source, engine, cache.compile)
     }
@@ -45,10 +45,10 @@ package struct MessageTemplate: Sendable {
 
     /// Renders the template with data that do not come from a notification.
     /// - Parameters:
-    ///   - labels: Renders the labels of the route as templates among these; nil: they are already rendered.
-    ///   - asPointer: Whether the template gets a pointer to the data, as in the server; only type names
+    ///   - labels: The templates that route labels may call, or nil if the route labels are already rendered.
+    ///   - asPointer: Whether the template gets a pointer to the data, as in the server. Only type names
     ///     differ.
-    /// Throws: `TemplateError` with Go's error text.
+    /// - Throws: `TemplateError` with Go's error message.
     package func rendered(
         _ data: TemplateData, at moment: Timestamp, routeLabelsIn labels: TemplateSet?, asPointer: Bool
     ) throws(TemplateError) -> TemplateText {
@@ -72,7 +72,7 @@ extension IntegrationResources {
         MessageTemplate(source, as: .text, in: cache)
     }
 
-    /// A template for HTML, which escapes each value for its place.
+    /// Compiles an HTML template, which escapes each value according to its context.
     package func html(_ source: String) -> MessageTemplate {
         MessageTemplate(source, as: .html, in: cache)
     }

@@ -2,8 +2,8 @@ internal import AMTemplate
 internal import AMText
 internal import Synchronization
 
-/// The regular expressions that templates have used last, so that a loop over alerts compiles its patterns
-/// once. Patterns may come from alerts, so the one that has not been used for longest makes room.
+/// An LRU cache of the regular expressions that templates use, so that a loop over alerts compiles its
+/// patterns once. It is bounded, because patterns may come from alerts.
 final class PatternCache: Sendable {
     private struct Entry {
         let regexp: Regexp
@@ -15,9 +15,9 @@ final class PatternCache: Sendable {
         var uses = 0
     }
 
-    /// The limit on the patterns that are kept.
+    /// The maximum number of patterns that are kept.
     static let capacity = 64
-    /// The maximum size of a pattern that is kept. Unit: bytes.
+    /// The maximum size of a pattern that is kept, in bytes.
     static let longestPattern = 1024
 
     private let state = Mutex(State())
@@ -31,7 +31,7 @@ final class PatternCache: Sendable {
             return state.entries.values[index].regexp
         }
         if let known { return known }
-        // Other renderings do not wait for this.
+        // Compile outside the lock, so that other renderings do not wait.
         let regexp = try Regexp(pattern.string)
         state.withLock { state in
             state.uses += 1

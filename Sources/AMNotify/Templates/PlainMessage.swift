@@ -1,14 +1,14 @@
 internal import AMModel
 internal import AMText
 
-/// Replaces a message whose template fails or renders nothing: the plain facts about the alerts, and the
-/// error.
+/// The fallback for a message whose template fails or renders nothing. It lists the plain facts about the
+/// alerts, such as labels and annotations, and the template's error.
 struct PlainMessage {
     private let notification: Notification
     private let externalURL: String
     private let listed: [NotifiedAlert]
 
-    /// - Parameter listed: The alerts that are listed; nil: all of them.
+    /// - Parameter listed: The alerts to list, or nil to list all of them.
     init(_ notification: Notification, externalURL: String, listed: [NotifiedAlert]? = nil) {
         self.notification = notification
         self.externalURL = externalURL
@@ -29,8 +29,8 @@ struct PlainMessage {
         return ("[\(status)] " + values(labels)).trimmingWhiteSpace()
     }
 
-    /// The text without a line end after the last line.
-    /// - Parameter error: The error of the template; nil: its result was blank.
+    /// The text without a line ending after the last line.
+    /// - Parameter error: The error of the template, or nil if its result was blank.
     func text(error: String?) -> String {
         var lines = [title, ""]
         append("Alerts Firing", listed.filter { !$0.isResolved }, to: &lines)

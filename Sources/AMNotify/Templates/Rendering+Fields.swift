@@ -5,7 +5,7 @@ internal import AMText
 // Renders the fields of a message one by one, so that an error in one field does not prevent the
 // notification. Every function takes the field's key in the configuration, for the log.
 extension Rendering {
-    /// A text for people. If its template fails, the plain facts and the error replace it.
+    /// Renders a message body. If the template fails, returns a `PlainMessage` with the error.
     package func message(_ template: MessageTemplate, _ field: String) -> String {
         do throws(DeliveryFailure) {
             return try text(template)
@@ -15,7 +15,7 @@ extension Rendering {
         }
     }
 
-    /// A text without which the service refuses the message. The plain facts also replace a blank one.
+    /// Renders a message body that the service requires. A `PlainMessage` also replaces blank output.
     package func mainText(_ template: MessageTemplate, _ field: String) -> String {
         let text = message(template, field)
         return text.isBlank ? plainFacts(for: template, error: nil) : text
@@ -31,7 +31,7 @@ extension Rendering {
         }
     }
 
-    /// A title without which the service refuses the message. The plain title also replaces a blank one.
+    /// Renders a title that the service requires. `plainTitle` also replaces blank output.
     func mainTitle(_ template: MessageTemplate, _ field: String) -> String {
         let text = title(template, field)
         return text.isBlank ? markup.escape(plainTitle) : text
@@ -51,8 +51,8 @@ extension Rendering {
         }
     }
 
-    /// A URL, a key or a recipient.
-    /// Throws: the error of the template, after the field's name.
+    /// Renders a field that has no fallback, such as a URL, a key or a recipient.
+    /// - Throws: The error of the template, after the field's name.
     package func required(_ template: MessageTemplate, _ field: String) throws(DeliveryFailure) -> String {
         do throws(DeliveryFailure) {
             return try text(template)
@@ -67,7 +67,7 @@ extension Rendering {
             notification, TemplateFailure(field: field, error: error, isReplaced: isReplaced))
     }
 
-    /// The plain facts in the form that the template's field needs.
+    /// Returns the fallback `PlainMessage`, escaped for the template's field.
     func plainFacts(for template: MessageTemplate, error: String?) -> String {
         let facts = PlainMessage(notification, externalURL: context.externalURL, listed: listed).text(
             error: error)
@@ -76,7 +76,7 @@ extension Rendering {
 }
 
 extension String {
-    /// Whether there are only white space and invisible characters.
+    /// Whether there are only whitespace and invisible characters.
     var isBlank: Bool {
         unicodeScalars.allSatisfy { scalar in
             let properties = scalar.properties

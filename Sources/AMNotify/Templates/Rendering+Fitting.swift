@@ -12,7 +12,7 @@ extension Rendering {
     }
 
     /// A rendered text with as many alerts as fit into `limit` Unicode scalars. Warns if it has to be cut.
-    /// - Parameter fields: The fields of the warning before the limit; nil: the group's key.
+    /// - Parameter fields: The log fields before the limit, or nil for the group key.
     func cut(
         _ whole: String, of template: MessageTemplate, toRunes limit: Int, warning: String,
         fields: [LogField]? = nil
@@ -41,7 +41,7 @@ extension Rendering {
     func shortened(_ whole: String, of template: MessageTemplate, fits: (String) -> Bool) -> String {
         let count = notification.alerts.count
         let one = count > 1 ? listing(1).mainText(template, "") : whole
-        // A text that does not list alerts leaves none out.
+        // If the template does not list the alerts, omitting some does not help.
         if one == whole { return Self.cut(whole, before: "", fits: fits) }
         var listed = 0
         var best = ""
@@ -60,8 +60,9 @@ extension Rendering {
         return listed > 0 ? best : Self.cut(one, before: remark(leftOut: count - 1), fits: fits)
     }
 
-    /// Puts a remark before the paragraphs with which a text and the whole one both end, such as links. Those
-    /// that the whole one has more than once belong to each alert.
+    /// Inserts `remark` before the footer, such as links, with which both `text` and `whole` end. An ending
+    /// that occurs more than once in `whole` is part of each alert, not a footer, so the remark goes after
+    /// it.
     private static func insert(_ remark: String, into text: String, shortenedFrom whole: String) -> String {
         let (bytes, all) = (Array(text.trimmingWhiteSpace().utf8), Array(whole.trimmingWhiteSpace().utf8))
         let shared = zip(bytes.reversed(), all.reversed()).prefix { $0 == $1 }.count
@@ -92,7 +93,7 @@ extension Rendering {
         }
     }
 
-    /// The longest beginning of a text that fits together with a remark after it.
+    /// Returns the longest prefix of `text` that fits when an ellipsis and `remark` are appended.
     static func cut(_ text: String, before remark: String, fits: (String) -> Bool) -> String {
         let scalars = Array(text.unicodeScalars.prefix(1 << 20))
         func beginning(_ length: Int) -> String {

@@ -10,7 +10,7 @@ package struct Rendering: Sendable {
     var data: TemplateData
     /// The markup that the service reads.
     private(set) var markup: TextMarkup
-    /// The alerts that the message lists; nil: all of them.
+    /// The alerts that the message lists, or nil if it lists all of them.
     var listed: [NotifiedAlert]?
 
     /// - Parameters:
@@ -29,15 +29,15 @@ package struct Rendering: Sendable {
             routeLabelsAreRendered: true)
     }
 
-    /// Renders a template. An empty template gives an empty text, and cannot fail. Bytes that are not UTF-8
-    /// become U+FFFD.
-    /// Throws: `DeliveryFailure` with only the text of the template's error; not retried.
+    /// Renders a template. An empty template returns an empty string, and cannot fail. Invalid UTF-8 becomes
+    /// U+FFFD.
+    /// - Throws: A non-retryable `DeliveryFailure` with only the template's error message.
     package func text(_ template: MessageTemplate) throws(DeliveryFailure) -> String {
         try raw(template).string
     }
 
     /// Renders a template, and keeps all bytes.
-    /// Throws: as `text`.
+    /// - Throws: The same errors as `text`.
     package func bytes(_ template: MessageTemplate) throws(DeliveryFailure) -> [UInt8] {
         try raw(template).bytes
     }
@@ -73,7 +73,7 @@ extension Rendering {
     }
 
     /// The text with at most `limit` Unicode scalars. Warns if it has to be cut.
-    /// - Parameter fields: The fields of the warning before the limit; nil: the group's key.
+    /// - Parameter fields: The log fields before the limit, or nil for the group key.
     package func cut(
         _ text: String, toRunes limit: Int, warning: String, fields: [LogField]? = nil
     ) -> String {

@@ -6,7 +6,7 @@ internal import AMText
 /// Source: template/template.go routeLabels; dispatch/dispatch.go.
 final class RouteLabelScope {
     private let labels: TemplateMap
-    /// Compiles a text.
+    /// Compiles a label's value.
     private let template: (TemplateText) -> MessageTemplate
     private var rendered: [TemplateText: TemplateText] = [:]
     /// The labels that are being rendered. Each one is used by the one before it.
@@ -22,7 +22,7 @@ final class RouteLabelScope {
     }
 
     /// A rendered label; an unknown one is empty.
-    /// Throws: the error of a template, or that the labels use each other in a cycle.
+    /// - Throws: A template's error, or an error if labels refer to each other in a cycle.
     func value(of name: TemplateText, within context: RenderContext) throws(TemplateCallError) -> TemplateText
     {
         if let done = rendered[name] { return done }

@@ -5,7 +5,7 @@ package import AMText
 /// The labels of a configuration's routes, which are templates. Compiled when the configuration is loaded.
 package struct RouteLabels: Sendable {
     private let set: TemplateSet
-    /// By their texts.
+    /// The compiled templates, keyed by source.
     private let compiled: [TemplateText: MessageTemplate]
 
     /// Compiles the labels of a route and of all routes below it. They may call `templates`.
@@ -41,7 +41,7 @@ package struct RouteLabels: Sendable {
         }
     }
 
-    /// The labels of a route for a group of alerts. One that fails is left out, and reported to `note`.
+    /// Renders a route's labels for a group of alerts. A label that fails is omitted and reported to `note`.
     /// Source: dispatch/dispatch.go, template/template.go.
     package func rendered(
         _ labels: LabelSet, for group: Group, in context: IntegrationContext,

@@ -48,7 +48,7 @@ package final class TemplateAlert: TemplateObject {
     private let source: Source
     private let status: TemplateText
     private let externalURL: String
-    /// The alert of a notification, once a template has asked for one of its texts.
+    /// Caches the decoded alert once a template has read its labels, annotations or generator URL.
     private let decoded = Mutex<NotifiedAlert?>(nil)
 
     /// - Parameter others: The other values, in the order of the type's fields.

@@ -5,7 +5,7 @@ package import AMText
 extension TemplateData {
     /// Reads the JSON that a webhook gets. A missing member has Go's zero value; unknown members are ignored.
     /// - Parameter localZone: The zone to which `.Local` converts a time.
-    /// - Throws: `TextFailure` with Go's error text for a member of the wrong type.
+    /// - Throws: `TextFailure` with Go's error message for a member of the wrong type.
     package convenience init(json: JSONValue, localZone: Zone = .utc) throws(TextFailure) {
         let local = GoLocation.local(localZone)
         let members = JSONMembers(json, of: "Data")

@@ -2,7 +2,8 @@ internal import AMModel
 internal import AMTemplate
 internal import AMText
 
-/// What AMServer computes from the data. As methods they are in no JSON, and cost nothing unless they are used.
+/// AMServer's additions to the template data. As methods, they do not appear in JSON and cost nothing unless
+/// used.
 extension TemplateData {
     /// What the methods read.
     struct Subject: Sendable {
@@ -18,9 +19,9 @@ extension TemplateData {
     /// Which labels `.Summary` has.
     enum SummaryLabels: Sendable {
         case all
-        /// Only those that tell the alerts apart.
+        /// Only the labels that distinguish the alerts.
         case required
-        /// As many as fit into a text message, which has this length with the required ones.
+        /// As many as fit into an SMS. The value is the message's length with only the required labels.
         case filling(SMSLength)
     }
 
@@ -59,13 +60,13 @@ extension TemplateData.Subject {
         }
     }
 
-    /// The age of the latest alert that needs an answer, so that it is empty if any of them is new.
+    /// The age of the newest unacknowledged firing alert. It is empty if any such alert is new.
     fileprivate func firingFor(at now: Timestamp) -> String {
         let latest = alerts.lazy.filter { $0.state == .firing }.max { $0.startsAt < $1.startsAt }
         return latest.flatMap(AlertAge(at: now, reason: reason, groupingDelay: groupingDelay).words) ?? ""
     }
 
-    /// The form for a new silence, with the labels that the firing alerts share.
+    /// The URL of the form for a new silence, with the labels that the firing alerts share.
     fileprivate var silenceURL: String {
         let firing = alerts.filter { !$0.isResolved }
         return CommonLabels.labels(of: firing.isEmpty ? alerts : firing).silenceURL(below: externalURL)
@@ -73,12 +74,12 @@ extension TemplateData.Subject {
 }
 
 extension LabelSet {
-    /// The form for a new silence on these labels.
+    /// Returns the URL of the form for a new silence on these labels.
     func silenceURL(below externalURL: String) -> String {
         let matchers = labels.compactMap {
             try? Matcher(name: $0.name, op: .equal, value: $0.value)
         }
-        // Not every reader of a fragment takes `+` for a space.
+        // Not every parser decodes `+` in a URL fragment as a space.
         let filter = URLEscape.queryComponent(matchers.listText).map { $0 == "+" ? "%20" : String($0) }
         return "\(externalURL)/#/silences/new?filter=\(filter.joined())"
     }

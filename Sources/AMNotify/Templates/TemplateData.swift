@@ -30,7 +30,7 @@ package final class TemplateData: TemplateObject {
 
     /// In the order of the type's fields.
     private let fields: [TemplateValue]
-    /// By place: fields that are computed from all alerts, and only if a template uses them.
+    /// Fields that are computed lazily from all alerts, keyed by field index.
     private let common: [Int: LazyValue<TemplateValue>]
     let subject: Subject
 

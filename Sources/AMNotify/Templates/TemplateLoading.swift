@@ -15,11 +15,10 @@ package struct TemplateLoading: Sendable {
         builtIn = BuiltInTemplates.set(zones: zones)
     }
 
-    /// Loads the template files of a configuration.
-    /// `patterns` are those of `Configuration.templates`, and files are read in the order of their names.
-    /// Error texts name a file by the last part of its path.
-    /// - Parameter check: By default, files that are not Unicode are refused.
-    /// Throws: `TextFailure` with Alertmanager's error text, `template: bad.tmpl:4: unexpected EOF`.
+    /// Loads the template files of a configuration. `patterns` are those of `Configuration.templates`, and
+    /// files are read in the order of their names. Error messages name a file by the last part of its path.
+    /// - Parameter check: By default, files that are not Unicode are rejected.
+    /// - Throws: `TextFailure` with Alertmanager's error message, `template: bad.tmpl:4: unexpected EOF`.
     /// Source: template/template.go FromGlobs.
     package func load(
         _ patterns: [String], files: FileAccess, check: EncodingCheck = TemplateLoading.refuse
@@ -38,7 +37,7 @@ package struct TemplateLoading: Sendable {
         return set
     }
 
-    /// Refuses a file that is not Unicode.
+    /// Rejects a file that is not Unicode.
     package static func refuse(_ path: String, _ reason: FileText.InvalidEncoding) throws(TextFailure) {
         throw refusal(path, reason)
     }

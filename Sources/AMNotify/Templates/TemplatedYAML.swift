@@ -2,8 +2,9 @@ package import AMConfig
 package import AMText
 
 /// A free-form part of a configuration (`payload`, `details`, `fields`) whose strings are templates, compiled
-/// when the configuration is loaded. A rendered string is read as YAML again: `12` becomes a number, `{a: b}`
-/// a map. If it is a string, it stays as it was rendered, unless it is one of JSON: `"12"` is the text 12.
+/// when the configuration is loaded. Rendered output is parsed as YAML: `12` becomes a number, and `{a: b}` a
+/// map. Output that parses as a string is kept verbatim, except that a JSON string is unquoted: `"12"`
+/// becomes the string 12.
 /// Source: template/template.go DeepCopyWithTemplate.
 package struct TemplatedYAML: Sendable {
     private indirect enum Part: Sendable {
@@ -14,7 +15,7 @@ package struct TemplatedYAML: Sendable {
         case map([(key: MessageTemplate, value: Part)])
     }
 
-    /// Makes a value from a rendered text, which comes with its template and its path.
+    /// Converts rendered output to a value. The other arguments are its template and its path.
     typealias Reading = (String, MessageTemplate, ConfigPath) -> JSONValue
 
     private let root: Part
@@ -26,15 +27,15 @@ package struct TemplatedYAML: Sendable {
 
     /// Renders the whole value.
     /// Maps are sorted by key in byte order.
-    /// Throws: `DeliveryFailure` with the error text of a template; not retried.
+    /// - Throws: `DeliveryFailure` with the error message of a template. It is not retryable.
     package func rendered(_ rendering: Rendering) throws(DeliveryFailure) -> JSONValue {
         try Self.rendered(root, at: ConfigPath(), { text, _, _ in Self.read(text) }) {
             (template) throws(DeliveryFailure) in .text(try rendering.text(template))
         }
     }
 
-    /// Renders a field that the message does not need. Nil: one of its templates failed, which is reported
-    /// under the field's key in the configuration.
+    /// Renders an optional field. If one of its templates fails, reports the error under `field` and returns
+    /// nil.
     package func optional(_ rendering: Rendering, _ field: String) -> JSONValue? {
         do throws(DeliveryFailure) {
             return try rendered(rendering)
@@ -58,7 +59,7 @@ package struct TemplatedYAML: Sendable {
 
     /// The result of a template.
     private enum Output {
-        /// A text that is read as YAML.
+        /// Output that is parsed as YAML.
         case text(String)
         /// The plain facts, which stay a string.
         case facts(String)
@@ -106,7 +107,7 @@ package struct TemplatedYAML: Sendable {
         }
     }
 
-    /// Reads a rendered text as YAML.
+    /// Parses rendered output as YAML.
     static func read(_ text: String) -> JSONValue {
         guard let value = YAMLValue.reading(text) else { return .string(text) }
         if case .text = value, (try? JSONValue(parsing: Array(text.utf8))) == nil { return .string(text) }

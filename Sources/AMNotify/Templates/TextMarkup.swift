@@ -11,7 +11,7 @@ package enum TextMarkup: Sendable, Equatable {
     case markdown
     /// Telegram's older Markdown.
     case telegramMarkdown
-    /// Telegram's MarkdownV2, which refuses texts whose special characters are not escaped.
+    /// Telegram's MarkdownV2. Telegram rejects a message with unescaped special characters.
     case telegramMarkdownV2
     /// Jira's wiki markup: macros, links and mentions of people.
     case jira
@@ -26,7 +26,7 @@ package enum TextMarkup: Sendable, Equatable {
         return String(decoding: escape(Array(text.utf8)), as: UTF8.self)
     }
 
-    /// The same for bytes. A text without special characters stays as it is.
+    /// Escapes UTF-8 bytes. Input without special characters is returned unchanged.
     func escape(_ bytes: [UInt8]) -> [UInt8] {
         switch self {
         case .none: bytes

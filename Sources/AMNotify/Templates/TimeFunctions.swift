@@ -46,7 +46,7 @@ struct TimeFunctions {
         }
     }
 
-    /// Unit of the result: milliseconds since 1970, as in the links of Grafana.
+    /// Returns milliseconds since 1970, as used in Grafana links.
     private var addDuration: TemplateFunction {
         TemplateFunction("addDuration", TemplateParameters([.string, .time])) {
             (arguments, _) throws(TemplateCallError) in
@@ -64,7 +64,7 @@ struct TimeFunctions {
         TemplateFunction("toDate", TemplateParameters([.string, .string])) {
             [local] (arguments, _) throws(TemplateCallError) in
             let layout = try Self.layout(arguments)
-            // A text that is not a time gives the zero time.
+            // A string that cannot be parsed gives the zero time.
             return .time((try? Self.read(layout, arguments, local: local)) ?? GoTime(.zero, local: local))
         }
     }
@@ -98,7 +98,7 @@ struct TimeFunctions {
         }
     }
 
-    /// A time as it was posted, with the offset of its text.
+    /// Returns a time value with the UTC offset that the sender used.
     static func value(_ moment: Timestamp, offsetSeconds: Int, local: GoLocation) -> TemplateValue {
         let abbreviation = offsetSeconds == 0 ? "UTC" : ""
         let parsed = ParsedTime(moment, offsetSeconds: offsetSeconds, abbreviation: abbreviation)

@@ -4,7 +4,7 @@ internal import AMText
 extension YAMLValue {
     /// The value as JSON on one line, with maps sorted by key in byte order. Keys that are not text are left
     /// out, since JSON has no others.
-    /// Throws: for infinities and NaN, which JSON does not have. Source: Go's encoding/json.
+    /// - Throws: An error for infinity and NaN, which JSON cannot represent. Source: Go's encoding/json.
     func json() throws(TextFailure) -> [UInt8] {
         var out: [UInt8] = []
         try appendJSON(to: &out)

@@ -1,26 +1,26 @@
 package import AMBytes
 package import AMText
 
-/// What a collector has made of a batch of spans.
+/// A collector's response to a batch of spans.
 /// Source: OTLP specification, "Partial Success", "Failures" and "Throttling".
 package enum ExportResult: Equatable, Sendable {
-    /// It has taken the batch, except for `rejected` spans, which must not be sent again. `message` is its
-    /// reason or a warning, and may be empty.
+    /// The batch was accepted, except for `rejected` spans, which must not be sent again. `message` is the
+    /// collector's reason or a warning, and may be empty.
     case taken(rejected: Int, message: String)
     /// Another attempt would not help.
     case refused(String)
     /// Another attempt may help. The collector wants no request during `pause`, which may be zero.
     case deferred(String, pause: GoDuration)
 
-    /// The maximum size of a text from the collector. Unit: bytes.
+    /// The maximum size of a message from the collector, in bytes.
     package static let longestMessage = 500
     package static let longestPause = GoDuration.hours(1)
 
     private static let retryableStatuses = [429, 502, 503, 504]
     private static let retryableCodes = ["1", "4", "10", "11", "14", "15"]
-    /// It is retryable only if the collector says when.
+    /// gRPC's RESOURCE_EXHAUSTED, which is retryable only if the collector gives a retry delay.
     private static let resourceExhausted = "8"
-    /// The maximum size of a compressed response. Unit: bytes.
+    /// The maximum size of a compressed response, in bytes.
     private static let largestResponse = 1 << 20
 
     /// - Parameter now: when the response came.
@@ -44,7 +44,7 @@ package enum ExportResult: Equatable, Sendable {
 
     private static func grpc(_ response: IncomingResponse) -> ExportResult {
         guard let code = response.headers["grpc-status"] else {
-            // The status comes last, so a broken connection takes it away.
+            // The status is in the trailers, so it is missing if the connection broke.
             return response.bodyFailure.map { .deferred($0.text, pause: .zero) }
                 ?? .refused("gRPC status missing")
         }
@@ -61,15 +61,15 @@ package enum ExportResult: Equatable, Sendable {
         return mayRetry ? .deferred(text, pause: pause ?? .zero) : .refused(text)
     }
 
-    /// Reads an `ExportTraceServiceResponse`. The status has said that the spans were taken, so that holds
-    /// where the response cannot be read.
+    /// Parses an `ExportTraceServiceResponse`. The status has already reported success, so the spans count as
+    /// accepted even if the body cannot be parsed.
     private static func success(_ response: ArraySlice<UInt8>) -> ExportResult {
         let partial = Fields(Fields(response).bytes(1).last ?? [])
         return .taken(rejected: Int(max(0, partial.int(1))), message: bounded(partial.bytes(2).last ?? []))
     }
 
-    /// The delay of the `RetryInfo` among the details of a `google.rpc.Status`; nil: there is none.
-    /// The header is in Base64, with or without padding.
+    /// The delay of the `RetryInfo` among the details of a `google.rpc.Status`, or nil if there is none. The
+    /// header is in Base64, with or without padding.
     private static func retryDelay(_ header: String) -> GoDuration? {
         let padding = String(repeating: "=", count: (4 - header.utf8.count % 4) % 4)
         guard let status = try? Base64.standard.decode(header + padding) else { return nil }

@@ -70,7 +70,7 @@ enum OTLPEncoding {
         }
     }
 
-    /// Keeps the first 2 KiB of a text, because collectors refuse requests of more than 4 MiB.
+    /// Keeps the first 2 KiB of a string, because collectors reject requests of more than 4 MiB.
     private static func bounded(_ text: String) -> String {
         String(decoding: text.utf8.prefix(2048), as: UTF8.self)
     }

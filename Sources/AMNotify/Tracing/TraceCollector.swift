@@ -13,7 +13,7 @@ package struct TraceCollector: Sendable {
 
     private static let grpcPath = "/opentelemetry.proto.collector.trace.v1.TraceService/Export"
 
-    /// Throws: if a file of `tls_config` cannot be used.
+    /// - Throws: An error if a file in `tls_config` cannot be used.
     package init(_ settings: TracingSettings, _ files: FileAccess) throws(ConfigError) {
         samplingFraction = settings.samplingFraction
         usesGRPC = settings.clientType == "grpc"
@@ -24,7 +24,7 @@ package struct TraceCollector: Sendable {
         client.followRedirects = false
         var options = try HTTPClientOptions(client, files)
         options.requiresHTTP2 = usesGRPC
-        // gRPC allows the name of a resolver before the address, and people write URLs.
+        // Extract the host and port: gRPC allows a resolver scheme before them, and users also write URLs.
         var address = settings.endpoint.split(separator: "/").first { !$0.hasSuffix(":") } ?? ""
         if usesGRPC, let scheme = ["unix://", "unix:"].first(where: { settings.endpoint.hasPrefix($0) }) {
             options.unixSocket = String(settings.endpoint.dropFirst(scheme.count))

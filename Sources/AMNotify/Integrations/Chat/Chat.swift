@@ -10,7 +10,7 @@ struct Chat: Sendable {
     let mentions: MessageTemplate
     @Indirect var client: HTTPClientOptions
 
-    /// Throws: the client's settings are invalid.
+    /// - Throws: An error if the client's settings are invalid.
     init(_ keys: ChatKeys, mentions: String = "", _ resources: IntegrationResources) throws(ConfigError) {
         title = resources.text(keys.title)
         message = resources.text(keys.message)
@@ -21,7 +21,7 @@ struct Chat: Sendable {
 
 /// The message of one attempt to a chat.
 struct ChatMessage {
-    /// The maximum length of the title. Unit: Unicode scalars.
+    /// The maximum length of the title, in Unicode scalars.
     private static let longestTitle = 200
 
     let rendering: Rendering
@@ -54,8 +54,9 @@ struct ChatMessage {
         return mentions
     }
 
-    /// The title as the first line of the text; empty: the entry wants none.
-    /// - Parameter bold: What stands around bold text.
+    /// Returns the title as the first line of the message, or an empty string if the `title` setting is
+    /// empty.
+    /// - Parameter bold: The delimiter of bold text, such as `**`.
     func heading(bold: String) -> String {
         chat.title.isEmpty ? "" : bold + rendering.markup.escape(title) + bold
     }
@@ -73,7 +74,7 @@ struct ChatMessage {
     }
 
     /// Sends a request.
-    /// Throws: why no response came, without the URL.
+    /// - Throws: The transport error, without the URL.
     func send(
         _ body: [UInt8], to url: String, method: String = "POST"
     ) async throws(DeliveryFailure) -> IncomingResponse {
@@ -82,20 +83,21 @@ struct ChatMessage {
 }
 
 extension Notification {
-    /// Whether it is about alerts that fire and that nobody has acknowledged, and no notice.
+    /// Whether the notification has unacknowledged firing alerts and is not just a notice, such as a
+    /// handover.
     var asksForAttention: Bool {
         !reason.isNotice && needsAnswer
     }
 }
 
 extension String {
-    /// The items between commas, without the white space around them and without empty ones.
+    /// The items between commas, without the whitespace around them and without empty ones.
     var commaSeparated: [String] {
         utf8.split(separator: UInt8(ascii: ","))
             .map { String(decoding: $0, as: UTF8.self).trimmingWhiteSpace() }.filter { !$0.isEmpty }
     }
 
-    /// The URL with more parameters. Its own query stays as it is written, and wins.
+    /// Returns the URL with `parameters` appended. Existing parameters are unchanged and take precedence.
     func addingQuery(_ parameters: [(String, String)]) -> String {
         let url = String(prefix { $0 != "#" })
         let own = URLQuery.parse(String(url.drop { $0 != "?" }.dropFirst())).parameters.map(\.0)

@@ -19,7 +19,7 @@ struct ChatKeys: Sendable, Hashable {
     ]
 }
 
-/// The address of a robot in a group of a chat.
+/// The webhook URL of a group chat's robot.
 struct RobotKeys: Sendable, Hashable {
     /// The URL of the robot, as the service shows it. Required, unless `webhook_url_file` is set.
     var webhookURL: WebURL?

@@ -1,8 +1,8 @@
 /// Whom a message mentions: the result of the template `mentions`.
 struct Mentions {
-    /// The limit on the ids. DingTalk takes no more.
+    /// The maximum number of IDs, which is DingTalk's limit.
     private static let most = 50
-    /// The maximum size of all ids together, so that they leave room for the text. Unit: bytes.
+    /// The maximum total size of the IDs, in bytes, so that they leave space for the message.
     private static let longest = 1_500
 
     /// The id that stands for everybody.

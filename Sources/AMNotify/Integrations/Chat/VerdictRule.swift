@@ -2,36 +2,40 @@ import AMBytes
 import AMModel
 import AMText
 
-/// Reads a service's verdict from the JSON of its response, whatever the status says.
+/// Determines from the JSON body of a response whether a chat service accepted a message, even if the status
+/// is 2xx.
 struct VerdictRule: Sendable {
-    /// What a 2xx must have to be a success. Without it, it is the page of a proxy.
+    /// What the body of a 2xx response must contain. Without it, the response is assumed to come from a
+    /// proxy.
     enum Proof: Sendable {
         case none
         case codeZero
         case member(String)
     }
 
-    /// The wait after "too fast" if the service names none.
+    /// The retry delay after a rate limit error if the service specifies none.
     private static let usualWait = GoDuration.seconds(30)
-    /// The maximum length of the error text. Unit: Unicode scalars.
+    /// The maximum length of the error message, in Unicode scalars.
     private static let longestText = 500
 
     let service: String
-    /// The members that have the code and the words of a refusal.
+    /// The JSON keys of the error code and the error message.
     let keys: (code: String, words: String)
     let proof: Proof
     var tooFast: Set<String> = []
-    /// Codes that have several meanings, each with the words by which it says "too fast", in small letters.
+    /// Ambiguous error codes, each with the lowercase message substring that indicates a rate limit.
     var tooFastIfSaying: [String: String] = [:]
-    /// Codes for a wrong token, or a request that the robot's security settings refuse.
+    /// Codes for a wrong token, or a request that the robot's security settings reject.
     var denied: Set<String> = []
-    /// Codes for a fault of the service that passes.
+    /// Codes for a temporary server error.
     var busy: Set<String> = []
 
-    /// Throws: the refusal. Retried are "too fast", `busy`, 5xx, and a 2xx without its proof.
+    /// Checks that the service accepted the message.
+    /// - Throws: The service's error. Rate limits, `busy` codes, 5xx, and a 2xx without `proof` are
+    ///   retryable.
     func check(_ answer: IncomingResponse) throws(DeliveryFailure) {
         let json = answer.verdictJSON
-        // Google nests its refusals.
+        // Google nests its errors in an `error` object.
         let refusal = json["error"]?.object == nil ? json : json["error"] ?? .null
         let (code, status) = (refusal[keys.code]?.code, answer.status)
         let isAccepted = status / 100 == 2
@@ -70,7 +74,7 @@ struct VerdictRule: Sendable {
         }
     }
 
-    /// Older servers of Matrix name the wait only in the body.
+    /// Older Matrix servers give the retry delay only in the body.
     private static func wait(_ json: JSONValue) -> GoDuration {
         guard let milliseconds = json["retry_after_ms"]?.integer, milliseconds > 0 else { return usualWait }
         let longest = DeliveryAttempt.longestPause.nanoseconds / 1_000_000
@@ -79,8 +83,8 @@ struct VerdictRule: Sendable {
 }
 
 extension IncomingResponse {
-    /// The body as JSON; null: it is none.
-    /// It may have up to 64 KiB and 32 levels. No service needs more to say whether it took a message.
+    /// The body as JSON, or `.null` if it is invalid or exceeds 64 KiB or 32 levels. No service needs more to
+    /// report whether it accepted a message.
     var verdictJSON: JSONValue {
         guard !body.isEmpty, body.count <= 64 << 10 else { return .null }
         return (try? JSONValue(parsing: body, maximumDepth: 32)) ?? .null

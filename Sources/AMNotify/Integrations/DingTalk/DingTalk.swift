@@ -6,7 +6,7 @@ import AMText
 /// Posts each notification as Markdown to a custom robot of DingTalk.
 /// Source: DingTalk, "Custom bot sends group messages" and "Custom bot security settings".
 struct DingTalk: Integration {
-    /// The maximum size of the request. Unit: bytes.
+    /// The maximum size of the request, in bytes.
     private static let largest = 20_000
     /// DingTalk does not document 130101, 300001, 300005 and 660026; its users report them.
     private static let verdict = VerdictRule(
@@ -29,7 +29,7 @@ struct DingTalk: Integration {
     ) async throws(DeliveryFailure) -> Receipt {
         let message = ChatMessage(chat, notification, over: context, markup: .inert)
         let mentions = message.mentions()
-        // A person must be in the text and in `at`. DingTalk itself writes the mention of everybody.
+        // A mentioned user must be both in the text and in `at`. DingTalk itself adds the text for `isAtAll`.
         let line = mentions.people.map { "@" + $0 }.joined(separator: " ")
         let body = { Self.body(title: message.title, text: $0, mentions) }
         let text = message.text(after: message.heading(bold: "**"), before: line) {
@@ -59,7 +59,7 @@ struct DingTalk: Integration {
         let time = String(now.seconds * 1_000 + Int64(now.nanoseconds / 1_000_000))
         let signature = Base64.standard.encode(
             Digest.hmacSHA256(key: Array(key.utf8), message: Array("\(time)\n\(key)".utf8)))
-        // For an hour it is valid for any message.
+        // The signature is a secret, because it is valid for any message for an hour.
         context.noteSecret(signature)
         return url.addingQuery([("timestamp", time), ("sign", signature)])
     }

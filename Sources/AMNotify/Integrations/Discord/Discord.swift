@@ -16,10 +16,10 @@ package struct Discord: Integration {
     private let username: String
     private let avatarURL: String
 
-    /// The max length of an embed's description, in Unicode scalars.
+    /// The maximum length of an embed's description, in Unicode scalars.
     private static let maxDescription = 4_096
-    /// The max size of a request, in bytes. Discord documents only limits in characters, but responds with 500
-    /// to 4,096 Japanese ones. Source: discord/discord-api-docs, issues 7310 and 7628.
+    /// The maximum size of a request, in bytes. Discord documents only limits in characters, but responds
+    /// with 500 to 4,096 Japanese ones. Source: discord/discord-api-docs, issues 7310 and 7628.
     private static let maxBodySize = 10_000
 
     init(_ section: DiscordSection, _ resources: IntegrationResources) throws(ConfigError) {

@@ -16,9 +16,9 @@ package struct DiscordSection: Sendable {
     package var title = ""
     /// The text of the embed.
     package var message = ""
-    /// The name under which the message appears. Default: that of the webhook.
+    /// The name under which the message appears. Default: the webhook's name.
     package var username = ""
-    /// The URL of the picture beside the name. Default: that of the webhook.
+    /// The URL of the picture beside the name. Default: the webhook's picture.
     package var avatarURL = ""
 
     private init() {}

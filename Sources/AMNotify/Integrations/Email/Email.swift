@@ -2,13 +2,13 @@ internal import AMBytes
 package import AMModel
 internal import AMText
 
-/// Sends each notification as a mail, over a connection of its own.
+/// Sends each notification as an email, over a connection of its own.
 ///
-/// Errors of the connection and refusals by the server are retried; errors in a template or an address are
+/// Errors of the connection and rejections by the server are retried; errors in a template or an address are
 /// not. If the server defers only some recipients, the retries go to these alone.
 /// Source: notify/email/email.go.
 package struct Email: Integration {
-    /// How mail clients join mails into threads.
+    /// How email clients join emails into threads.
     enum Threading: Sendable {
         case none
         /// One thread for each group.
@@ -22,7 +22,7 @@ package struct Email: Integration {
         var value: MessageTemplate
     }
 
-    /// The server that takes the mail. These are the host and port of the smarthost.
+    /// The host and port of the SMTP server (the smarthost).
     let host: String
     let port: String
     let smarthost: String
@@ -32,13 +32,13 @@ package struct Email: Integration {
     let hello: String
     let username: String
     let identity: String
-    /// Given in place or in a file. White space around a password in a file is ignored; after a secret, only
-    /// line ends are.
+    /// Given inline or in a file. Whitespace around a password in a file is ignored. For `secret`, only
+    /// trailing line endings are ignored.
     let password: HTTPClientOptions.Secret
     let secret: HTTPClientOptions.Secret
-    /// How tokens for XOAUTH2 are fetched; nil: it is not used.
+    /// How tokens for XOAUTH2 are fetched, or nil if it is not used.
     var tokens: OAuth2Options? { indirectTokens?.wrappedValue }
-    /// They are large, and few of many receivers have them.
+    /// Stored indirectly, because the options are large and few receivers have them.
     let indirectTokens: Indirect<OAuth2Options>?
     let from: MessageTemplate
     let to: MessageTemplate
@@ -48,7 +48,7 @@ package struct Email: Integration {
     let html: MessageTemplate
     let threading: Threading
 
-    /// How long the first attempt waits for the server's greeting. Unit: milliseconds.
+    /// How long the first attempt waits for the server's greeting, in milliseconds.
     private static let firstGreetingWait = 10_000
 
     package func deliver(
@@ -75,7 +75,8 @@ package struct Email: Integration {
         let waiting = progress.waiting(among: everybody)
         if !waiting.isEmpty, !progress.isOverdue(at: now) {
             var failure = session.partialFailure(waiting)
-            // Without the progress, each retry goes to everybody. Then there is one for each flush.
+            // If the progress cannot be stored, a retry would go to all recipients. So try only once per
+            // flush.
             failure.mayRetry = context.mail.unfinished.keep(progress, of: notification)
             throw failure
         }
@@ -88,18 +89,18 @@ package struct Email: Integration {
         return Receipt(unreached: progress.unreached(among: everybody))
     }
 
-    /// What one connection achieved.
+    /// The result of one SMTP session.
     private struct Session {
         var accepted: [String] = []
         var refused: [MailConversation.RefusedRecipient] = []
         var failure: DeliveryFailure?
 
-        /// Why a recipient did not get the mail.
+        /// Why a recipient did not get the email.
         func reason(for address: String) -> String {
             refused.first { $0.address == address }?.reply ?? failure?.text ?? ""
         }
 
-        /// The failure of an attempt after which some recipients have the mail, and others wait for it.
+        /// The failure of an attempt after which some recipients have the email, and others wait for it.
         func partialFailure(_ waiting: [String]) -> DeliveryFailure {
             let who = waiting[0] + (waiting.count > 1 ? " and \(waiting.count - 1) more" : "")
             var partial = DeliveryFailure(
@@ -146,8 +147,8 @@ package struct Email: Integration {
         var server = MailServer(
             host: host, port: port, isImplicitTLS: isImplicitTLS, tls: tls, timeoutMilliseconds: left)
         server.owner = IntegrationID(notification).name
-        // A server that expects TLS never greets, which should be reported soon. Others delay their greeting
-        // on purpose, so each further attempt waits longer.
+        // A server that expects TLS never sends a greeting, which should be reported quickly. Other servers
+        // delay their greeting on purpose, so each retry waits longer.
         if !isImplicitTLS {
             server.greetingMilliseconds =
                 notification.attempt == 1
@@ -165,7 +166,7 @@ package struct Email: Integration {
         }
     }
 
-    /// Reads a secret for the login. A failure counts only if the server asks for this secret.
+    /// Reads a login secret. A read error matters only if the server asks for this secret.
     private func read(
         _ secret: HTTPClientOptions.Secret, without padding: SecretFileText.Padding,
         _ context: IntegrationContext
@@ -256,7 +257,7 @@ extension Email {
         ).bytes()
     }
 
-    /// The value of a header whose template fails; nil: the mail is sent without the header.
+    /// Returns the fallback value for a header whose template fails, or nil to omit the header.
     private func standard(_ header: String, _ rendering: Rendering) -> String? {
         switch header {
         case "Subject": rendering.plainTitle

@@ -1,7 +1,7 @@
 internal import AMBytes
 internal import AMText
 
-/// The bytes of a mail.
+/// The bytes of an email.
 /// Source: RFC 5322, RFC 2046; notify/email/email.go.
 struct EmailMessage {
     struct Header {
@@ -19,11 +19,11 @@ struct EmailMessage {
     /// Makes the message's id unique.
     var number: UInt64
     var hostname: String
-    /// The id of the thread; nil: none.
+    /// The ID of the thread, if any.
     var thread: String?
     /// Separates the parts. It has 60 hexadecimal digits.
     var boundary: String
-    /// The parts, the plainest first; empty texts are left out.
+    /// The plain text and HTML parts. An empty part is omitted.
     var text: String
     var html: String
 
@@ -68,7 +68,7 @@ struct EmailMessage {
         out += [0x0D, 0x0A]
     }
 
-    /// Since 1970. Overflow wraps as in Go, for a clock that is centuries off.
+    /// Nanoseconds since 1970. Overflow wraps as in Go, for a clock that is centuries off.
     private var nanoseconds: Int64 { sentAt.seconds &* 1_000_000_000 &+ Int64(sentAt.nanoseconds) }
 
     private var date: String {

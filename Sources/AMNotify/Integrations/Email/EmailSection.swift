@@ -30,12 +30,12 @@ package struct EmailSection: Sendable {
     @Indirect package var authXOAuth2: OAuth2Settings? = nil
     /// The authorization identity for PLAIN. Default: `smtp_auth_identity` of `global`.
     package var authIdentity = ""
-    /// Additional mail headers. `Subject`, `From` and `To` replace the usual ones. Default: `Subject: {{
+    /// Additional email headers. `Subject`, `From` and `To` replace the usual ones. Default: `Subject: {{
     /// template "email.default.subject" . }}`.
     package var headers: [String: String] = [:]
-    /// The HTML body. Empty: no HTML part.
+    /// The HTML body. If empty, the email has no HTML part.
     package var html = ""
-    /// The plain text body. Empty: no text part.
+    /// The plain text body. If empty, the email has no text part.
     package var text = ""
     /// Whether to switch to TLS by STARTTLS, and to fail without it. Default: `smtp_require_tls` of `global`.
     package var requireTLS: Bool?
@@ -44,12 +44,12 @@ package struct EmailSection: Sendable {
     /// Whether TLS starts with the connection instead of by STARTTLS. Default: `smtp_force_implicit_tls` of
     /// `global`, else only on port 465.
     package var forceImplicitTLS: Bool?
-    /// How mail clients join mails into threads.
+    /// How email clients join emails into threads.
     package var threading = Threading()
 
-    /// How mails are joined to threads.
+    /// How emails are joined to threads.
     package struct Threading: Sendable, Hashable {
-        /// Whether the mails of a group form a thread.
+        /// Whether the emails of a group form a thread.
         package var isEnabled = false
         /// `none`: one thread for each group. `daily`: one for each group and day. Required, if `enabled` is
         /// true.
@@ -112,7 +112,7 @@ extension EmailSection: IntegrationSection {
         try email.checkThreading()
     }
 
-    /// Header names ignore case, so that two keys may name the same header.
+    /// Canonicalizes header names. They are case-insensitive, so two keys may name the same header.
     private static func canonical(_ headers: [String: String]) throws(ConfigError) -> [String: String] {
         var canonical: [String: String] = [:]
         for (name, value) in headers.sorted(by: { $0.key < $1.key }) {
@@ -154,7 +154,7 @@ extension EmailSection: IntegrationSection {
             &authPassword, file: &authPasswordFile, from: Global.authPassword, Global.authPasswordFile)
         global.supply(&authSecret, file: &authSecretFile, from: Global.authSecret, Global.authSecretFile)
         if authIdentity.isEmpty { authIdentity = global[Global.authIdentity] }
-        // A login in the entry, of whatever kind, replaces that of `global`.
+        // Any credentials in the entry take precedence over the XOAUTH2 settings in `global`.
         if authXOAuth2 == nil && !hasOwnLogin { authXOAuth2 = global[Global.authXOAuth2] }
         if authXOAuth2 != nil && authUsername.isEmpty {
             throw ConfigError("auth_xoauth2 needs auth_username, the mailbox that sends")
@@ -163,7 +163,7 @@ extension EmailSection: IntegrationSection {
         forceImplicitTLS = forceImplicitTLS ?? global[Global.forceImplicitTLS]
     }
 
-    /// The files of `tls_config` in an e-mail entry are relative to the working directory.
+    /// The files of `tls_config` in an email entry are relative to the working directory.
     package mutating func resolvePaths(in folder: String) { authXOAuth2?.resolvePaths(in: folder) }
 
     package mutating func completeForUse() {
@@ -174,7 +174,7 @@ extension EmailSection: IntegrationSection {
     }
 }
 
-/// The keys of `global` for e-mail.
+/// The keys of `global` for email.
 private enum Global {
     static let from = GlobalKey("smtp_from", .string)
     static let hello = GlobalKey("smtp_hello", .string, default: "localhost")

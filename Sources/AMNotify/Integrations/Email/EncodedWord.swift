@@ -4,7 +4,7 @@ enum EncodedWord {
     private static let digits = Array("0123456789ABCDEF".utf8)
     private static let opening = Array("=?utf-8?q?".utf8)
     private static let closing = Array("?=".utf8)
-    /// The space between the two. Unit: bytes.
+    /// The number of bytes that fit between `opening` and `closing`.
     private static let capacity = 75 - opening.count - closing.count
 
     /// Whether a value needs no encoding.

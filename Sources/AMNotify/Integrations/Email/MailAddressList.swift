@@ -1,18 +1,18 @@
 internal import AMModel
 internal import AMText
 
-/// A list of mail addresses with or without display names: `Ops <ops@example.org>, b@example.org`.
+/// A list of email addresses with or without display names: `Ops <ops@example.org>, b@example.org`.
 /// Source: RFC 5322 §3.4; Go net/mail ParseAddressList.
 struct MailAddressList {
     struct Corruption: Error, Equatable {
-        /// Go's error text.
+        /// Go's error message.
         var text: String
 
         init(_ text: String) { self.text = "mail: " + text }
     }
 
     struct Mailbox: Equatable {
-        /// The display name; empty: there is none.
+        /// The display name. May be empty.
         var name = ""
         var address: String
     }
@@ -169,7 +169,7 @@ extension MailAddressList {
     }
 
     private mutating func atom(isStrict: Bool) throws(Corruption) -> String {
-        // Each byte of a character beyond ASCII may stand in an atom, as the character may.
+        // Atoms allow all non-ASCII characters, so the check can work on bytes.
         let bytes = rest.prefix { Self.standsInAtom(Unicode.Scalar($0)) }
         guard !bytes.isEmpty else { throw Corruption("invalid string") }
         rest = rest[bytes.endIndex...]

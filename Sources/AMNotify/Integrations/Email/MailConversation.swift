@@ -14,7 +14,7 @@ struct MailConversation {
         var isTimeout = false
     }
 
-    /// The mail to send. A part may be a failure, which is thrown by the step that needs the part.
+    /// The email to send. A part may be a failure, which is thrown by the step that needs the part.
     struct Envelope {
         var from: Result<String, Failure>
         var recipients: Result<[String], Failure>
@@ -25,9 +25,9 @@ struct MailConversation {
     private let settings: EmailTransport
     /// The extensions that the server offers, with their parameters.
     private var offers: [String: String] = [:]
-    /// The recipients for whom the server took the mail, also if the session failed later.
+    /// The recipients for whom the server accepted the email, even if the session failed later.
     private(set) var accepted: [String] = []
-    /// The recipients that the server refused, for now or for good, with its last reply.
+    /// The recipients that the server rejected, temporarily or permanently, with its last reply.
     private(set) var refused: [RefusedRecipient] = []
     /// The server's last response if that was an error, or nil. It explains a connection that then closes.
     private var lastRejection: MailReply?
@@ -35,9 +35,10 @@ struct MailConversation {
     struct RefusedRecipient: Sendable, Equatable {
         var address: String
         var code: Int
-        /// With the code.
+        /// The server's reply, including the code.
         var reply: String
-        /// Whether it was the first of a transaction that took nobody, so that others cannot be the reason.
+        /// Whether this was the first recipient of a transaction in which all were rejected. In that case the
+        /// cause cannot be too many recipients.
         var wasAlone = false
 
         /// Whether a later attempt may succeed. Source: RFC 5321 §4.2.1, §4.5.3.1.10.
@@ -46,7 +47,7 @@ struct MailConversation {
         var mayBeOneTooMany: Bool { code / 100 == 4 || code == 552 }
     }
 
-    /// The maximum size of a command with its line end. Unit: bytes. Source: RFC 5321 §4.5.3.1.4.
+    /// The maximum size of a command with its line ending, in bytes. Source: RFC 5321 §4.5.3.1.4.
     private static let longestCommand = 512
 
     /// - Parameter connection: A new connection, on which nothing was read yet.
@@ -55,8 +56,8 @@ struct MailConversation {
         self.settings = settings
     }
 
-    /// Sends a mail.
-    /// Returns: what went wrong at the end of the session, after the mail was accepted; nil: nothing.
+    /// Sends an email.
+    /// - Returns: The error of QUIT after the email was accepted, or nil if the session ended cleanly.
     mutating func deliver(_ envelope: Envelope) async throws(Failure) -> String? {
         do throws(Failure) {
             try await greet()
@@ -68,7 +69,7 @@ struct MailConversation {
             try await prepare()
             try await handOver(envelope)
         } catch {
-            // Ends the session in order if the server still responds. The reply changes nothing.
+            // End the session cleanly if the server still responds. The reply is ignored.
             _ = await quit()
             connection.close()
             throw error
@@ -132,8 +133,8 @@ struct MailConversation {
         }
     }
 
-    /// Sends the mail to all recipients that the server accepts. Those that it does not accept now, such as
-    /// the hundredth and later ones at many servers, get a transaction of their own.
+    /// Sends the email to all recipients that the server accepts. Deferred recipients are retried in another
+    /// transaction, because many servers limit a transaction to about 100 recipients.
     /// Source: RFC 5321 §3.3, §4.5.3.1.10.
     private mutating func handOver(_ envelope: Envelope) async throws(Failure) {
         var recipients = envelope.recipients
@@ -145,8 +146,8 @@ struct MailConversation {
         }
     }
 
-    /// One transaction.
-    /// Throws: also if the server accepts none of the recipients.
+    /// Runs one SMTP transaction.
+    /// - Throws: `Failure` if a command fails or the server accepts none of the recipients.
     private mutating func handOver(
         _ envelope: Envelope, to recipients: Result<[String], Failure>
     ) async throws(Failure) {
@@ -170,7 +171,7 @@ struct MailConversation {
             }
         }
         if taken.isEmpty, !refusals.isEmpty { refusals[0].wasAlone = true }
-        // These are the ones that this transaction has tried again.
+        // This transaction has retried these recipients, so their earlier rejections are obsolete.
         refused.removeAll(where: \.mayBeOneTooMany)
         refused += refusals
         if let first = refusals.first, taken.isEmpty {
@@ -189,7 +190,7 @@ struct MailConversation {
         try expect(reply, 250, "delivery failure")
     }
 
-    /// Ends the session. Returns: what went wrong; nil: nothing.
+    /// Ends the session. Returns the error message, or nil on success.
     private mutating func quit() async -> String? {
         do throws(Failure) {
             let reply = try await command("QUIT", "")
@@ -276,12 +277,12 @@ extension MailConversation {
 extension MailConversation {
     /// A way to authenticate.
     private struct Mechanism {
-        /// The name in error texts.
+        /// The name in error messages.
         var name: String
         var command: String
-        /// What the client says first, in base64; nil: it waits for a challenge.
+        /// The client's initial response in Base64, or nil if the client waits for a challenge.
         var initialResponse: String?
-        /// The response to a challenge; nil: the challenge is not understood.
+        /// Returns the response to a challenge, or nil if the challenge is not understood.
         var answer: (_ challenge: [UInt8]) -> [UInt8]?
     }
 
@@ -347,8 +348,8 @@ extension MailConversation {
         }
     }
 
-    /// Authenticates with a token. If the token is wrong, the server's challenge describes the error; an
-    /// empty response to it ends in a refusal.
+    /// Authenticates with a token. If the token is wrong, the server's challenge describes the error, and the
+    /// server rejects the login after an empty response.
     /// Source: Google and Microsoft, "The SASL XOAUTH2 mechanism".
     private func xoauth2(_ token: String) -> Mechanism {
         let words = "user=\(settings.username)\u{1}auth=\(token)\u{1}\u{1}"
@@ -394,8 +395,8 @@ extension MailConversation {
         }
     }
 
-    /// Sends AUTH and the initial response. One that makes the command too long follows on a line of its own,
-    /// when the server asks for it.
+    /// Sends AUTH and the initial response. If the response would make the command too long, it is sent on a
+    /// separate line when the server asks for it.
     /// Source: RFC 4954 §4.
     private mutating func begin(_ mechanism: Mechanism, _ step: String) async throws(Failure) -> MailReply {
         guard let response = mechanism.initialResponse else {

@@ -1,20 +1,20 @@
 internal import AMText
 
-/// Writes the headers of a mail. Text that is not plain is encoded. Long lines are folded, since servers
-/// refuse those over 998 bytes.
+/// Writes the headers of an email. Text that is not plain is encoded. Long lines are folded, since servers
+/// reject those over 998 bytes.
 /// Source: RFC 5322 §2.1.1, §2.2.3 and §3.4; RFC 2047 §5.
 enum MailHeader {
     /// Headers that are lists of mailboxes: only the display names may be encoded.
     private static let withMailboxes: Set<String> = [
         "From", "Sender", "Reply-To", "To", "Cc", "Bcc", "Disposition-Notification-To",
     ]
-    /// A line that is longer is folded if it has a blank. Unit: bytes.
+    /// The preferred line length, in bytes. Longer lines are folded at whitespace.
     private static let usualLength = 78
-    /// The maximum length of a piece without a blank, at which no line can be folded. Unit: bytes.
+    /// The maximum length, in bytes, of a run without whitespace, which cannot be folded.
     private static let longestPiece = 900
 
     static func line(_ name: String, _ value: String) -> [UInt8] {
-        // Mail clients show an encoded line end as a box, or hide what follows it.
+        // Email clients show an encoded line ending as a box, or hide what follows it.
         let value = name == "Subject" || withMailboxes.contains(name) ? value.onOneLine : value
         return folded(Array("\(name): ".utf8) + encoded(name, value)) + [0x0D, 0x0A]
     }
@@ -43,7 +43,7 @@ enum MailHeader {
         return name + " <".utf8 + address + ">".utf8
     }
 
-    /// Folds the line before blanks, so that its pieces have the usual length where that is possible.
+    /// Folds the line before spaces, so that its pieces have the usual length where that is possible.
     private static func folded(_ line: [UInt8]) -> [UInt8] {
         guard line.count > usualLength else { return line }
         var out: [UInt8] = []
@@ -53,7 +53,7 @@ enum MailHeader {
         var hasText = false
         var start = line.startIndex
         while start < line.endIndex {
-            // A piece is the blanks before a word, and the word.
+            // A piece is the spaces before a word, and the word.
             let word = line[start...].firstIndex { !isBlank($0) } ?? line.endIndex
             let end = line[word...].firstIndex(where: isBlank) ?? line.endIndex
             let isLast = line[end...].allSatisfy(isBlank)

@@ -1,15 +1,15 @@
 internal import AMModel
 internal import AMText
 
-/// Who has the mail about a group, over all attempts to send it.
+/// Tracks which recipients have received the email about a group, across all attempts.
 ///
-/// A retry has the annotations of its own time, and perhaps fewer alerts. It is the same mail until it has
-/// news, as the notification log understands them.
+/// A retry has newer annotations, and perhaps fewer alerts. It counts as the same email unless it has a
+/// change that the notification log would also treat as new, such as an added or resolved alert.
 struct MailProgress: Sendable {
-    /// The limit on how long recipients are waited for. Meanwhile the group keeps its resolved alerts.
+    /// How long deferred recipients are retried. Meanwhile the group keeps its resolved alerts.
     static let longestWait = GoDuration.hours(4)
 
-    /// What a mail says about an alert.
+    /// What an email says about an alert.
     private struct Fact: Sendable, Hashable {
         var alert: Fingerprint
         var startsAt: Timestamp
@@ -22,9 +22,10 @@ struct MailProgress: Sendable {
     private(set) var lastAttempt: Timestamp
     private let firstAttempt: Timestamp
     private var facts: Set<Fact>
-    /// A reason that is news although the alerts are the same; nil: none.
+    /// A reason, such as an escalation, that makes the email new even if its alerts are the same. Otherwise
+    /// nil.
     private var occasion: NotifyReason?
-    /// When the mail last had news.
+    /// When the email last counted as new.
     private var begun: Timestamp
 
     init(_ notification: Notification, at now: Timestamp) {
@@ -40,7 +41,8 @@ struct MailProgress: Sendable {
         occasion = usual.contains(notification.reason) ? nil : notification.reason
     }
 
-    /// Begins another attempt. If it has news, or a repetition is due, it goes to everybody.
+    /// Begins another attempt. If the email is new or `repeat_interval` has elapsed, it goes to all
+    /// recipients.
     mutating func resume(_ notification: Notification, at now: Timestamp) {
         let next = MailProgress(notification, at: now)
         let isNews = !next.facts.isSubset(of: facts) || next.occasion != occasion
@@ -55,13 +57,13 @@ struct MailProgress: Sendable {
 
     func hasReached(anyOf recipients: [String]) -> Bool { recipients.contains { reached.contains($0) } }
 
-    /// The recipients to send the mail to. While nobody has it, these are all.
+    /// Returns the recipients that still need the email. Until one recipient has it, returns all of them.
     func waiting(among recipients: [String]) -> [String] {
         guard hasReached(anyOf: recipients) else { return recipients }
         return recipients.filter { !reached.contains($0) && refused[$0] == nil }
     }
 
-    /// A sentence about the recipients that were refused; nil: there are none.
+    /// Describes the rejected recipients, or returns nil if there are none.
     func unreached(among recipients: [String]) -> String? {
         let named = recipients.compactMap { address in refused[address].map { "\(address) (\($0))" } }
         guard !named.isEmpty else { return nil }

@@ -8,7 +8,7 @@ struct QuotedPrintable {
     private var line: [UInt8] = []
     private var isAfterReturn = false
 
-    /// The encoded form of a text; every kind of line end becomes CRLF.
+    /// The encoded form of a text; every kind of line ending becomes CRLF.
     static func encode(_ text: String) -> [UInt8] {
         var writer = QuotedPrintable()
         for byte in text.utf8 { writer.take(byte) }
@@ -41,7 +41,7 @@ struct QuotedPrintable {
         line += [UInt8(ascii: "="), Self.digits[Int(byte >> 4)], Self.digits[Int(byte & 15)]]
     }
 
-    /// A blank at the end of a line may get lost in transfer.
+    /// A space at the end of a line may get lost in transfer.
     private mutating func protectLastBlank() {
         guard let last = line.last, last == 0x20 || last == 0x09 else { return }
         line.removeLast()

@@ -2,10 +2,10 @@ internal import AMModel
 internal import AMText
 internal import Synchronization
 
-/// The mails that some recipients have and others wait for, so that retries go only to the latter. It is in
-/// memory: whatever it forgets, some recipients get twice.
+/// Tracks emails that have reached only some recipients, so that retries go only to the others. The state is
+/// in memory. If it is lost, some recipients get a duplicate.
 final class UnfinishedMails: Sendable {
-    /// A mail is forgotten after this time without an attempt: its group is muted, or a peer has sent it.
+    /// An email is forgotten after this time without an attempt: its group is muted, or a peer has sent it.
     static let longestPause = GoDuration.minutes(10)
 
     private struct Key: Hashable {
@@ -31,10 +31,10 @@ final class UnfinishedMails: Sendable {
     private let state = Mutex(State())
     private let capacity: Int
 
-    /// - Parameter capacity: The most alerts and addresses of all mails together.
+    /// - Parameter capacity: The maximum total number of alerts and addresses in all tracked emails.
     init(capacity: Int = 200_000) { self.capacity = capacity }
 
-    /// Begins an attempt: what earlier ones achieved.
+    /// Begins an attempt and returns the progress of earlier attempts.
     func resume(_ notification: Notification, at now: Timestamp) -> MailProgress {
         let key = Key(notification)
         let known: MailProgress? = state.withLock { state in
@@ -54,7 +54,7 @@ final class UnfinishedMails: Sendable {
     }
 
     /// Keeps the progress for the next attempt.
-    /// Returns: false if there is no room for it.
+    /// - Returns: False if the progress would exceed the capacity and was not stored.
     func keep(_ progress: MailProgress, of notification: Notification) -> Bool {
         let key = Key(notification)
         return state.withLock { state in
@@ -69,7 +69,7 @@ final class UnfinishedMails: Sendable {
         state.withLock { $0.set(nil, for: Key(notification)) }
     }
 
-    /// The clock may have been set back, too.
+    /// Checks both directions, because the clock may have been set back.
     private static func isRecent(_ moment: Timestamp, at now: Timestamp) -> Bool {
         now < moment + longestPause && moment < now + longestPause
     }

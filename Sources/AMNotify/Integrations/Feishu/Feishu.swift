@@ -6,13 +6,13 @@ import AMText
 /// Posts each notification as a card to a custom bot of Feishu or Lark.
 /// Source: Feishu, "Custom bot usage guide".
 struct Feishu: Integration {
-    /// The maximum size of the request. Unit: bytes.
+    /// The maximum size of the request, in bytes.
     private static let largest = 20_000
     private static let verdict = VerdictRule(
         service: "Feishu", keys: ("code", "msg"), proof: .codeZero, tooFast: ["11232"],
         tooFastIfSaying: ["9499": "too many request"],
         denied: ["19001", "19021", "19022", "19024"])
-    /// In the words of the refusal of a card that mentions an unknown id.
+    /// A substring of the error message for a card that mentions an unknown ID.
     private static let unknownUser = "ErrCode: 100290"
 
     private let chat: Chat
@@ -40,7 +40,8 @@ struct Feishu: Integration {
             try Self.verdict.check(answer)
             return Receipt()
         }
-        // The id of somebody who has left must not keep the alerts from the others.
+        // Resend without mentions, so that the ID of a former user does not block the alerts for everyone
+        // else.
         let unmentioned = String(text.dropLast(line.count)).trimmingWhiteSpace()
         try Self.verdict.check(try await message.send(body(unmentioned), to: url))
         let words = "Feishu does not know an id in mentions, so the message mentions nobody"

@@ -6,7 +6,7 @@ import AMText
 /// Posts each notification as text to a webhook of a space in Google Chat.
 /// Source: Google Chat API, spaces.messages.create.
 struct GoogleChat: Integration {
-    /// The maximum size of the request. Unit: bytes.
+    /// The maximum size of the request, in bytes.
     private static let largest = 32_000
     private static let verdict = VerdictRule(
         service: "Google Chat", keys: ("status", "message"), proof: .none)

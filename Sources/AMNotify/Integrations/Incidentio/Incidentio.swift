@@ -7,9 +7,9 @@ internal import AMText
 ///
 /// 429 and 5xx are retried.
 package struct Incidentio: Integration {
-    /// The largest body that incident.io accepts. Unit: bytes.
+    /// The maximum body size that incident.io accepts, in bytes.
     private static let largestBody = 512 << 10
-    /// Annotations are cut to this length if a single alert is too large. Unit: Unicode scalars.
+    /// The length, in Unicode scalars, to which annotations are truncated if a single alert is too large.
     private static let longestAnnotation = 10_000
 
     private let address: SecretAddress
@@ -105,7 +105,7 @@ package struct Incidentio: Integration {
         return short
     }
 
-    /// What the body of a response says about a failure; empty: nothing that can be read.
+    /// Returns the error details in a response body, or an empty string if they cannot be parsed.
     private static func details(_ body: [UInt8]) -> String {
         guard let json = try? JSONValue(parsing: body), json.object != nil else { return "" }
         var parts: [String] = []

@@ -17,7 +17,7 @@ package struct IncidentioSection: Sendable {
     package var alertSourceToken = Secret()
     /// A file that contains the token. It is read when the configuration is loaded.
     package var alertSourceTokenFile = ""
-    /// The most alerts in one message. 0: no limit.
+    /// The maximum number of alerts in one message. 0 means no limit.
     package var maxAlerts: UInt64 = 0
     /// The time limit of one attempt. 0: what remains of `group_interval`.
     package var timeout = GoDuration.zero

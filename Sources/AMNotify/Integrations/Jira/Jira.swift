@@ -40,7 +40,7 @@ package struct Jira: Integration {
         return Receipt(keep: issue.key.isEmpty ? nil : Self.kept(issue.key))
     }
 
-    /// Creates or updates an issue. Fields that Jira refuses are left out, such as one that is not on the
+    /// Creates or updates an issue. Fields that Jira rejects are left out, such as one that is not on the
     /// project's screen: an issue without a priority is better than none.
     private func save(
         _ fields: JiraFields, in issue: JiraIssue?, _ rendering: Rendering, _ context: IntegrationContext
@@ -83,8 +83,8 @@ package struct Jira: Integration {
         [LogEntry.ReceiverPair(key: issueKey, value: .text(key))]
     }
 
-    /// The issue of the group's last notification, if it is open; nil: there is none.
-    /// Throws: why Jira does not return it.
+    /// Returns the issue of the group's last notification, or nil if there is none or it is closed.
+    /// - Throws: The error of the request to Jira.
     private func remembered(
         _ notification: Notification, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> JiraIssue? {
@@ -125,7 +125,8 @@ package struct Jira: Integration {
         do throws(DeliveryFailure) {
             var found = try await send(
                 "POST", searchURL(isCloud), body.body(), rendering.notification, context)
-            // Jira Cloud under a domain of its own: the search of Jira Data Center no longer exists there.
+            // Jira Cloud on a custom domain responds with 410, because it no longer has the Data Center
+            // search API.
             if found.status == 410 && !isCloud {
                 found = try await send("POST", searchURL(true), body.body(), rendering.notification, context)
             }
@@ -217,7 +218,7 @@ package struct Jira: Integration {
     private func url(_ path: String) -> String { section.apiURL?.joined(path).text ?? "" }
 
     /// Sends one request, and returns the body of the response.
-    /// Throws: what went wrong, without naming the request.
+    /// - Throws: The transport or status error. The caller adds which request failed.
     private func call(
         _ method: String, _ url: String, _ body: [UInt8], _ notification: Notification,
         _ context: IntegrationContext
@@ -246,7 +247,7 @@ package struct Jira: Integration {
     }
 
     /// A list in a response; empty if there is none.
-    /// Throws: what is wrong with the response, with the error text of Go's encoding/json.
+    /// - Throws: What is wrong with the response, with the error message of Go's encoding/json.
     private static func list(
         _ key: String, of answer: [UInt8], _ type: String, _ element: String
     ) throws(DeliveryFailure) -> [JSONValue] {
@@ -288,10 +289,10 @@ extension JSONValue {
 /// An issue in a response.
 struct JiraIssue {
     let key: String
-    /// The category of the issue's status, such as `done`; nil: the response has no status.
+    /// The category of the issue's status, such as `done`, or nil if the response has no status.
     let statusCategory: String?
 
-    /// The key, or else the id, of the issue that was created; nil: the response has neither.
+    /// The key, or else the id, of the issue that was created, or nil if the response has neither.
     static func created(_ answer: [UInt8]) -> String? {
         let json = (try? JSONValue(parsing: answer)) ?? .null
         return [json["key"], json["id"]].compactMap { $0?.string }.first { !$0.isEmpty }
@@ -306,7 +307,7 @@ struct JiraIssue {
 }
 
 extension DeliveryFailure {
-    /// The same failure with a text in front.
+    /// Returns a copy with a prefix added to the error message.
     func prefixed(_ words: String) -> DeliveryFailure {
         var copy = self
         copy.text = words + text

@@ -4,7 +4,7 @@ internal import AMText
 struct JiraFields: Sendable {
     private var values: [String: JSONValue] = [:]
 
-    /// The value of a field; nil: it is not sent.
+    /// The value of a field, or nil if it is not sent.
     subscript(name: String) -> JSONValue? {
         get { values[name] }
         set { values[name] = newValue }
@@ -23,10 +23,12 @@ struct JiraFields: Sendable {
     /// Without these, Jira creates no issue.
     private static let needed: Set<String> = ["issuetype", "project", "summary"]
 
-    /// The fields that a response refuses and that can be left out; empty: there are none, or a required one
-    /// is refused too. If the response names no field, all optional ones count as refused, except the labels,
-    /// by which the next notification finds the issue; if it says that a text is too long, the description.
-    /// Sorted.
+    /// Returns the sorted names of the rejected fields that a retry can omit. The result is empty if there
+    /// are none, or if a new issue's required field was rejected too.
+    ///
+    /// If the response names no field but reports a length limit, the result is the description. Otherwise,
+    /// if it names no field, the result is all optional fields except the labels, by which the next
+    /// notification finds the issue.
     func dispensable(refusedBy answer: [UInt8], isUpdate: Bool) -> [String] {
         let errors = (try? JSONValue(parsing: answer))?["errors"]?.object ?? []
         let named = Set(errors.map { $0.0 })

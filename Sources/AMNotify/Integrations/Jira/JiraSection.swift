@@ -24,13 +24,13 @@ package struct JiraSection: Sendable {
     package var priority = ""
     /// The name of the issue type. Required.
     package var issueType = ""
-    /// The name of the transition that reopens an issue. Empty: issues are not reopened.
+    /// The name of the transition that reopens an issue. If empty, issues are not reopened.
     package var reopenTransition = ""
-    /// The name of the transition that resolves an issue. Empty: issues are not resolved.
+    /// The name of the transition that resolves an issue. If empty, issues are not resolved.
     package var resolveTransition = ""
     /// Issues with this resolution are never reopened.
     package var wontFixResolution = ""
-    /// How long after its resolution an issue may be reopened. 0: never.
+    /// How long after its resolution an issue may be reopened. 0 means never.
     package var reopenDuration = GoDuration.zero
     /// Further fields of the issue. All strings in them are templates.
     package var fields: [String: YAMLValue] = [:]

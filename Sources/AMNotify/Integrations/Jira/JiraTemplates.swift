@@ -28,14 +28,14 @@ struct JiraTemplates: Sendable {
             .map { ($0.key, TemplatedYAML($0.value, resources)) }
     }
 
-    /// The longest texts that Jira accepts. Unit: UTF-16 code units.
+    /// The maximum lengths that Jira accepts, in UTF-16 code units.
     private static let longestSummary = 255
     private static let longestDescription = 32_767
     private static let longestLabel = 255
 
     /// The fields with which an issue is created or updated. Configured fields replace those of the same
     /// name. A field whose template fails is left out.
-    /// Throws: the template of the project or of the issue type failed; not retried.
+    /// - Throws: A non-retryable error if the template of the project or issue type fails.
     /// Source: notify/jira/jira.go prepareIssueRequestBody.
     func fields(
         _ rendering: Rendering, group: String, isUpdate: Bool, isVersion3: Bool
@@ -56,13 +56,13 @@ struct JiraTemplates: Sendable {
         return all
     }
 
-    /// One line: Jira refuses summaries with several.
+    /// Renders the summary on one line, because Jira rejects line breaks in it.
     private func summaryText(_ rendering: Rendering) -> String {
         let text = rendering.plain.mainTitle(summary, "summary").onOneLine
         return rendering.cut(text, toUTF16: Self.longestSummary, warning: "Truncated summary")
     }
 
-    /// The labels without white space, which Jira refuses in them.
+    /// The labels without whitespace, which Jira rejects in them.
     private func labelTexts(_ rendering: Rendering, _ group: String) -> [String] {
         let own = labels.enumerated().map { place, label in
             rendering.optional(label, "labels[\(place)]")
@@ -88,8 +88,8 @@ struct JiraTemplates: Sendable {
 
 // The description.
 extension JiraTemplates {
-    /// The description as a string, or as the document that version 3 of the API requires. A template may
-    /// write that document itself; any other text is converted. Nil: there is none.
+    /// Returns the description as a string, or as the document that version 3 of the API requires, or nil if
+    /// it is empty. A template may write that document itself. Any other output is converted.
     private func describe(_ rendering: Rendering, isVersion3: Bool) -> JSONValue? {
         let rendering = isVersion3 ? rendering.plain : rendering
         let text = rendering.message(description, "description")
@@ -121,7 +121,7 @@ extension JiraTemplates {
         return String(decoding: json, as: UTF8.self).utf16.count <= longestDescription
     }
 
-    /// Replaces a description that Jira refuses: the beginning of the plain facts.
+    /// Returns the truncated `PlainMessage` that replaces a description that Jira rejects.
     func facts(
         _ rendering: Rendering, atMost limit: Int = 4_000, isVersion3: Bool
     ) -> JSONValue {

@@ -1,6 +1,6 @@
 internal import AMConfig
 
-/// A text of an issue, and whether later notifications update it.
+/// The summary or description of an issue, and whether later notifications update it.
 package struct JiraText: Sendable, Hashable {
     /// The text, a template.
     package var template = ""

@@ -14,7 +14,7 @@ package struct MSTeams: Integration {
     private let summary: MessageTemplate
     private let text: MessageTemplate
 
-    /// Unit: Unicode scalars.
+    /// The maximum length of the summary, in Unicode scalars.
     private static let longestSummary = 1_000
 
     init(_ section: MSTeamsSection, _ resources: IntegrationResources) throws(ConfigError) {

@@ -6,7 +6,8 @@ import AMText
 /// Posts each notification to a room of Matrix, without encryption.
 /// Source: Matrix client-server API, "Sending events to a room" and "User and room mentions".
 struct Matrix: Integration {
-    /// The maximum size of the request. The event may have 65,536 with what the server adds. Unit: bytes.
+    /// The maximum request size, in bytes. An event is limited to 65,536 bytes, including what the server
+    /// adds.
     private static let largest = 60_000
     private static let verdict = VerdictRule(
         service: "Matrix", keys: ("errcode", "error"), proof: .member("event_id"),
@@ -51,14 +52,14 @@ struct Matrix: Integration {
         return Receipt()
     }
 
-    /// A user's id has the name of their server.
+    /// Whether `id` is `all` or a user ID of the form `@user:server`.
     static func canMention(_ id: String) -> Bool {
         id == Mentions.everybody || id.hasPrefix("@") && id.contains(":")
     }
 
     private static func body(_ text: String, html: String = "", _ mentions: Mentions) -> [UInt8] {
         var body = JSONObject()
-        // Clients do not notify of `m.notice`.
+        // Clients do not alert the user for `m.notice` messages.
         body.text("msgtype", "m.text")
         body.text("body", text)
         if !html.isBlank {

@@ -14,15 +14,15 @@ package struct Mattermost: Integration {
     private let iconURL: MessageTemplate
     private let iconEmoji: MessageTemplate
     private let type: MessageTemplate
-    /// The text of the message itself; nil: it is part of the only attachment.
+    /// The text of the message itself, or nil if it is part of the only attachment.
     private let text: MessageTemplate?
     private let attachments: [MattermostCard]
     private let card: MessageTemplate?
     private let priority: (template: MessageTemplate, settings: MattermostPriority)?
 
-    /// The max length of a post's own text, in Unicode scalars.
+    /// The maximum length of a post's own text, in Unicode scalars.
     private static let maxText = 16_383
-    /// The max size of a request, in bytes: the default of Mattermost's `MaximumPayloadSizeBytes`.
+    /// The maximum size of a request, in bytes: the default of Mattermost's `MaximumPayloadSizeBytes`.
     private static let maxBodySize = 300_000
     /// The sizes, in bytes, to which each field of an oversized request is shortened until the request fits.
     private static let fieldSizes = [32_768, 8_192, 2_048, 512]

@@ -1,6 +1,6 @@
 internal import AMConfig
 
-/// An attachment of a Mattermost message. All texts are templates.
+/// An attachment of a Mattermost message. All strings are templates.
 package struct MattermostAttachment: Sendable, Hashable {
     /// The plain text for clients that cannot show attachments.
     package var fallback = ""
@@ -39,7 +39,7 @@ package struct MattermostAttachment: Sendable, Hashable {
             Field("pretext", \.pretext, .template), Field("text", \.text, .template),
         ] + commonFields)
 
-    /// The keys from the author on, which the section itself has too.
+    /// The settings from `author_name` on, which `MattermostSection` has too.
     static let commonFields: [Field<MattermostAttachment>] = [
         Field("author_name", \.authorName, .template),
         Field("author_link", \.authorLink, .template),

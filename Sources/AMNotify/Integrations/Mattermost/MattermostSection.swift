@@ -11,7 +11,7 @@ package struct MattermostSection: Sendable {
     /// A file that contains the URL. It is read at each attempt. Default: `mattermost_webhook_url_file` of
     /// `global`.
     package var webhookURLFile = ""
-    /// The channel. Default: that of the webhook.
+    /// The channel. Default: the webhook's channel.
     package var channel = ""
     /// The name under which the message appears.
     package var username = ""

@@ -6,7 +6,8 @@ import AMText
 /// Publishes each notification to a topic of ntfy.
 /// Source: ntfy, "Publish as JSON".
 struct Ntfy: Integration {
-    /// A longer message becomes an attachment, and a larger request is refused. Unit: bytes.
+    /// The size limits, in bytes. ntfy turns a longer message into an attachment, and rejects a larger
+    /// request.
     private static let longest = (message: 4_095, request: 8_000)
     private static let verdict = VerdictRule(service: "ntfy", keys: ("code", "error"), proof: .member("id"))
 
@@ -16,7 +17,7 @@ struct Ntfy: Integration {
     private let priority: MessageTemplate
     private let tags: MessageTemplate
     private let clickURL: MessageTemplate
-    /// How long the button acknowledges; nil: there is none.
+    /// How long an acknowledgement by the button lasts, or nil if there is no button.
     private let ackDuration: GoDuration?
     private let warned = WarnedOnce()
 
@@ -30,14 +31,14 @@ struct Ntfy: Integration {
         ackDuration = section.ackButton ? section.buttonDuration : nil
     }
 
-    /// Why ntfy refuses a topic; nil: it does not.
+    /// Returns why a topic is invalid, or nil if it is valid.
     static func fault(ofTopic topic: String) -> String? {
         let isValid = topic.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_".contains($0)) }
         return isValid && (1...64).contains(topic.count)
             ? nil : "the topic must have 1 to 64 letters, digits, - or _"
     }
 
-    /// A priority by its number or by ntfy's name for it; nil: there is no such priority.
+    /// A priority by its number or by ntfy's name for it, or nil if there is no such priority.
     static func priority(named text: String) -> Int? {
         let names = ["min": 1, "low": 2, "default": 3, "high": 4, "max": 5, "urgent": 5]
         return (Int(text) ?? names[text.lowercased()]).flatMap { (1...5).contains($0) ? $0 : nil }
@@ -78,7 +79,7 @@ struct Ntfy: Integration {
         return rendering.notification.asksForAttention ? 4 : 2
     }
 
-    /// The request with tags and link, unless they would take more than half of it.
+    /// Adds the tags and click URL, unless the request would then use more than half of its size limit.
     private func decorated(_ needed: JSONObject, _ rendering: Rendering) -> JSONObject {
         var envelope = needed
         let tags = rendering.optional(tags, "tags").commaSeparated
@@ -90,7 +91,8 @@ struct Ntfy: Integration {
         return needed
     }
 
-    /// The action with which the app posts the form of the link's page.
+    /// Returns the action that makes the ntfy app submit the form of the acknowledgement link, or nil for no
+    /// button.
     private func button(_ rendering: Rendering) -> JSONObject? {
         let notification = rendering.notification
         guard let ackDuration, notification.reason != .handover,

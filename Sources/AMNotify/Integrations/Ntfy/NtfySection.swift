@@ -19,7 +19,7 @@ struct NtfySection: ChatSection {
     var clickURL = ""
     /// Whether the notification has a [button that acknowledges](on-call-rules.md#buttons) its alerts.
     var ackButton = false
-    /// How long the button acknowledges; at most `24h`.
+    /// How long an acknowledgement by the button lasts, at most `24h`.
     var buttonDuration = GoDuration.zero
 
     static let kind = "ntfy"

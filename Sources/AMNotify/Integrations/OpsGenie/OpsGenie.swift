@@ -30,7 +30,8 @@ package struct OpsGenie: Integration {
     let responders: [Responder]
     let updatesAlerts: Bool
 
-    /// The longest texts that OpsGenie accepts. Unit: UTF-16 code units, the stricter reading of "characters".
+    /// The maximum lengths that OpsGenie accepts, in UTF-16 code units (the stricter meaning of
+    /// "characters").
     /// Source: OpsGenie, "Alert API", "Alerts and Alert Fields".
     private enum Longest {
         static let message = 130
@@ -85,7 +86,8 @@ package struct OpsGenie: Integration {
             let authorization = HTTPFields.Field("Authorization", "GenieKey \(key)")
             switch await sender.send(step.method, step.url, step.body, [authorization]) {
             case .success(let answer) where position > 0 && answer.status / 100 == 4 && answer.status != 429:
-                // The alert exists. As a failure it would be created again and again, and never be closed.
+                // The alert was created. Reporting a failure would create it again and again, and never close
+                // it.
                 let words =
                     "the alert was created, but update_alerts was refused with status \(answer.status)"
                 rendering.warn(words, [LogField("receiver", notification.receiver)])
@@ -146,7 +148,7 @@ package struct OpsGenie: Integration {
         if !actions.isEmpty { body.texts("actions", actions) }
         var steps = [Step(method: "POST", url: url("v2/alerts", byAlias: false), body: body.body())]
         guard updatesAlerts else { return steps }
-        // OpsGenie refuses to replace a text by an empty one.
+        // OpsGenie rejects an update to an empty string.
         for (name, value) in [("message", message), ("description", description)] where !value.isBlank {
             var update = JSONObject()
             update.textIfAny(name, value)
@@ -177,7 +179,7 @@ package struct OpsGenie: Integration {
         return kept
     }
 
-    /// `P1` to `P5`, or empty. OpsGenie refuses alerts with another priority, and gives P3 to those without
+    /// `P1` to `P5`, or empty. OpsGenie rejects alerts with another priority, and gives P3 to those without
     /// one.
     private func priorityText(_ rendering: Rendering) -> String {
         let text = rendering.optional(priority, "priority").trimmingWhiteSpace()
@@ -189,7 +191,7 @@ package struct OpsGenie: Integration {
 
     /// The responders that are not empty. With type `teams`, each name between commas is a responder. One
     /// whose template fails is left out if others remain.
-    /// Throws: the first failure, if none remains.
+    /// - Throws: The first failure, if none remains.
     private func responders(_ rendering: Rendering) throws(DeliveryFailure) -> [JSONObject] {
         var objects: [JSONObject] = []
         var failures: [TemplateFailure] = []
@@ -231,7 +233,7 @@ package struct OpsGenie: Integration {
         split(text).prefix(count).map { Truncate.utf16($0, Longest.tag).text }
     }
 
-    /// The parts between commas that are not empty. White space is trimmed from the whole text, not from the
+    /// The parts between commas that are not empty. Whitespace is trimmed from the whole text, not from the
     /// parts.
     private static func split(_ text: String) -> [String] {
         text.trimmingWhiteSpace().split(separator: ",").map(String.init)

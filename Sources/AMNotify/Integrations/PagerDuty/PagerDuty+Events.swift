@@ -4,12 +4,12 @@ internal import AMText
 
 // The events as JSON.
 extension PagerDuty {
-    /// The longest summary. Unit: Unicode scalars.
+    /// The maximum length of the summary, in Unicode scalars.
     private static let longestSummary = 1024
-    /// The largest event that PagerDuty accepts. Unit: bytes.
+    /// The maximum event size that PagerDuty accepts, in bytes.
     private static let largestEvent = 512_000
 
-    /// The longest other texts, so that an event without its details is small enough. Unit: Unicode scalars.
+    /// The maximum length of other fields, in Unicode scalars, so that an event without details always fits.
     private static let longestField = 4_096
 
     private static func short(_ template: MessageTemplate, _ field: String, _ rendering: Rendering) -> String
@@ -61,7 +61,7 @@ extension PagerDuty {
         return fitting(rendering, details) { details in
             var payload = JSONObject()
             payload.text("summary", text)
-            // PagerDuty refuses an event without a source.
+            // PagerDuty rejects an event without a source.
             payload.text("source", source.isBlank ? "Alertmanager" : source)
             payload.text("severity", severity)
             payload.textIfAny("class", classText)
@@ -112,7 +112,7 @@ extension PagerDuty {
             fields: [LogField("key", rendering.notification.groupKey)])
     }
 
-    /// A severity that PagerDuty supports. It refuses events with others.
+    /// A severity that PagerDuty supports. It rejects events with others.
     private static func severity(_ text: String) -> String {
         let name = text.trimmingWhiteSpace().lowercased()
         return ["critical", "error", "warning", "info"].contains(name) ? name : "error"

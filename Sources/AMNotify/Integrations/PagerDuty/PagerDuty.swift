@@ -107,7 +107,7 @@ package struct PagerDuty: Integration {
             })
     }
 
-    /// Version 1 says "too fast" with 403.
+    /// Checks the response status. Version 1 reports a rate limit with 403.
     private func check(_ answer: IncomingResponse) throws(DeliveryFailure) {
         do throws(DeliveryFailure) {
             try StatusRule.check(
@@ -119,7 +119,7 @@ package struct PagerDuty: Integration {
         }
     }
 
-    /// Why PagerDuty refuses an event. Only responses with status 400 say so.
+    /// Why PagerDuty rejects an event. Only responses with status 400 say so.
     private static func details(_ answer: IncomingResponse) -> String {
         guard answer.status == 400 else { return "" }
         // A body that is not JSON has no details.

@@ -16,10 +16,10 @@ package struct Pushover: Integration {
     private let isMonospace: Bool
     private let hasDefaultPriority: Bool
     private let base: String
-    /// nil: the entry has no `ack_button`.
+    /// Nil if the entry has no `ack_button`.
     let receipts: PushoverReceipts?
 
-    /// The longest texts that Pushover accepts. Unit: Unicode scalars.
+    /// The maximum lengths that Pushover accepts, in Unicode scalars.
     private static let longestTitle = 250
     private static let longestMessage = 1024
     private static let longestURL = 512
@@ -64,7 +64,8 @@ package struct Pushover: Integration {
         }
     }
 
-    /// The receipt of a message for its log entry. Without one, the message has arrived all the same.
+    /// Returns the values that store Pushover's receipt in the notification log, or nil if the response has
+    /// no receipt. The message counts as delivered either way.
     private static func values(
         keeping answer: IncomingResponse, of notification: Notification, _ context: IntegrationContext
     ) -> [LogEntry.ReceiverPair]? {
@@ -102,7 +103,7 @@ package struct Pushover: Integration {
             rendering.message(message, "message"), of: message, toRunes: Self.longestMessage,
             warning: "Truncated message", fields: Self.places(rendering)
         ).trimmingWhiteSpace()
-        // Pushover refuses empty messages.
+        // Pushover rejects empty messages.
         all.append(("message", text.isBlank ? "(no details)" : text))
         all.append(("url", cut(rendering, rendering.optional(url, "url"), Self.longestURL, "URL")))
         let urlTitle = rendering.optional(urlTitle, "url_title")
@@ -116,8 +117,8 @@ package struct Pushover: Integration {
         return all
     }
 
-    /// A priority that Pushover supports, since it refuses messages with others. The default replaces those:
-    /// while alerts fire, that sounds until somebody acknowledges the message.
+    /// Renders the priority. Pushover rejects invalid priorities, so the default replaces them. For firing
+    /// alerts the default is 2, which sounds until somebody acknowledges the message.
     private func priorityText(_ rendering: Rendering) -> String {
         let standard = rendering.notification.asksForAttention ? "2" : "0"
         if hasDefaultPriority { return standard }

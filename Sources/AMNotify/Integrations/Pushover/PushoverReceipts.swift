@@ -7,16 +7,16 @@ package import AMText
 /// Source: Pushover, "Receipts and Callbacks API".
 package struct PushoverReceipts: Sendable {
     package enum Answer: Sendable, Equatable {
-        /// It was cancelled as asked, or nobody has pressed yet.
+        /// The receipt was cancelled as requested, or nobody has pressed the button yet.
         case unpressed
         case pressed
         /// It has expired, or Pushover does not know it.
         case over
-        /// The text has no secrets.
+        /// The error message contains no secrets.
         case failed(String, retryAfter: GoDuration)
     }
 
-    /// The maximum time of one request, for which all other receipts wait. Unit: milliseconds.
+    /// The timeout of one request, in milliseconds. All other receipts wait while it is in flight.
     private static let timeout = 5_000
 
     let base: String
@@ -58,10 +58,10 @@ package struct PushoverReceipts: Sendable {
         return outgoing
     }
 
-    /// nil: it is a refusal, or not from Pushover.
+    /// Parses a response. Returns nil if it is an error or does not come from Pushover.
     private static func answer(in response: IncomingResponse) -> Answer? {
         let json = response.verdictJSON
-        // Pushover names the parameter that it refuses. A bare 404 may be a proxy's.
+        // Pushover names the parameter that it rejects. A bare 404 may be a proxy's.
         if response.status / 100 == 4, json["status"]?.code == "0", json["token"] == nil,
             response.status == 404 || json["receipt"] != nil
         {

@@ -25,7 +25,7 @@ package struct PushoverSection: Sendable {
     package var urlTitle = ""
     /// The name of one device. Default: all devices.
     package var device = ""
-    /// The name of the sound. Default: that of the user.
+    /// The name of the sound. Default: the user's default sound.
     package var sound = ""
     /// The priority, -2 to 2. With the default, the notice of an acknowledgement or a handover has 0.
     package var priority = ""
@@ -33,7 +33,7 @@ package struct PushoverSection: Sendable {
     package var retry = GoDuration.zero
     /// How long a message of priority 2 repeats. At most `3h`.
     package var expire = GoDuration.zero
-    /// When the message is deleted from devices. 0: never.
+    /// When the message is deleted from devices. 0 means never.
     package var ttl = GoDuration.zero
     /// Whether the message is HTML.
     package var isHTML = false

@@ -2,13 +2,13 @@ internal import AMBytes
 internal import AMConfig
 internal import AMText
 
-// The keys that sign requests: those of the entry, or those that Amazon's SDK would find.
+// Finds the credentials that sign requests: the configured ones, or the ones that Amazon's SDK would find.
 extension AWSAccess {
-    /// The time limit of requests to services on the machine itself. Unit: milliseconds.
+    /// The timeout of requests to the container and instance metadata services, in milliseconds.
     private static let nearbyTimeout = 2000
 
-    /// The keys of the configured role, or else those of the caller.
-    /// Throws: there are none, or the role is refused.
+    /// Returns the credentials of the configured role, or else the base credentials.
+    /// - Throws: An error if there are no credentials or the role cannot be assumed.
     func keys() async throws(DeliveryFailure) -> AWSKeys {
         let own = try await ownKeys()
         guard !signing.roleARN.isEmpty else { return own }
@@ -156,7 +156,8 @@ extension AWSAccess {
         return try await nearby("GET", roles + role, [tokenField]).flatMap(Self.keys(json:))
     }
 
-    /// The body of a response with status 200 from a service on this machine; nil: there is no such response.
+    /// Sends a request to a metadata service. Returns the response body if the status is 200, and otherwise
+    /// nil.
     private func nearby(
         _ method: String, _ url: String, _ fields: [HTTPFields.Field]
     ) async throws(DeliveryFailure) -> [UInt8]? {

@@ -12,9 +12,9 @@ struct AWSAccess: Sendable {
     /// The profile that is configured or set in the environment.
     let profile: AWSProfile
 
-    /// The limit on the requests within one attempt, as in Amazon's SDK.
+    /// The maximum number of requests within one attempt, as in Amazon's SDK.
     private static let tries = 3
-    /// The longest pause between two requests. Unit: milliseconds.
+    /// The maximum delay between two requests, in milliseconds.
     private static let longestPause = 20_000
     /// The error codes with which AWS asks for a retry.
     private static let busy: Set = [
@@ -24,7 +24,7 @@ struct AWSAccess: Sendable {
         "PriorRequestNotComplete", "RequestTimeout", "RequestTimeoutException",
     ]
 
-    /// Throws: no region is configured, or a file of the profile hangs; may be retried.
+    /// - Throws: A retryable error if no region is configured or reading a profile file times out.
     init(
         _ signing: SNSSection.Signing, _ client: HTTPClientOptions, _ notification: Notification,
         _ context: IntegrationContext
@@ -66,8 +66,8 @@ struct AWSAccess: Sendable {
     ]
 
     /// Sends an action, repeatedly if necessary, and waits for the response.
-    /// - Parameter keys: They sign the request; nil: it is not signed.
-    /// Throws: as `StatusRule` does if there is a response; else a failure that may be retried.
+    /// - Parameter keys: The credentials that sign the request, or nil to send it unsigned.
+    /// - Throws: The error of `StatusRule` if there is a response, and otherwise the transport error.
     func call(
         _ url: GoURL, service: String, _ form: AWSForm, with keys: AWSKeys?
     ) async throws(DeliveryFailure) -> [UInt8] {
@@ -130,7 +130,8 @@ struct AWSAccess: Sendable {
         }
     }
 
-    /// Waits for a random time, whose limit grows with each request. False: the notification would end first.
+    /// Sleeps with exponential backoff and jitter. Returns false at once if the delay would pass the
+    /// deadline.
     private func pause(after number: Int) async -> Bool {
         let longest = min(1000 << number, Self.longestPause)
         let milliseconds = Int(context.machine.randomSource() % UInt64(longest))

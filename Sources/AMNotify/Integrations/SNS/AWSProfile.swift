@@ -9,7 +9,7 @@ struct AWSProfile: Sendable {
         let externalID: String
         /// The keys of the profile that may assume it.
         let source: AWSKeys?
-        /// The file with a token that may assume it; empty: none.
+        /// The path of a web identity token for assuming the role. May be empty.
         let tokenFile: String
     }
 
@@ -17,12 +17,13 @@ struct AWSProfile: Sendable {
     private let values: [String: String]
     private let source: [String: String]
 
-    /// The limit on the lines of one file.
+    /// The maximum number of lines of one file.
     private static let mostLines = 10_000
 
     /// Files that cannot be read count as empty.
-    /// - Parameter name: The profile's name; empty: the one in the environment, or `default`.
-    /// Throws: a file hangs; may be retried. Going on would sign with the keys of somebody else.
+    /// - Parameter name: The profile's name. If empty, `AWS_PROFILE` or else `default` is used.
+    /// - Throws: A retryable error if reading a file times out. Continuing could sign with the wrong
+    ///   credentials.
     init(named name: String, _ context: IntegrationContext) async throws(DeliveryFailure) {
         var contents: [String: [UInt8]] = [:]
         for (path, _) in Self.files(context.machine.variable) {
@@ -75,7 +76,7 @@ struct AWSProfile: Sendable {
         }
     }
 
-    /// The value of a key; empty: none.
+    /// The value of a key, or an empty string if it is not set.
     subscript(_ key: String) -> String { values[key] ?? "" }
 
     /// The keys of the profile itself.

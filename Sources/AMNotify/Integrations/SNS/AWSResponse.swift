@@ -1,8 +1,8 @@
 internal import AMText
 
-/// Finds single texts in the XML of a response.
+/// Extracts the text of single elements from an XML response.
 enum AWSResponse {
-    /// The text of the first element with this name, which must contain only text; nil: there is none.
+    /// The text of the first element with this name, which must contain only text, or nil if there is none.
     static func text(of name: String, in body: [UInt8]) -> String? {
         let text = String(decoding: body, as: UTF8.self)
         guard let start = text.firstRange(of: "<\(name)>"),

@@ -5,7 +5,7 @@ internal import AMText
 struct AWSKeys: Sendable, Equatable {
     var accessKey: String
     var secretKey: String
-    /// Only for keys that expire; empty: none.
+    /// The session token of temporary credentials. Otherwise empty.
     var sessionToken = ""
 }
 
@@ -50,7 +50,7 @@ struct AWSSignature: Sendable {
             + "Signature=\(Hex.encode(key))"
     }
 
-    /// Replaces runs of blanks by one.
+    /// Replaces runs of spaces by one.
     private static func squeezed(_ value: String) -> String {
         value.split(separator: " ").joined(separator: " ")
     }

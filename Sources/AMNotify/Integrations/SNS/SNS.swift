@@ -16,7 +16,7 @@ package struct SNS: Integration {
     /// Sorted by name.
     let attributes: [(name: MessageTemplate, value: MessageTemplate)]
 
-    /// The longest messages: to a phone, and to everything else. Unit: bytes.
+    /// The maximum message sizes for an SMS and for all other targets, in bytes.
     private static let longestText = 1600
     private static let longestMessage = 256 * 1024
     /// The attribute of a message that was cut.
@@ -140,7 +140,7 @@ package struct SNS: Integration {
         return (form, isFIFO)
     }
 
-    /// The attributes that are not empty, since Amazon refuses messages with empty ones. At least half of the
+    /// The attributes that are not empty, since Amazon rejects messages with empty ones. At least half of the
     /// largest size remains for the text of the message.
     private func attributes(_ rendering: Rendering) -> [(name: String, value: String)] {
         var attributes: [(name: String, value: String)] = []
@@ -164,7 +164,7 @@ package struct SNS: Integration {
         return String(text.map { isName($0) ? $0 : "_" }).split(separator: ".").joined(separator: ".")
     }
 
-    /// How much attributes count towards the size of a message: names, types and values. Unit: bytes.
+    /// How much attributes count towards the size of a message: names, types and values, in bytes.
     private static func size(_ attributes: [(name: String, value: String)]) -> Int {
         attributes.reduce(0) { $0 + $1.name.utf8.count + "String".utf8.count + $1.value.utf8.count }
     }
@@ -185,7 +185,7 @@ package struct SNS: Integration {
         return Hex.encode(Digest.sha256(([notification.groupKey] + parts).joined(separator: "\n")))
     }
 
-    /// The longest beginning that ends between two characters.
+    /// Returns the longest prefix of at most `count` bytes that ends on a UTF-8 character boundary.
     private static func wholeCharacters(_ text: [UInt8], atMost count: Int) -> [UInt8] {
         var end = count
         while end > 0 && text[end] & 0xC0 == 0x80 { end -= 1 }

@@ -27,7 +27,7 @@ package struct SNSSection: Sendable {
 
     /// `sigv4`
     package struct Signing: Sendable, Hashable {
-        /// The AWS region. Default: that of the environment or the profile.
+        /// The AWS region. Default: the region of the environment or the profile.
         package var region = ""
         /// The access key. Default: found like the AWS tools find it (environment, profile, instance role).
         package var accessKey = ""
@@ -105,7 +105,8 @@ extension SNSSection: IntegrationSection {
             Field("use_aws_http_client", \.usesAWSClient, .bool),
         ]
     ) { (sns, _) throws(ConfigError) in
-        // Alertmanager requires an even number of empty ones, and so accepts all three together.
+        // Alertmanager only checks that an even number of the three is empty, so it accepts all three being
+        // set.
         let empty = [sns.targetARN, sns.topicARN, sns.phoneNumber].filter(\.isEmpty).count
         if !empty.isMultiple(of: 2) {
             throw ConfigError("must provide either a Target ARN, Topic ARN, or Phone Number for SNS config")

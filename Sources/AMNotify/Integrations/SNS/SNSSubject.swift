@@ -3,11 +3,11 @@ internal import AMText
 /// The subject of a message within Amazon's limits: fewer than 100 printable characters on one line.
 /// Source: Amazon SNS, "Publish".
 struct SNSSubject {
-    /// The forms of the subject, the best first. Amazon used to accept only ASCII, and compatible services
-    /// may still do so. The last form is no subject.
+    /// The subjects to try, best first. Amazon used to accept only ASCII, and compatible services may still
+    /// do so. The last element is nil, which omits the subject.
     let forms: [String?]
 
-    /// Unit: UTF-16 code units, which Amazon counts.
+    /// The maximum length in UTF-16 code units, which Amazon counts.
     private static let longest = 99
 
     init(_ text: String) {
@@ -24,7 +24,7 @@ struct SNSSubject {
             && text.unicodeScalars.allSatisfy { printable($0) == String($0) }
     }
 
-    /// Joins the pieces on one line, and cuts it if it is too long. A run of blanks, or of characters without
+    /// Joins the pieces on one line, and cuts it if it is too long. A run of spaces, or of characters without
     /// an ASCII equivalent, becomes one.
     private static func fitting(_ pieces: [String]) -> String {
         var out = ""
@@ -40,7 +40,7 @@ struct SNSSubject {
         return out + "..."
     }
 
-    /// The character or its replacement: nothing for an invisible one, a blank for a separator.
+    /// The character or its replacement: nothing for an invisible one, a space for a separator.
     private static func printable(_ scalar: Unicode.Scalar) -> String {
         switch scalar.properties.generalCategory {
         case .format, .surrogate, .unassigned, .privateUse: ""

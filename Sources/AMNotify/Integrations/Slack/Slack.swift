@@ -4,7 +4,7 @@ package import AMModel
 internal import AMText
 
 /// Posts each notification as an attachment to a Slack channel. Later ones of a group may update its first
-/// message, reply to it, or both. If Slack refuses that, a new first message is posted.
+/// message, reply to it, or both. If Slack rejects that, a new first message is posted.
 ///
 /// If the status is 2xx, the body says whether the message was accepted. The URL of an incoming webhook is a
 /// secret.

@@ -27,7 +27,7 @@ package struct SlackButton: Sendable {
         return attachment
     }
 
-    /// Asks for the address of a new socket.
+    /// The request for the URL of a new WebSocket.
     package var addressRequest: OutgoingRequest {
         let url = SlackMethod.url(of: "apps.connections.open", beside: connection.url)
         var request = connection.post(JSONObject(), to: url, within: 20)
@@ -35,7 +35,7 @@ package struct SlackButton: Sendable {
         return request
     }
 
-    /// The address in the answer to `addressRequest`. It is secret.
+    /// Returns the WebSocket URL in the response to `addressRequest`. The URL is a secret.
     package func address(in answer: Result<IncomingResponse, TransportFailure>, at now: Timestamp)
         -> Result<String, AckChannelFailure>
     {
@@ -48,8 +48,9 @@ package struct SlackButton: Sendable {
         }
     }
 
-    /// Tells the channel of an acknowledgement, and whoever has pressed of anything else.
-    /// Returns: nil if the press names no address that may be used.
+    /// Builds the reply to a button press. The whole channel sees a successful acknowledgement. Any other
+    /// result is shown only to the user who pressed.
+    /// - Returns: The request, or nil if the press has no acceptable response URL.
     package func answer(to press: SlackPress, _ result: PressResult) -> OutgoingRequest? {
         guard accepts(press.responseURL, scheme: "http") else { return nil }
         var body = JSONObject()
@@ -63,7 +64,7 @@ package struct SlackButton: Sendable {
         return request
     }
 
-    /// Why the `answer` to a press has not arrived; nil: it has.
+    /// Returns why the reply to a button press was not delivered, or nil if it was.
     package static func failure(ofAnswer outcome: Result<IncomingResponse, TransportFailure>) -> String? {
         switch outcome {
         case .failure(let failure): return failure.redactedText
@@ -76,7 +77,7 @@ package struct SlackButton: Sendable {
         }
     }
 
-    /// An address from Slack must be encrypted, unless `app_url` is not.
+    /// A URL from Slack must use TLS, unless `app_url` itself is plain HTTP.
     private func accepts(_ url: String, scheme: String) -> Bool {
         url.hasPrefix(scheme + "s://") || url.hasPrefix(scheme + "://") && connection.url.hasPrefix("http://")
     }
@@ -88,7 +89,7 @@ package struct SlackPress: Sendable, Equatable {
     /// It is secret.
     package var responseURL: String
 
-    /// nil: the payload of the envelope is about something else.
+    /// Returns nil if the payload is not a press of the acknowledge button.
     init?(_ payload: JSONValue?) {
         guard let payload, payload["type"]?.string == "block_actions",
             let action = payload["actions"]?.array?.first(where: {

@@ -3,11 +3,11 @@ internal import AMModel
 /// The message with which an incident began in Slack, as the notification log keeps it.
 struct SlackFirstMessage {
     let id: SlackResponse.Message
-    /// The rendered `channel` for which it was posted; nil: it is not known.
+    /// The rendered `channel` for which it was posted, or nil if it is not known.
     private let destination: String?
     /// Earlier first messages of the incident that still show it as firing. The oldest comes first.
     var outdated: [SlackResponse.Message] = []
-    /// The words of a first message whose copy has not reached its thread. The next reply quotes them.
+    /// The text of a first message that could not be copied to its thread. The next reply quotes it.
     var unsavedWords: String?
 
     /// Alertmanager uses the first two keys for `update_message`.
@@ -21,7 +21,7 @@ struct SlackFirstMessage {
         (self.id, self.destination) = (id, destination)
     }
 
-    /// nil: the group has none.
+    /// Returns nil if the group has no stored first message.
     init?(_ notification: Notification) {
         guard let timestamp = notification.keptText(Self.timestampKey), !timestamp.isEmpty else { return nil }
         id = SlackResponse.Message(
@@ -45,6 +45,7 @@ struct SlackFirstMessage {
         .compactMap { key, text in text.map { LogEntry.ReceiverPair(key: key, value: .text($0)) } }
     }
 
-    /// After a reload or by its template, `channel` may name one whose readers would not see the thread.
+    /// Whether this message was posted for `channel`. A reload or a template may select another channel,
+    /// whose readers would not see the thread.
     func isMeant(for channel: String) -> Bool { (destination ?? channel) == channel }
 }

@@ -26,7 +26,7 @@ struct SlackLayout: Sendable {
         let text, title, okText, dismissText: MessageTemplate
     }
 
-    /// The longest title. Unit: Unicode scalars.
+    /// The maximum length of the title, in Unicode scalars.
     private static let longestTitle = 1024
 
     init(_ section: SlackSection, _ resources: IntegrationResources) {
@@ -71,8 +71,8 @@ struct SlackLayout: Sendable {
             })
     }
 
-    /// The message is sent even if a template fails, including that of the channel: webhooks have a channel
-    /// of their own.
+    /// Renders the message. It is sent even if a template fails, including `channel`, because a webhook has a
+    /// default channel.
     func message(_ rendering: Rendering) -> SlackMessage {
         let attachment = attachment(rendering)
         let button = rendering.notification.buttonToken.map { [SlackButton.attachment(token: $0)] }

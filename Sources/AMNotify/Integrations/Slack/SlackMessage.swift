@@ -8,7 +8,7 @@ struct SlackMessage {
         case replying(SlackResponse.Message, showsInChannel: Bool = false)
     }
 
-    /// As the configuration names it; empty: that of the webhook.
+    /// The configured channel. If empty, the webhook's default channel is used.
     let channel: String
     let username, iconEmoji, iconURL: String
     let linksNames: Bool
@@ -16,7 +16,7 @@ struct SlackMessage {
     /// The attachment from the configuration comes first.
     var attachments: [JSONObject]
 
-    /// Its texts without their layout, one a line.
+    /// The message's text fields without layout, one per line.
     var words: String {
         let attachment = attachments.first.flatMap { try? JSONValue(parsing: $0.body()) }
         let fields = (attachment?["fields"]?.array ?? []).flatMap { [$0["title"], $0["value"]] }
@@ -24,7 +24,7 @@ struct SlackMessage {
         return ([text] + parts.compactMap { $0?.string }).filter { !$0.isEmpty }.joined(separator: "\n")
     }
 
-    /// The message with the words of an earlier one below it, if there are any.
+    /// Returns this message with the text of an earlier message attached, or unchanged if `words` is nil.
     func quoting(_ words: String?) -> SlackMessage {
         guard let words else { return self }
         var message = self

@@ -14,8 +14,9 @@ enum SlackResponse {
         var isReply = false
     }
 
-    /// The message that was posted; nil: Slack does not say where it is.
-    /// Throws: the message was not accepted; retried if the body cannot be read.
+    /// Returns the message that was posted, or nil if the response does not identify it.
+    /// - Throws: An error if the message was not accepted. Unreadable bodies and temporary errors are
+    ///   retryable.
     static func message(_ answer: IncomingResponse) throws(DeliveryFailure) -> Message? {
         if let failure = answer.bodyFailure {
             throw DeliveryFailure("could not read response body: \(failure.cause)", mayRetry: true)
@@ -43,8 +44,8 @@ enum SlackResponse {
             isReply: body["message"]?["thread_ts"]?.string?.isEmpty == false)
     }
 
-    /// Whether a request will never be taken: the message is deleted or too old, its thread locked, or the
-    /// channel gone.
+    /// Whether a failure is permanent, for example because the message is deleted or too old, its thread is
+    /// locked, or the channel is gone.
     static func isFinal(_ failure: DeliveryFailure) -> Bool {
         !failure.mayRetry && failure.reason == .clientError
     }

@@ -20,7 +20,7 @@ package struct SlackSection: Sendable {
     package var appTokenFile = ""
     /// The URL to which messages with a bot token are posted. Default: `slack_app_url` of `global`.
     package var appURL: WebURL?
-    /// The channel or user. Default: that of the webhook.
+    /// The channel or user. Default: the webhook's channel.
     package var channel = ""
     /// The name under which the message appears.
     package var username = ""
@@ -185,7 +185,7 @@ extension SlackSection: IntegrationSection {
             "api_url/api_url_file & app_token/app_token_file")
     }
 
-    /// Updates and replies name a message, and only Slack's Web API says which one it has posted.
+    /// Updates and replies need a message ID, which only Slack's Web API returns.
     private func checkReturnsMessages() throws(ConfigError) {
         if hasToken || apiURL.map({ SlackMethod.isPostMessage($0.text) }) == true { return }
         if postsToThread {

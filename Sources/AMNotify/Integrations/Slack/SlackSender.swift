@@ -2,11 +2,11 @@ internal import AMText
 
 /// Sends the messages of one attempt to Slack.
 struct SlackSender {
-    /// That of a webhook, or of `chat.postMessage`.
+    /// The URL of an incoming webhook or of `chat.postMessage`.
     let url: String
     let client: AttemptHTTPClient
 
-    /// Returns: the message that Slack has made of it; nil: Slack does not say.
+    /// Sends a message and returns its ID, or nil if Slack does not report one.
     func send(
         _ message: SlackMessage, _ place: SlackMessage.Place
     ) async throws(DeliveryFailure) -> SlackResponse.Message? {
@@ -24,7 +24,7 @@ struct SlackSender {
     }
 }
 
-/// The addresses of the methods of Slack's Web API, which differ in the last segment of the path.
+/// The URLs of the methods of Slack's Web API, which differ in the last path segment.
 enum SlackMethod {
     static func isPostMessage(_ url: String) -> Bool { withoutQuery(url).hasSuffix("/chat.postMessage") }
 

@@ -1,9 +1,9 @@
 package import AMText
 
-/// Keeps one socket to a Slack app open, and takes the presses from it. It does no I/O.
+/// A state machine that keeps one WebSocket to a Slack app open and receives button presses. It does no I/O.
 ///
-/// Sockets are numbered. There are at most two: the current one, and one that Slack has asked to replace, which
-/// stays until its successor is greeted.
+/// Sockets are numbered. There are at most two: the current one, and one that Slack has asked to replace,
+/// which stays open until its successor receives Slack's `hello`.
 package struct SlackSocketMode: Sendable {
     package enum Event: Sendable, Equatable {
         /// Comes about once a second.
@@ -11,14 +11,14 @@ package struct SlackSocketMode: Sendable {
         case message(socket: Int, [UInt8])
         /// A ping or a pong.
         case signOfLife(socket: Int)
-        /// It has ended, or could not be opened.
+        /// The socket has closed, or could not be opened.
         case closed(socket: Int, AckChannelFailure)
         /// An `Action.acknowledge` is done.
         case acknowledged
     }
 
     package enum Action: Sendable, Equatable {
-        /// Ask for an address, and connect to it.
+        /// Request a WebSocket URL and connect to it.
         case open(socket: Int)
         case send(socket: Int, [UInt8])
         case ping(socket: Int)
@@ -30,7 +30,7 @@ package struct SlackSocketMode: Sendable {
 
     private struct Socket {
         let number: Int
-        /// When it last gave a sign of life. Before the greeting, when the attempt began.
+        /// When the socket last received anything. Before `hello`, when the connection attempt began.
         var heardAt: SteadyTime
         var greetedAt: SteadyTime?
         var pingedAt: SteadyTime
@@ -39,12 +39,12 @@ package struct SlackSocketMode: Sendable {
 
     package static let pingInterval = GoDuration.seconds(10)
     package static let longestSilence = GoDuration.seconds(30)
-    /// A socket counts as a success when it has lasted so long. So the pauses also grow while Slack greets
-    /// each socket and closes it at once.
+    /// How long a socket must stay open after `hello` to count as working. This keeps the backoff growing if
+    /// Slack closes each socket right after `hello`.
     package static let trial = GoDuration.seconds(2)
-    /// The limit on the presses that wait for the engine.
+    /// The maximum number of presses that wait for the engine.
     package static let mostPresses = 100
-    /// The maximum size of the id of an envelope. Unit: bytes.
+    /// The maximum size of the id of an envelope, in bytes.
     private static let longestID = 256
     /// The reasons of `disconnect` with which Slack renews a socket that works.
     private static let routine = ["warning", "refresh_requested"]
@@ -52,7 +52,7 @@ package struct SlackSocketMode: Sendable {
     private var current: Socket?
     private var retiring: Socket?
     private var lastNumber = 0
-    /// nil: at once.
+    /// When to reconnect, or nil to connect immediately.
     private var retryAt: SteadyTime?
     private var pause = GrowingPause()
     private var presses = 0
@@ -131,7 +131,7 @@ package struct SlackSocketMode: Sendable {
         var confirmation: [UInt8] = []
         JSONObject(sorting: [("envelope_id", id)]).append(to: &confirmation)
         guard let press = SlackPress(message["payload"]) else { return [.send(socket: number, confirmation)] }
-        // Without the confirmation, Slack tells the person that the press has failed.
+        // Without the confirmation, Slack shows the user that the press has failed.
         guard presses < Self.mostPresses else { return [] }
         presses += 1
         return [.send(socket: number, confirmation), .acknowledge(press)]

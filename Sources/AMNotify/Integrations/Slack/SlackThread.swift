@@ -3,9 +3,11 @@ internal import AMText
 
 /// One attempt with `post_updates_to_thread`.
 ///
-/// What asks for attention is a reply that the channel shows too. With `ack_button` it begins a new thread, because
-/// the channel's copy of a reply has no buttons. Updates can be repeated, so they come before the reply and may fail
-/// the attempt. Nothing that follows a post fails it.
+/// A notification that needs attention is posted as a reply that is also shown in the channel. With
+/// `ack_button` it begins a new thread instead, because the channel's copy of a reply has no buttons.
+///
+/// Updates are idempotent, so they are sent before the reply and may fail the attempt. Once a message is
+/// posted, no later request fails the attempt.
 struct SlackThread {
     let notification: Notification
     let message: SlackMessage
@@ -14,12 +16,12 @@ struct SlackThread {
     let sender: SlackSender
     let context: IntegrationContext
 
-    /// The time limit for each of the two requests that follow a first message. The other nodes hear of that
-    /// message only afterwards, and the next one would send it again after 15 seconds.
+    /// The timeout of each of the two requests that follow a first message. Peers learn that the message was
+    /// sent only after these requests, and the next peer would send a duplicate after 15 seconds.
     private static let followUpTime = GoDuration.seconds(3)
     /// The limit on `SlackFirstMessage.outdated`.
     private static let mostOutdated = 10
-    /// The maximum size of `SlackFirstMessage.unsavedWords`. Unit: bytes.
+    /// The maximum size of `SlackFirstMessage.unsavedWords`, in bytes.
     private static let longestWords = 2_000
 
     func deliver() async throws(DeliveryFailure) -> Receipt {
@@ -39,14 +41,15 @@ struct SlackThread {
             _ = isShown ? try await reply(to: first) : try await begin(after: first)
             return Receipt(keep: [])
         } catch {
-            // If the group fires again before a retry, the channel must learn of it.
+            // A message may already show the group as resolved. If it fires again before a retry, notify the
+            // channel.
             var failure = error
             failure.hasReachedSome = updatesMessage
             throw failure
         }
     }
 
-    /// Returns: false if Slack will never take the update.
+    /// Updates a message if `update_message` is set. Returns false if Slack rejects the update permanently.
     private func update(_ id: SlackResponse.Message) async throws(DeliveryFailure) -> Bool {
         guard updatesMessage else { return true }
         do throws(DeliveryFailure) {
@@ -81,8 +84,8 @@ struct SlackThread {
         return await adopt(posted, after: previous)
     }
 
-    /// Makes a message the first one. If updates will overwrite it, its thread gets a copy, and the previous
-    /// first message stops showing a state.
+    /// Makes `posted` the group's first message. If updates will overwrite it, a copy is posted in its
+    /// thread, and the previous first message is replaced by `pointer`.
     private func adopt(_ posted: SlackResponse.Message, after previous: SlackFirstMessage?) async -> Receipt {
         if notification.endsThread { return Receipt(keep: []) }
         var first = SlackFirstMessage(posted, meantFor: message.channel)
@@ -104,7 +107,7 @@ struct SlackThread {
         return Receipt(keep: first.values)
     }
 
-    /// What replaces a first message when there is a newer one.
+    /// The note that replaces a first message when there is a newer one.
     private var pointer: SlackMessage {
         let group = Truncate.runes(notification.groupLabels.labels.map(\.value).joined(separator: " "), 200)
             .text
@@ -115,8 +118,8 @@ struct SlackThread {
         return pointer
     }
 
-    /// Ends well before the deadline, at which the whole attempt would count as failed.
-    /// Returns: why Slack has not taken it; nil: it has.
+    /// Sends a message with a timeout well before the deadline, at which the whole attempt would fail.
+    /// - Returns: The error, or nil if Slack accepted the message.
     private func followUp(_ message: SlackMessage, _ place: SlackMessage.Place) async -> DeliveryFailure? {
         let share = GoDuration.milliseconds(Int64(max(1, context.millisecondsLeft(notification) / 4)))
         let client = sender.client.limited(to: min(share, Self.followUpTime), of: "slack")

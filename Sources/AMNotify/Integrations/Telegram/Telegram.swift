@@ -6,8 +6,8 @@ internal import AMText
 /// Sends each notification to a Telegram chat as a bot.
 ///
 /// The body of the response decides, not its status. Every error of sending is retried. A message whose
-/// markup Telegram refuses is sent without markup. If the chat was migrated, the message goes to the new
-/// one. With threads, a reply that Telegram refuses is sent as the new first message.
+/// markup Telegram rejects is sent without markup. If the chat was migrated, the message goes to the new one.
+/// With threads, a reply that Telegram rejects is sent as the new first message.
 package struct Telegram: ButtonIntegration {
     private let apiURL: String
     private let client: HTTPClientOptions
@@ -26,18 +26,19 @@ package struct Telegram: ButtonIntegration {
         case file(String)
     }
 
-    /// A message with what a remedy may change about it.
+    /// The parts of a message that a `TelegramResponse.Remedy` may change before it is sent again.
     private struct Draft {
         var text: TelegramText
         var chat: Int64
-        /// nil: the group has none in this topic.
+        /// The group's first message in this topic, if any.
         var first: TelegramFirstMessage?
 
         /// The id of the message to which it replies.
         var repliesTo: Int64? { first?.chat == chat ? first?.id : nil }
     }
 
-    /// Throws: the client's settings are invalid, or there is no URL, for which Alertmanager crashes.
+    /// - Throws: An error if the client's settings are invalid or `api_url` is missing (Alertmanager crashes
+    ///   then).
     init(_ section: TelegramSection, _ resources: IntegrationResources) throws(ConfigError) {
         guard let url = section.apiURL else { throw ConfigError("telegram_configs: there is no api_url") }
         apiURL = url.text
@@ -110,7 +111,7 @@ package struct Telegram: ButtonIntegration {
         switch await sender.send("POST", url, body) {
         case .success(let answer): return answer.body
         case .failure(let failure):
-            // The URL contains the token, which Alertmanager writes to its log.
+            // Omit the URL, because it contains the token. Alertmanager writes it to its log.
             var shown = failure.delivery(ownLimit: nil)
             shown.text = "telebot: " + shown.text
             throw shown

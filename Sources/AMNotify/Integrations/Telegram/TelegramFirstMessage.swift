@@ -1,11 +1,11 @@
 internal import AMModel
 
-/// The message with which an incident began in Telegram, as the notification log keeps it. The id of a message
-/// holds only in its chat.
+/// The message with which an incident began in Telegram, as stored in the notification log. A message ID is
+/// valid only within its chat.
 struct TelegramFirstMessage {
     let id: Int64
     let chat: Int64
-    /// 0: none.
+    /// The ID of the topic, or 0 if there is none.
     let topic: Int64
 
     private static let key = "amserver_thread"
@@ -15,7 +15,7 @@ struct TelegramFirstMessage {
 }
 
 extension TelegramFirstMessage {
-    /// nil: the group has none.
+    /// Returns nil if the group has no stored first message.
     init?(_ notification: Notification) {
         let numbers = notification.keptText(Self.key)?.split(separator: " ").compactMap { Int64($0) } ?? []
         guard numbers.count == 3 else { return nil }

@@ -2,32 +2,32 @@ package import AMBytes
 package import AMModel
 package import AMText
 
-/// The requests with which the presses of a bot's buttons are fetched and answered. It does no I/O.
+/// Builds the requests that fetch a bot's button presses and reply to them. It does no I/O.
 ///
-/// One round: send `request`, give the answer to `updates`, and call `finish` for each of them in turn.
+/// In each round, send `request`, pass the response to `updates`, and call `finish` for each update in order.
 /// Source: Telegram Bot API, "getUpdates", "answerCallbackQuery".
 package struct TelegramPoll: Sendable {
     package struct Update: Sendable, Equatable {
         var id: Int
-        /// nil: the update is about something else.
+        /// Nil if the update is not a button press.
         package var press: ButtonPress?
         var queryID = ""
     }
 
-    /// How long Telegram holds a poll while nothing happens. Unit: seconds.
+    /// The timeout of a long poll, in seconds.
     private static let wait = 25
-    /// The limit on the updates of one answer, each of which repeats its message, and on their size. Unit:
-    /// updates, bytes.
+    /// The maximum number of updates in one response, and its maximum size in bytes. Each update includes the
+    /// whole message that has the button.
     private static let mostUpdates = 10
     private static let longestAnswer = 4 << 20
-    /// The maximum length of the text that answers a press. Unit: UTF-16 code units.
+    /// The maximum length of the reply to a button press, in UTF-16 code units.
     private static let longestText = 200
 
     private let connection: AckConnection
-    /// Confirms all updates before it. None is kept over an empty answer, because after a quiet week the ids
-    /// begin anew.
+    /// The next update ID to fetch, which confirms all earlier updates. It is reset after an empty response,
+    /// because Telegram restarts the IDs after a week without updates.
     package private(set) var offset: Int?
-    /// After a failure, a poll that does not wait shows at once that the channel works again.
+    /// Whether the next poll returns immediately. After a failure, this detects a recovery without delay.
     private var isProbing = false
 
     package init(_ connection: AckConnection) { self.connection = connection }
@@ -54,7 +54,8 @@ package struct TelegramPoll: Sendable {
     package mutating func updates(in answer: Result<IncomingResponse, TransportFailure>, at now: Timestamp)
         throws(AckChannelFailure) -> [Update]
     {
-        // A poll that does not wait would succeed while another program polls too.
+        // Do not probe after a conflict: an immediate poll would succeed even while another program is
+        // polling.
         let isConflict = (try? answer.get())?.status == 409
         isProbing = !isConflict
         let listed: [JSONValue]?
@@ -72,10 +73,11 @@ package struct TelegramPoll: Sendable {
         return updates
     }
 
-    /// Passes an update, so that the next request confirms it.
-    /// - Parameter result: That of its press; nil: it has none.
-    /// Returns: the request that tells the person.
-    /// Throws: the press may succeed later. Leave the rest of the round: all of it will be read again.
+    /// Marks an update as handled, so that the next request confirms it.
+    /// - Parameter result: The result of the button press, or nil if the update is not a press.
+    /// - Returns: The request that shows the result to the user, or nil if `result` is nil.
+    /// - Throws: An error if the press may succeed later. Skip the remaining updates, which will be fetched
+    ///   again.
     package mutating func finish(_ update: Update, _ result: PressResult?) throws(AckChannelFailure)
         -> OutgoingRequest?
     {
@@ -88,12 +90,12 @@ package struct TelegramPoll: Sendable {
         var body = JSONObject()
         body.text("callback_query_id", update.queryID)
         body.text("text", Self.fitted(result.notice))
-        // Other texts vanish after a few seconds.
+        // Without `show_alert`, the text disappears after a few seconds.
         body.boolIfTrue("show_alert", result.kind != .acknowledged)
         return connection.post(body, to: url(of: "answerCallbackQuery"), within: 10)
     }
 
-    /// Why the answer to a press has not arrived; nil: it has.
+    /// Returns why the reply to a button press was not delivered, or nil if it was.
     package static func failure(
         ofAnswer outcome: Result<IncomingResponse, TransportFailure>, at now: Timestamp
     ) -> String? {

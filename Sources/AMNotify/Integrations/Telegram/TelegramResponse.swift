@@ -4,7 +4,7 @@ internal import AMText
 /// Reads Telegram's response, and finds what can be corrected at once.
 /// Source: gopkg.in/telebot.v3 errors.go, util.go extractOk, extractMessage.
 enum TelegramResponse {
-    /// What to change about a message that was refused.
+    /// What to change about a message that was rejected.
     enum Remedy: Equatable {
         /// Send it without markup, which Telegram could not read or found too long.
         case plainText
@@ -14,7 +14,7 @@ enum TelegramResponse {
         case noReply
     }
 
-    /// The correction; nil: none is known, or the message was accepted.
+    /// The correction, or nil if none is known, or the message was accepted.
     /// Source: Telegram Bot API, "ResponseParameters".
     static func remedy(_ body: [UInt8], isReply: Bool) -> Remedy? {
         guard let json = try? JSONValue(parsing: body), json["ok"]?.bool != true else { return nil }
@@ -25,22 +25,22 @@ enum TelegramResponse {
         return isReply && json["error_code"]?.integer == 400 ? .noReply : nil
     }
 
-    /// The id of the message that was sent; nil: the response has none.
+    /// The id of the message that was sent, or nil if the response has none.
     static func messageID(_ body: [UInt8]) -> Int64? {
         (try? JSONValue(parsing: body))?["result"]?["message_id"]?.integer.map(Int64.init)
     }
 
-    /// Parts of the errors that markup causes, in small letters.
+    /// Lowercase substrings of the errors that markup causes.
     private static let aboutMarkup = [
         "entities", "entity", "text is too long", "message is too long", "message_too_long",
     ]
 
-    /// The text of the error; empty: there is none.
+    /// The text of the error, or an empty string if there is none.
     static func description(_ body: [UInt8]) -> String {
         (try? JSONValue(parsing: body))?["description"]?.string ?? ""
     }
 
-    /// Throws: the error in the response; always retried.
+    /// - Throws: The error in the response, which is always retryable.
     static func check(_ body: [UInt8]) throws(DeliveryFailure) {
         let json: JSONValue
         do throws(JSONError) {

@@ -18,7 +18,7 @@ package struct TelegramSection: Sendable {
     package var chatID: Int64 = 0
     /// A file that contains the ID of the chat. It is read at each attempt.
     package var chatIDFile = ""
-    /// The ID of a topic in the chat. 0: none.
+    /// The ID of a topic in the chat. 0 means no topic.
     package var messageThreadID: Int64 = 0
     /// The text of the message.
     package var message = ""

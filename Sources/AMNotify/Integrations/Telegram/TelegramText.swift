@@ -1,4 +1,4 @@
-/// A text as Telegram reads it.
+/// The text of a Telegram message, with its parse mode.
 /// Source: Telegram Bot API, "Formatting options", "sendMessage".
 struct TelegramText: Sendable, Equatable {
     /// With its markup.
@@ -6,13 +6,13 @@ struct TelegramText: Sendable, Equatable {
     /// `HTML`, `Markdown`, `MarkdownV2` or empty.
     var parseMode: String
 
-    /// The longest text, without its markup. Unit: UTF-16 code units.
+    /// The maximum length of the text, without its markup, in UTF-16 code units.
     static let longest = 4_096
 
-    /// The longest text with its markup. Unit: bytes.
+    /// The maximum length of the text with its markup, in bytes.
     private static let longestWithMarkup = 32_768
-    /// The most markup. Telegram turns it into entities, of which it refuses more than about 9,500 bytes;
-    /// most of these are the URLs of links. Unit: bytes.
+    /// The maximum size of the markup, in bytes. Telegram converts markup to entities, and rejects more than
+    /// about 9,500 bytes of them. Link URLs make up most of that size.
     private static let mostMarkup = 9_000
 
     /// Whether Telegram accepts its length.
@@ -66,7 +66,7 @@ struct TelegramText: Sendable, Equatable {
         }
     }
 
-    /// The beginning that Telegram accepts.
+    /// The text truncated to Telegram's limit.
     var cut: TelegramText {
         guard text.utf16.count > Self.longest else { return self }
         let beginning = Rendering.cut(text, before: "") { $0.utf16.count <= Self.longest }

@@ -3,11 +3,11 @@ import AMConfig
 import AMModel
 import AMText
 
-/// Sends each notification as a text message or a call. An attempt ends when Twilio has accepted it; its
-/// receipt says how to ask what became of it.
+/// Sends each notification as an SMS or a call. An attempt ends when Twilio has accepted the request. Its
+/// `Receipt` has the request for polling the delivery status.
 /// Source: Twilio's API 2010-04-01, the resources Message and Call.
 struct Twilio: Integration {
-    /// How long a text message may wait in Twilio's queue. Its default is ten hours. Unit: seconds.
+    /// How long an SMS may wait in Twilio's queue, in seconds. Twilio's default is ten hours.
     private static let validity = 600
 
     private let client: HTTPClientOptions
@@ -18,7 +18,7 @@ struct Twilio: Integration {
     private let numbers: [(String, String)]
     private let message: MessageTemplate
     private let builtInMessage: MessageTemplate
-    /// The settings of a call, without its text; nil: it sends text messages.
+    /// The settings of a call, without its text. Nil if the integration sends SMS.
     private let call: TwiML?
 
     init(_ section: TwilioSection, _ resources: IntegrationResources) throws(ConfigError) {
@@ -38,7 +38,7 @@ struct Twilio: Integration {
         self.call = section.isCall ? call : nil
     }
 
-    /// Whether a text can be the id of something at Twilio, and stand in a path.
+    /// Whether a string is a valid Twilio ID, and therefore safe in a URL path.
     static func isSID(_ text: String) -> Bool {
         (1...64).contains(text.utf8.count) && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) }
     }
@@ -61,10 +61,11 @@ struct Twilio: Integration {
         return receipt
     }
 
-    /// The built-in template describes several groups as it does one. A user's template may rely on what the alerts of
-    /// a group have in common, so it gets the most urgent group, after an overview of all.
+    /// Renders a notification that may bundle several groups. The built-in template gets all their alerts as
+    /// one group. A user's template may rely on what a group's alerts have in common, so it gets only the
+    /// most urgent group, and an overview of all groups is prepended.
     private func text(_ rendering: Rendering) -> String {
-        // Several receivers may have the number.
+        // Count distinct groups: the same group can be bundled twice if several receivers have this number.
         guard Set(rendering.notification.bundled.map(\.groupKey)).count > 1 else { return filled(rendering) }
         let all = rendering.notification.asOneGroup
         if render(message, rendering) == render(builtInMessage, rendering) {
@@ -75,7 +76,8 @@ struct Twilio: Integration {
         return filled(rendering, after: overview.shortText + " First: ")
     }
 
-    /// The message. In a text message, `.Summary` has as many labels as the rest of it leaves room for.
+    /// Renders the message. In an SMS, `.Summary` includes as many labels as fit beside the rest of the
+    /// message.
     private func filled(_ rendering: Rendering, after prefix: String = "") -> String {
         guard call == nil else { return prefix + render(message, rendering) }
         var rendering = rendering
@@ -116,13 +118,13 @@ struct Twilio: Integration {
 }
 
 extension Notification {
-    /// The same with the alerts of all groups that it stands for.
+    /// A copy that has the alerts of all bundled groups.
     fileprivate var asOneGroup: Notification {
         var all = self
         var listed = Set<LabelSet>()
         all.alerts = parts.flatMap(\.alerts).filter { listed.insert($0.labels).inserted }
         all.groupLabels = LabelSet(commonTo: parts.map(\.groupLabels))
-        // A page must not look like the notice with which it leaves.
+        // If a page is bundled with a notice, use the page's reason, so that it does not look like a notice.
         all.reason = parts.first { $0.needsAnswer && !$0.reason.isNotice }?.reason ?? reason
         return all
     }

@@ -3,16 +3,16 @@ import AMConfig
 import AMModel
 import AMText
 
-/// A response of Twilio: to a new call or message, or to the question for its status.
+/// Twilio's response to a new call or message, or to a status request.
 struct TwilioResponse {
-    /// The maximum length of the error text, and a status. Unit: Unicode scalars.
+    /// The maximum lengths of an error message and of a status, in Unicode scalars.
     private static let longest = (text: 500, status: 40)
 
     private let answer: IncomingResponse
     private let json: JSONValue
 
     init(_ answer: IncomingResponse) {
-        // Errors repeat the number, and whoever may read sees them.
+        // Mask phone numbers: Twilio's errors include them, and every user with read access sees errors.
         var answer = answer
         answer.body = Array(TelephoneNumber.masked(in: String(decoding: answer.body, as: UTF8.self)).utf8)
         self.answer = answer
@@ -22,7 +22,7 @@ struct TwilioResponse {
     private var isAccepted: Bool { answer.status / 100 == 2 }
 
     /// The id of the new call or message.
-    /// Throws: the refusal. Retried are 429, 5xx, and a 2xx that is neither a refusal nor a confirmation.
+    /// - Throws: Twilio's error. 429, 5xx, and a 2xx with neither an ID nor an error code are retryable.
     func acceptedSID() throws(DeliveryFailure) -> String {
         if isAccepted, let sid = json["sid"]?.string, Twilio.isSID(sid) { return sid }
         let isUnconfirmed = isAccepted && json["code"]?.code == nil
@@ -33,7 +33,7 @@ struct TwilioResponse {
         throw failure
     }
 
-    /// A status that is not known is taken for one that is under way, since Twilio adds new ones.
+    /// The delivery status. An unrecognized status counts as pending, because Twilio adds new ones.
     var status: MessageStatus {
         guard isAccepted, let word = json["status"]?.string,
             (1...Self.longest.status).contains(word.utf8.count),

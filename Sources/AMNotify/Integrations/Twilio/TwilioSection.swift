@@ -1,7 +1,7 @@
 import AMConfig
 import AMText
 
-/// An entry of `twilio_configs`: alerts become text messages or calls to one telephone.
+/// An entry of `twilio_configs`: alerts become SMS or calls to one telephone.
 struct TwilioSection: Sendable {
     /// Whether to send a notification when alerts are resolved. Default: `true`, and `false` for calls.
     var wantsResolved: Bool?
@@ -18,19 +18,19 @@ struct TwilioSection: Sendable {
     /// A file that contains the token. It is read at each attempt. Default: `twilio_auth_token_file` of
     /// `global`.
     var authTokenFile = ""
-    /// A number of the account, such as `+12125550100`. Text messages may also come from a short code, or from
-    /// a name of at most 11 characters. Default: `twilio_from` of `global`.
+    /// A number of the account, such as `+12125550100`. SMS may also come from a short code, or from a name
+    /// of at most 11 characters. Default: `twilio_from` of `global`.
     var from = ""
     /// The number of the telephone, such as `+12125550101`. Required.
     var to = ""
-    /// Whether to call instead of sending a text message.
+    /// Whether to call instead of sending an SMS.
     var isCall = false
     /// The text that is sent or said. Default: the template `twilio.default.message`, and for calls
     /// `twilio.default.call`.
     var message = ""
-    /// The language of a call, such as `en-GB`. Default: that of the account.
+    /// The language of a call, such as `en-GB`. Default: the account's language.
     var language = ""
-    /// The voice of a call, such as `Polly.Amy`. Default: that of the account.
+    /// The voice of a call, such as `Polly.Amy`. Default: the account's voice.
     var voice = ""
     var button = AckButtonKeys()
 }
@@ -41,7 +41,7 @@ extension TwilioSection: IntegrationSection {
     static let isOwn = true
     static var globalFields: [Field<GlobalSettings>] { Global.fields }
 
-    /// The maximum size of `language` and `voice`, which must leave room for the message. Unit: bytes.
+    /// The maximum size of `language` and `voice`, in bytes, so that they leave space for the message.
     private static let longestName = 100
 
     static let section = Section<TwilioSection>(
@@ -112,7 +112,7 @@ extension TwilioSection: IntegrationSection {
         wantsResolved = sendResolved
         if accountSID.isEmpty { throw ConfigError("account_sid must be configured") }
         for (key, sid) in [("account_sid", accountSID), ("api_key_sid", apiKeySID)] where !sid.isEmpty {
-            // It is not quoted: the token may stand here by mistake.
+            // The error does not quote the value, which could be the token, entered here by mistake.
             guard Twilio.isSID(sid) else { throw ConfigError("\(key) must have only letters and digits") }
         }
         try token.check(isRequired: true)

@@ -2,12 +2,11 @@ import AMBytes
 import AMModel
 import AMText
 
-/// The body of a text message, or the TwiML of a call, within Twilio's limits.
+/// The body of an SMS, or the TwiML of a call, within Twilio's limits.
 struct TwilioText {
-    /// The longest texts that Twilio accepts. Unit: UTF-16 code units, the larger reading of its
-    /// "characters".
+    /// The maximum lengths that Twilio accepts, in UTF-16 code units (the stricter meaning of "characters").
     static let longest = (message: 1_600, call: 4_000)
-    /// The longest text that the voices of Polly say. Source: Twilio's error 13521. Unit: as above.
+    /// The maximum length that Polly voices speak, in UTF-16 code units. Source: Twilio's error 13521.
     private static let longestSaid = 3_000
     /// One character outside GSM-7, such as `…`, would more than double the segments that are billed.
     private static let omission = "..."
@@ -56,7 +55,8 @@ struct TwilioText {
                 : whole)
     }
 
-    /// The first `length` scalars of a text, or those before the URL that this would cut.
+    /// Returns the first `length` scalars of a string. If that would split a URL, the result ends before the
+    /// URL.
     private static func withoutCutURL(_ text: String, at length: Int) -> String {
         var (kept, room) = ("", length)
         for (piece, isURL) in TextURLs.split(text) {
@@ -68,7 +68,7 @@ struct TwilioText {
         return kept
     }
 
-    /// The longest beginning of a text that fits.
+    /// Returns the longest prefix that fits.
     private static func beginning(of text: Substring.UnicodeScalarView, fits: (String) -> Bool) -> String {
         var (length, tooLong) = (0, longest.call)
         while tooLong - length > 1 {

@@ -16,7 +16,7 @@ package struct VictorOps: Integration {
     /// Sorted by name.
     private let customFields: [(name: String, value: MessageTemplate)]
 
-    /// The longest state message. Unit: Unicode scalars.
+    /// The maximum length of the state message, in Unicode scalars.
     private static let longestStateMessage = 20_480
 
     init(_ section: VictorOpsSection, _ resources: IntegrationResources) throws(ConfigError) {

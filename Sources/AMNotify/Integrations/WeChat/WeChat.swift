@@ -6,7 +6,7 @@ internal import Synchronization
 
 /// Sends each notification to members of a WeChat Work corporation.
 ///
-/// A token is used for up to two hours, and dropped when WeChat refuses it. Any status other than 200 is
+/// A token is used for up to two hours, and dropped when WeChat rejects it. Any status other than 200 is
 /// retried; of the errors in a response, only a bad token and a busy system are. URLs contain secrets, and
 /// are never printed.
 /// Source: notify/wechat/wechat.go.
@@ -31,7 +31,7 @@ package final class WeChat: Integration {
     private static let badToken: Set<Int> = [40001, 40014, 42001]
     /// The error code of a busy system.
     private static let busy = -1
-    /// WeChat drops what a message has beyond this length, and reports a success. Unit: bytes.
+    /// The maximum message size, in bytes. WeChat truncates a longer message and reports success.
     private static let longestMessage = 2_048
     /// The members of a successful response that list recipients who do not get the message.
     /// Source: WeChat Work, "Send application messages".
@@ -79,7 +79,8 @@ package final class WeChat: Integration {
         return Receipt(unreached: unreached)
     }
 
-    /// Who does not get a message that was accepted; nil: everybody gets it.
+    /// Describes the recipients that an accepted message did not reach, or returns nil if it reached all of
+    /// them.
     private static func unreached(_ body: JSONValue) -> String? {
         let lists: [String] = unreachedLists.compactMap { key, meaning in
             guard let names = body[key]?.string, !names.isEmpty else { return nil }

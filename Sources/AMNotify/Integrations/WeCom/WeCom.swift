@@ -6,7 +6,7 @@ import AMText
 /// Posts each notification to a group robot of WeCom. `WeChat` uses the API for applications.
 /// Source: WeCom, "Group robot configuration".
 struct WeCom: Integration {
-    /// The maximum size of the content. Unit: bytes.
+    /// The maximum size of the content, in bytes.
     private static let longest = (markdown: 4_096, text: 2_048)
     private static let verdict = VerdictRule(
         service: "WeCom", keys: ("errcode", "errmsg"), proof: .codeZero, tooFast: ["45009", "45033"],
@@ -26,7 +26,7 @@ struct WeCom: Integration {
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
         let url = try await address.current(context)
-        // `<@id>` mentions in plain text too.
+        // Escape in both modes, because `<@id>` is a mention in plain text too.
         let message = ChatMessage(chat, notification, over: context, markup: .inert)
         var body = JSONObject()
         body.text("msgtype", type)

@@ -12,7 +12,7 @@ package struct Webex: Integration {
     private let message: MessageTemplate
     private let roomID: MessageTemplate
 
-    /// Unit: bytes.
+    /// The maximum message size, in bytes.
     private static let longestMessage = 7439
 
     init(_ section: WebexSection, _ resources: IntegrationResources) throws(ConfigError) {
@@ -22,7 +22,7 @@ package struct Webex: Integration {
         roomID = resources.text(section.roomID)
     }
 
-    /// A message that is too long is cut between characters, where Alertmanager crashes for some.
+    /// A long message is truncated at a character boundary. Alertmanager crashes on some long messages.
     /// Source: notify/webex/webex.go.
     package func deliver(
         _ notification: Notification, over context: IntegrationContext

@@ -1,7 +1,7 @@
 import AMText
 
-/// A string of a webhook's `payload`, whose result is read as YAML again. Tells whether its author wants
-/// that.
+/// A string in a webhook's `payload`, whose rendered output is parsed as YAML. Guesses whether the author
+/// intended that.
 struct PayloadString {
     /// The template.
     let source: String
@@ -18,8 +18,8 @@ struct PayloadString {
         return last.contains("toJson")
     }
 
-    /// What a result has become although it looks meant as text: `a number`. Nil: it is still the text, or
-    /// JSON on purpose.
+    /// Returns the type, such as `a number`, to which YAML parsing has converted output that was probably
+    /// meant as a string. Returns nil if it is still a string or is intentional JSON.
     func accident(_ result: String, readAs value: JSONValue) -> String? {
         let form: String
         // `{{ len .Alerts }}` is a number on purpose. `'007'` and the value of a label are not.

@@ -17,18 +17,18 @@ package struct Webhook: Integration {
     private let address: Address
     /// The URL, if it has neither to be read from a file nor to be rendered.
     private let plainURL: String?
-    /// The most alerts in one message; 0: all.
+    /// The maximum number of alerts in one message, or 0 for no limit.
     private let maxAlerts: Int
-    /// The time limit of one attempt; zero: only the flush's deadline.
+    /// The timeout of one attempt. If zero, only the flush's deadline applies.
     private let timeout: GoDuration
     @Indirect private var client: HTTPClientOptions
     private let warned = WarnedOnce()
     var method = "POST"
-    /// Nil: the usual message.
+    /// The custom body, or nil for the default JSON message.
     @Indirect var body: WebhookBody? = nil
-    /// What the body of a 2xx must contain; nil: anything.
+    /// The pattern that the body of a 2xx response must match, or nil to accept any body.
     var successPattern: Regexp?
-    /// Nil: requests are not signed.
+    /// Nil if requests are not signed.
     @Indirect var signingKey: SecretKey? = nil
 
     package init(address: Address, maxAlerts: Int, timeout: GoDuration, client: HTTPClientOptions) {
@@ -66,7 +66,7 @@ package struct Webhook: Integration {
         if let successPattern {
             try WebhookVerdict.check(answer, matches: successPattern)
         } else if answer.followsDroppedBody, warned.isFirst("redirect") {
-            // Google Apps Script answers a success in this way.
+            // Google Apps Script reports success in this way.
             context.log(
                 .warn,
                 "A redirect turned the request into a GET, which counts as a success; set success_pattern",
@@ -80,7 +80,7 @@ package struct Webhook: Integration {
         return Receipt()
     }
 
-    /// Throws: the file with the secret cannot be read, or holds something else.
+    /// - Throws: An error if the secret's file cannot be read or does not contain a valid secret.
     private func signature(
         of body: [UInt8], _ notification: Notification, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> [HTTPFields.Field] {

@@ -4,7 +4,7 @@ import AMText
 
 /// What a webhook sends in place of the usual message.
 enum WebhookBody: Sendable {
-    /// - Parameter asText: Whether its strings stay strings; nil: the entry does not say.
+    /// - Parameter asText: The value of `payload_as_text`, or nil if it is not set.
     case payload(TemplatedYAML, asText: Bool?)
     case text(MessageTemplate, contentType: String)
     /// Sorted by name.
@@ -20,7 +20,7 @@ enum WebhookBody: Sendable {
         return name == json || name.hasSuffix("+json")
     }
 
-    /// Nil: the entry sends the usual message.
+    /// Returns nil if the entry sends the default JSON message.
     init?(_ section: WebhookSection, _ resources: IntegrationResources) {
         if section.method == "GET" {
             self = .absent
@@ -36,7 +36,7 @@ enum WebhookBody: Sendable {
         }
     }
 
-    /// Nil: the request has no body.
+    /// Nil if the request has no body.
     var contentType: String? {
         switch self {
         case .payload: Self.json
@@ -95,7 +95,7 @@ enum WebhookBody: Sendable {
 }
 
 extension Notification {
-    /// Name its entry in the configuration in a log line.
+    /// The log fields that identify the integration's entry in the configuration.
     var entryFields: [LogField] {
         [LogField("receiver", receiver), LogField("index", .int(integration.index))]
     }

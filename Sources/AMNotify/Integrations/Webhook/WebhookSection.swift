@@ -3,7 +3,7 @@ package import AMConfig
 import AMTemplate
 package import AMText
 
-/// An entry of `webhook_configs`: alerts are posted as JSON to an address.
+/// An entry of `webhook_configs`: alerts are posted as JSON to a URL.
 package struct WebhookSection: Sendable {
     /// Whether to send a notification when alerts are resolved.
     package var sendResolved = false
@@ -13,7 +13,7 @@ package struct WebhookSection: Sendable {
     package var url = Secret()
     /// A file that contains the URL. It is read at each attempt.
     package var urlFile = ""
-    /// The most alerts in one message. 0: no limit.
+    /// The maximum number of alerts in one message. 0 means no limit.
     package var maxAlerts: UInt64 = 0
     /// The time limit of one attempt. 0: what remains of `group_interval`.
     package var timeout = GoDuration.zero
@@ -101,7 +101,7 @@ extension WebhookSection: IntegrationSection {
 
     var signingKey: SecretKey { SecretKey("signing_secret", signingSecret, file: signingSecretFile) }
 
-    /// Nil: the entry has none.
+    /// Compiles `success_pattern`, or returns nil if it is not set.
     func compiledSuccessPattern() throws(ConfigError) -> Regexp? {
         do throws(RegexpError) {
             return successPattern.isEmpty ? nil : try Regexp(successPattern)
@@ -144,7 +144,7 @@ extension FieldType where Value == Secret {
 }
 
 extension Webhook {
-    /// Throws: the client's settings are invalid.
+    /// - Throws: An error if the client's settings are invalid.
     package init(_ section: WebhookSection, _ resources: IntegrationResources) throws(ConfigError) {
         self.init(
             address: section.urlFile.isEmpty

@@ -3,7 +3,7 @@ import AMText
 
 /// Signs requests. Source: Standard Webhooks 1.0.0, "Signature scheme".
 struct WebhookSignature {
-    /// The limit on the secrets that sign at the same time.
+    /// The maximum number of secrets that sign at the same time.
     private static let most = 8
     private static let prefix = "whsec_"
 
@@ -13,7 +13,7 @@ struct WebhookSignature {
     /// Each key as its Base64 and as bytes.
     private var keys: [(text: String, bytes: [UInt8])] = []
 
-    /// Nil: the secrets do not meet `requirement`.
+    /// Returns nil if the secrets do not meet `requirement`.
     init?(secrets: String) {
         let words = secrets.split(whereSeparator: \.isWhitespace)
         guard (1...Self.most).contains(words.count) else { return nil }
@@ -30,7 +30,7 @@ struct WebhookSignature {
         let time = String(context.machine.now().seconds)
         let signed = Array("\(id).\(time).".utf8) + body
         let signatures = keys.map { key in
-            // The configuration knows several secrets only as one text.
+            // Register each key, because the configuration knows multiple keys only as one string.
             context.noteSecret(key.text)
             return "v1," + Base64.standard.encode(Digest.hmacSHA256(key: key.bytes, message: signed))
         }

@@ -3,10 +3,10 @@ import AMText
 
 /// Reads what a webhook's response with status 2xx says.
 enum WebhookVerdict {
-    /// The limit on how much of a response is quoted. Unit: Unicode scalars.
+    /// The maximum length of a quoted response, in Unicode scalars.
     private static let longestQuotation = 200
 
-    /// Throws: the body does not match. It is retried only if the body broke off.
+    /// - Throws: An error if the body does not match. It is retryable only if the body was incomplete.
     static func check(_ answer: IncomingResponse, matches pattern: Regexp) throws(DeliveryFailure) {
         let body = String(decoding: answer.body, as: UTF8.self)
         if pattern.matches(body) { return }
@@ -17,7 +17,7 @@ enum WebhookVerdict {
         throw failure
     }
 
-    /// The code and the words of a body that looks like a refusal; nil: it does not.
+    /// Returns the error code and message of a body that looks like an error, and otherwise nil.
     static func refusal(in answer: IncomingResponse) -> String? {
         let json = answer.verdictJSON
         let flag = ["ok", "success"].first { json[$0]?.bool != nil }
@@ -27,14 +27,14 @@ enum WebhookVerdict {
         if let code = json["errcode"]?.code, !["", "0"].contains(code) {
             facts = ["errcode " + code]
         } else if let flag {
-            // It says more than a code, whose numbers differ from service to service.
+            // The flag is more reliable than `code`, whose values differ from service to service.
             if json[flag]?.bool == false { facts = [flag + " is false"] }
         } else if words != nil, let code = json["code"]?.code.flatMap({ Int($0) }), code != 0, code / 100 != 2
         {
             facts = ["code \(code)"]
         }
         guard !facts.isEmpty else { return nil }
-        // A text is not cut, which could leave a part of a secret that is no longer recognized.
+        // Drop long strings instead of truncating them: a truncated secret would escape redaction.
         return (facts + [words ?? ""]).filter { (1...longestQuotation).contains($0.unicodeScalars.count) }
             .joined(separator: ": ")
     }

@@ -1,7 +1,7 @@
-/// The length of a text in the two encodings of SMS.
+/// The length of a string in the two SMS encodings, GSM-7 and UCS-2.
 /// Source: 3GPP TS 23.038; Twilio, "SMS character limit".
 struct SMSLength {
-    /// Further labels fill a text message up to this many segments.
+    /// Optional labels are added to an SMS until it has this many segments.
     private static let maxSegments = 3
     /// A segment of a long message has 153 or 67 characters, and one less from a toll-free number.
     private static let segment = (gsm: 152, ucs2: 66)

@@ -1,4 +1,4 @@
-/// The built-in templates for text messages and calls. `TelephoneText` makes their summaries.
+/// The built-in templates for SMS and calls. `TelephoneText` makes their summaries.
 enum TelephoneTemplates {
     static let source = ##"""
 

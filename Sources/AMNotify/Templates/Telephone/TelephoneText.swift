@@ -1,18 +1,19 @@
 internal import AMModel
 
-/// A `PageSummary` in sentences: what is wrong with the most urgent kind of alerts and where, and then the names and
-/// places of the others. It has no line for each alert: a text message is billed by its length, and nobody listens to
-/// a list at night.
+/// A `PageSummary` as sentences for an SMS or a call. It describes the most urgent kind of alerts and where
+/// they fire, and then gives the names and locations of the other kinds. It does not list each alert, because
+/// an SMS is billed by length and nobody listens to a list at night.
 struct TelephoneText {
     private typealias Kind = PageSummary.Kind
 
-    /// The maximum length of the first text, and each further text or value. Unit: Unicode scalars.
+    /// The maximum lengths of the first description and of each other string, in Unicode scalars.
     private static let longest = (first: 300, other: 100)
-    /// So many kinds of one state are named, and the others are counted.
+    /// The maximum number of kinds that are named for each state. The rest are only counted.
     private static let mostKinds = 8
-    /// When the places of the other kinds have taken so many characters, the less urgent ones only have their counts.
+    /// The character budget for the locations of the other kinds. Once it is used up, the less urgent kinds
+    /// get no locations.
     private static let roomForPlaces = (written: 450, spoken: 300)
-    /// The max number of further labels that are tried for a text message. Fewer than that fill it.
+    /// The maximum number of further labels to try for an SMS, which is more than can ever fit.
     private static let maxFurtherLabels = 100
 
     private let kinds: [Kind]
@@ -24,14 +25,14 @@ struct TelephoneText {
     private let age: String?
     /// The kind that is described. An overview has none.
     private let lead: Kind?
-    /// The texts of the leading kind's named alerts.
+    /// The descriptions of the leading kind's named alerts.
     private var leadTexts: [String] = []
     /// The indices of the other kinds: the new ones, and then those of each state.
     private var sections: [[Int]] = []
-    /// By the index of the kind. Nil if the kind only has its name or is counted.
+    /// The locations of each kind, by index. Nil if the kind is only named or counted.
     private var places: [AlertPlaces?] = []
 
-    /// - Parameter isOverview: Whether to list the names and places of all alerts, without their texts.
+    /// - Parameter isOverview: Whether to list the names and locations of all alerts, without descriptions.
     init(
         _ alerts: [NotifiedAlert], groupLabels: LabelSet, reason: NotifyReason = .unknown, isSpoken: Bool,
         age: AlertAge? = nil, isOverview: Bool = false
@@ -51,8 +52,8 @@ struct TelephoneText {
         choosePlaces(pageLabels: summary.sharedLabels)
     }
 
-    /// Written, it follows a subject with the group's labels and the common name, and has all labels. Spoken, it
-    /// begins with what the subject has.
+    /// The full summary. The written form has all labels, and omits the group labels and common name, which
+    /// the subject before it shows. The spoken form has no subject, so it begins with them.
     var text: String {
         guard !isSpoken else { return shortText }
         var whole = self
@@ -60,7 +61,7 @@ struct TelephoneText {
         return whole.shortText
     }
 
-    /// The text with as many further labels as fit. The kinds take turns, so that each gets its first labels.
+    /// Returns the text with as many further labels as fit. They are added round-robin across the kinds.
     func text(fitting fits: (String) -> Bool) -> String {
         let further = places.enumerated().flatMap { kind, places in
             (places?.furtherLabels ?? []).enumerated().map { (rank: $0, kind: kind, name: $1) }
@@ -74,7 +75,7 @@ struct TelephoneText {
         return filled.shortText
     }
 
-    /// The text without further labels: names, states and what tells the alerts apart.
+    /// The text without further labels: only names, states and the labels that distinguish the alerts.
     var shortText: String {
         guard let lead else { return finish(lists(hasTitles: true).map(\.text)) }
         let isChangeFirst = changedState != lead.state && kinds.contains { $0.state == changedState }
@@ -94,7 +95,8 @@ struct TelephoneText {
     /// Whether some alerts are new and others are not.
     private var marksNews: Bool { kinds.contains(where: \.isNew) && !kinds.allSatisfy(\.isNew) }
 
-    /// An alert whose acknowledgement has ended is news to the receiver, but the page gives its age instead.
+    /// Whether the leading kind is called new. An alert whose acknowledgement has expired is new to the
+    /// receiver, but the page gives its age instead.
     private var marksLeadAsNew: Bool { marksNews && lead?.isNew == true && age == nil }
 
     private mutating func choosePlaces(pageLabels: LabelSet) {
@@ -123,8 +125,8 @@ struct TelephoneText {
         }
     }
 
-    /// The state of the alerts for whose sake a message without new ones is sent. A call about an end begins with
-    /// "Firing", so the resolved alerts cannot come first in it.
+    /// The state of the alerts whose change caused this notification, or nil if there are new alerts. A call
+    /// about a partial resolution begins with "Firing", so it cannot list the resolved alerts first.
     private var changedState: PageSummary.State? {
         if kinds.contains(where: \.isNew) { return nil }
         return switch reason {
@@ -174,7 +176,8 @@ struct TelephoneText {
         ])
     }
 
-    /// Their age and texts, and where they are unless that is said already.
+    /// Returns the age and descriptions of a kind's alerts, and their locations unless those are already
+    /// given.
     private func describe(_ kind: Kind) -> String {
         let (shared, each) = (places[0]?.shared ?? "", places[0]?.each ?? "")
         let unnamed = kind.alerts.count - PageSummary.mostNamed
@@ -186,12 +189,14 @@ struct TelephoneText {
         return Self.join(start + leadTexts + end)
     }
 
-    /// One more name is shorter than its count.
+    /// Returns the kinds of a section that are named. A single extra kind is named too, which is shorter than
+    /// counting it.
     private static func named(of section: [Int]) -> ArraySlice<Int> {
         section.prefix(mostKinds + (section.count == mostKinds + 1 ? 1 : 0))
     }
 
-    /// The text of the new alert for which the page is sent, if a worse one leads the page. Otherwise empty.
+    /// Returns the headline of a kind that does not lead the page, if it is a manual page or the new alert
+    /// that caused this page. Otherwise returns an empty string.
     private func addedHeadline(at index: Int) -> String {
         let first = kinds[index].alerts[0]
         // A manual page has nothing but its text.
@@ -235,8 +240,8 @@ struct TelephoneText {
         isSpoken ? PageSummary.firstLine(annotation) : annotation
     }
 
-    /// A call says each sentence once: a description often begins with its summary, and two texts may differ only in
-    /// an identifier.
+    /// Joins the parts. For a call, also removes duplicate sentences: a description often begins with its
+    /// summary, and two descriptions may differ only in an identifier, which is not spoken.
     private func finish(_ parts: [String]) -> String {
         guard isSpoken else { return Self.join(parts) }
         var sentences: [[Substring]] = [[]]
@@ -250,7 +255,8 @@ struct TelephoneText {
                 separator: " ")
     }
 
-    /// Identifiers and URLs go before the text is cut, because a part of one would no longer be recognised.
+    /// Shortens a string to one line. For a call, identifiers and URLs are removed first, because they would
+    /// not be recognised after truncation.
     private func line(_ text: String, limit: Int = Self.longest.other) -> String {
         PageSummary.line(
             isSpoken
