@@ -16,7 +16,7 @@ receivers:
       usergroup: S0000000001
       # The member ID of each participant, and of everybody who may stand in.
       users: '{{ index (dict "engineer-1" "U0000000001" "engineer-2" "U0000000002") .CommonLabels.member }}'
-    success_pattern: '"ok":\s*true'   # Slack refuses with status 200
+    success_pattern: '"ok":\s*true'   # Slack reports errors with status 200
 - name: engineer-1
   webhook_configs: [{url: 'http://127.0.0.1:5001/'}]
 - name: engineer-2

@@ -1,7 +1,7 @@
 # Alerting rules for AMServer. A cluster is all targets with the same labels `namespace` and `job`.
 # Rules on `up` and `process_*` expect "alertmanager" in the name of the job, which may also scrape sidecars.
 groups:
-  # The names that run books for Alertmanager use. Leave this group out if you have such rules already.
+  # These alerts have the names that Alertmanager's runbooks use. Leave this group out if you have such rules already.
   - name: alertmanager
     rules:
       - alert: AlertmanagerFailedReload
@@ -195,7 +195,7 @@ groups:
           description: >-
             {{ $labels.instance }} cannot write its records, or not fast enough. Its log has the reason.
 
-      # Failed attempts are left out: during an outage they are meant to give way.
+      # Records of failed attempts are excluded, because an outage is expected to evict them early.
       - alert: AMServerHistoryFull
         expr: |
           (

@@ -16,7 +16,7 @@ inbound_webhooks:
     alertname: >-
       {{ if not .SubscribeURL }}{{ (or (fromJson .Message) .).AlarmName }}
       {{- else if eq .Type "UnsubscribeConfirmation" }}SNSUnsubscribed{{ else }}SNSSubscription{{ end }}
-    # The first condition lets an unknown body page, in which reading a field might fail.
+    # The first condition makes an unknown body page too. Reading a field of such a body might fail.
     severity: '{{ if and (match `^map\[` (print .)) .SubscribeURL }}info{{ else }}page{{ end }}'
     topic: '{{ if .SubscribeURL }}{{ .TopicArn }}{{ end }}'
     account: '{{ if not .SubscribeURL }}{{ (or (fromJson .Message) .).AWSAccountId }}{{ end }}'

@@ -6,7 +6,7 @@ inbound_webhooks:
 - name: healthchecks
   labels:
     alertname: CheckDown
-    # The first condition lets an unknown body page, in which reading a field might fail.
+    # The first condition makes an unknown body page too. Reading a field of such a body might fail.
     severity: '{{ if and (match `^map\[` (print .)) (eq .name "TEST") }}info{{ else }}page{{ end }}'
     check: '{{ .name }}'
     check_id: '{{ printf "%.8s" .code }}'

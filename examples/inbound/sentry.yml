@@ -34,7 +34,7 @@ inbound_webhooks:
       {{- else if match "^(seer_|appeared_in_pull_request)" .data.activity.type }}SentryOther
       {{- else if or .event .data.event (eq .action "triggered" "resolved" "archived" "ignored") }}SentryIssue
       {{- else if .action }}SentryOther{{ end }}
-    # The first condition lets an unknown body page, in which reading a field might fail.
+    # The first condition makes an unknown body page too. Reading a field of such a body might fail.
     severity: >-
       {{ if and (match `^map\[(?s:.*)\[sample_event yes\]` (print .)) (match `\[sample_event yes\]` (print (or .data.event .event).tags)) -}}
       info{{ else }}page{{ end }}

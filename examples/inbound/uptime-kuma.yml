@@ -2,7 +2,7 @@
 # the field `data`. "Resend Notification if Down X times" keeps an outage firing for longer than `lasts`.
 #
 # A monitor posts when it is down or up again. The Test button and expiring certificates and domains send only `msg`,
-# and become notices. No recovery comes if a monitor is mended during a maintenance: resolve its alert by hand.
+# and become notices. No recovery comes if a monitor recovers in a maintenance window: resolve its alert by hand.
 inbound_webhooks:
 - name: uptime-kuma
   labels:

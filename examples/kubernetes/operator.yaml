@@ -8,7 +8,7 @@ spec:
   image: registry.example.org/amserver:VERSION
   # The version of Alertmanager that AMServer is compatible with. The operator chooses the flags by it.
   version: v0.35.0
-  # It matches no origin, so other web sites cannot use the API. The operator cannot pass an empty value.
+  # See docs/reference/security.md. The operator cannot pass an empty value.
   additionalArgs: [{name: web.cors.origin, value: none}]
   replicas: 3
   # A new pod settles before the next one is replaced.

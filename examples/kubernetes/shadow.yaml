@@ -1,5 +1,5 @@
 # A shadow beside the Alertmanager object monitoring/main. It has its own namespace, because the operator's service
-# alertmanager-operated leads to all such pods of a namespace, and an alert that reaches only the shadow pages nobody.
+# alertmanager-operated selects all such pods of a namespace, and an alert that reaches only the shadow pages nobody.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -17,7 +17,7 @@ spec:
   forceEnableClusterMode: true
   # NAMESPACE/NAME of the production object, or its own clusterLabel.
   clusterLabel: monitoring/main
-  # A copy of production's Secret. Take over its `secrets` and `configMaps` in the same way.
+  # A copy of production's Secret. Copy its `secrets` and `configMaps` in the same way.
   configSecret: alertmanager-main
   # They must select what production selects. These are the defaults of kube-prometheus-stack.
   alertmanagerConfigSelector: {}

@@ -1,5 +1,5 @@
 # The tenant "shop" under prometheus-operator: three nodes with their own on-call, Watchdog and history.
-# For another tenant, replace "shop" everywhere. The addresses are in a Secret of their own:
+# For another tenant, replace "shop" everywhere. The URLs are in a Secret of their own:
 #   kubectl create secret generic pagers --namespace=shop --from-literal=first=URL --from-literal=second=URL \
 #     --from-literal=lead=URL --from-literal=outside=URL
 apiVersion: v1
@@ -14,7 +14,7 @@ metadata: {name: shop, namespace: shop}
 spec:
   image: registry.example.org/amserver:VERSION
   version: v0.35.0
-  # It matches no origin, so other web sites cannot use the API. The operator cannot pass an empty value.
+  # See docs/reference/security.md. The operator cannot pass an empty value.
   additionalArgs: [{name: web.cors.origin, value: none}]
   replicas: 3
   externalUrl: https://shop.alerts.example.org
@@ -68,8 +68,8 @@ stringData:
     event_recorder:
       kafka_outputs: [{brokers: ['kafka.example.org:9092'], topic: alert-events, compression: zstd}]
 ---
-# Whatever evaluates the tenant's rules must evaluate this one. It has another name than the Watchdog of "main",
-# for which it must never stand in.
+# Whatever evaluates the tenant's rules must evaluate this one. Its name differs from the Watchdog of "main",
+# so that it cannot hide a missing Watchdog there.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata: {name: watchdog, namespace: shop}

@@ -3,6 +3,6 @@ extraArgs:
   web.access-file: /etc/amserver-access/access.yml
 extraVolumes: [{name: access, secret: {secretName: amserver-access}}]
 extraVolumeMounts: [{name: access, mountPath: /etc/amserver-access, readOnly: true}]
-# The chart probes /, which now needs the right to read.
+# The chart probes /, which now needs the permission `read`.
 livenessProbe: {httpGet: {path: /-/healthy}}
 readinessProbe: {httpGet: {path: /-/ready}}

@@ -3,5 +3,5 @@ image:
   repository: registry.example.org/amserver
   tag: VERSION
 extraArgs:
-  # It matches no origin, so other web sites cannot use the API.
+  # See docs/reference/security.md.
   web.cors.origin: none

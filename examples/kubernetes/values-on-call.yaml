@@ -1,5 +1,5 @@
 # On-call under the chart kube-prometheus-stack; use it together with values-kube-prometheus-stack.yaml.
-# The addresses of the pagers are in a Secret of their own:
+# The URLs of the pagers are in a Secret of their own:
 #   kubectl create secret generic pagers --from-literal=first=URL --from-literal=second=URL \
 #     --from-literal=lead=URL
 alertmanager:
