@@ -35,7 +35,7 @@ paths:
   /api/v2/alerts:
     get:
       operationId: listAlerts
-      summary: List the alerts that have not ended, by fingerprint
+      summary: List unresolved alerts, sorted by fingerprint
       tags: [Alerts]
       x-right: read
       parameters:
@@ -212,7 +212,7 @@ paths:
         default: {$ref: "#/components/responses/NotServed"}
     delete:
       operationId: expireSilence
-      summary: Expire a silence, or take an acknowledgement back
+      summary: Expire a silence, or withdraw an acknowledgement
       tags: [Silences]
       x-right: silence
       responses:
@@ -230,7 +230,7 @@ paths:
   /api/v2/status:
     get:
       operationId: getStatus
-      summary: Read version, configuration and cluster
+      summary: Read the version, the configuration and the cluster status
       tags: [Server]
       x-right: read
       responses:
@@ -276,7 +276,7 @@ paths:
   /api/amserver/v1/alerts/escalate:
     get:
       operationId: previewEscalation
-      summary: Say whom escalating would wake
+      summary: Preview who would be notified by an escalation
       tags: [On-call]
       x-right: silence
       parameters:
@@ -302,7 +302,7 @@ paths:
         default: {$ref: "#/components/responses/NotServed"}
     post:
       operationId: escalateAlerts
-      summary: Make the next escalation step due now
+      summary: Trigger the next escalation step now
       description: >-
         For the groups of the selected alerts that are not muted. Acknowledged alerts are escalated only if no others
         are. `filter` or `fingerprint` is required. Requests within 10 seconds advance a group by one step.
@@ -344,7 +344,7 @@ paths:
   /api/amserver/v1/alerts/resolve:
     post:
       operationId: resolveAlerts
-      summary: End up to 500 alerts by hand
+      summary: Resolve up to 500 alerts manually
       description: >-
         It ends inbound alerts, and those whose end is more than 15 minutes away. If the right does not cover one of
         the alerts, the answer is 403 and none is ended.
@@ -393,7 +393,7 @@ paths:
   /api/amserver/v1/bootstrap:
     get:
       operationId: getBootstrap
-      summary: Read what the server offers to this client
+      summary: Read which features the server offers to this client
       tags: [Server]
       x-right: read
       responses:
@@ -407,7 +407,7 @@ paths:
   /api/amserver/v1/escalations:
     get:
       operationId: listEscalations
-      summary: List whom each route notifies after what time
+      summary: List the escalation steps of each route, with receivers and delays
       tags: [On-call]
       x-right: read
       x-feature: escalations
@@ -460,7 +460,7 @@ paths:
   /api/amserver/v1/groups:
     get:
       operationId: listGroups
-      summary: List groups with what they wait for
+      summary: List groups and what each is waiting for
       description: With `fingerprint`, the groups of that alert are listed, whatever the other filters say.
       tags: [Notifications]
       x-right: read
@@ -504,7 +504,7 @@ paths:
   /api/amserver/v1/heartbeats/{name}:
     get:
       operationId: getBeat
-      summary: Send a beat, from a job that can only fetch a URL
+      summary: Send a beat, for jobs that can only send GET requests
       description: A chat's preview of this URL is a beat too.
       tags: [On-call]
       x-right: send
@@ -650,7 +650,7 @@ paths:
   /api/amserver/v1/inbound-url:
     get:
       operationId: getInboundURL
-      summary: Get the signed URL of an inbound webhook, for services that can set no header
+      summary: Get the signed URL of an inbound webhook, for services that cannot set headers
       description: Without `--web.ack-key-file` the answer is 404.
       tags: [Alerts]
       x-right: send
@@ -696,7 +696,7 @@ paths:
   /api/amserver/v1/intervals:
     get:
       operationId: listIntervals
-      summary: List the time intervals, each with a calendar of a week and an hour
+      summary: List the time intervals, each with a calendar that covers one week plus one hour
       tags: [Configuration]
       x-right: read
       x-feature: intervals
@@ -751,7 +751,7 @@ paths:
   /api/amserver/v1/oncall/calendar-url:
     get:
       operationId: getCalendarURL
-      summary: Get the signed URL of a calendar, for services that send no password
+      summary: Get the signed URL of a calendar, for services that cannot authenticate
       description: Without `--web.ack-key-file` the answer is 404.
       tags: [On-call]
       x-right: read
@@ -776,7 +776,7 @@ paths:
   /api/amserver/v1/oncall/me:
     get:
       operationId: getOwnShifts
-      summary: List the caller's shifts over all schedules
+      summary: List the caller's shifts in all schedules
       description: >-
         The caller's receiver is the one whose `user`, or else whose name, is that of the user or the token.
         `createdBy` counts without a login, and for a token that has no receiver.
@@ -794,7 +794,7 @@ paths:
   /api/amserver/v1/oncall/swap:
     post:
       operationId: swapShifts
-      summary: Give each of two shifts to the member of the other
+      summary: Swap two shifts between their participants
       description: It creates both overrides or neither.
       tags: [On-call]
       x-right: silence
@@ -835,7 +835,7 @@ paths:
   /api/amserver/v1/pages:
     get:
       operationId: getPages
-      summary: List the caller's own pages that fire
+      summary: List the caller's own manual pages that are still firing
       tags: [On-call]
       x-right: page
       parameters:
@@ -896,7 +896,7 @@ paths:
   /api/amserver/v1/pages/preview:
     get:
       operationId: previewPage
-      summary: Say whom a page would wake, and what would mute or delay it
+      summary: Preview who would be paged, and what would mute or delay the page
       tags: [On-call]
       x-right: page
       parameters:
@@ -917,7 +917,7 @@ paths:
       - {name: id, in: path, required: true, schema: {type: string}}
     get:
       operationId: getPage
-      summary: Say whether a page was delivered and acknowledged
+      summary: Check whether a page was delivered and acknowledged
       description: The page of another sender needs the right `read` too.
       tags: [On-call]
       x-right: page
@@ -929,7 +929,7 @@ paths:
         default: {$ref: "#/components/responses/NotServed"}
     delete:
       operationId: resolvePage
-      summary: Resolve a page
+      summary: Resolve a manual page
       tags: [On-call]
       x-right: page
       parameters:
@@ -969,7 +969,7 @@ paths:
   /api/amserver/v1/routes/test:
     post:
       operationId: testRoutes
-      summary: Show where an alert with these labels would go
+      summary: Show how an alert with these labels would be routed
       tags: [Configuration]
       x-right: read
       requestBody:
@@ -1015,7 +1015,7 @@ paths:
   /api/amserver/v1/silences:
     get:
       operationId: listSilencesWithWarnings
-      summary: List silences, and say which of them can match no alert
+      summary: List silences, and mark those that cannot match any alert
       description: >-
         The server checks the first 1,000 silences that have two matchers for one label, and none with more than
         64 matchers or 4 KiB of values.
@@ -1088,7 +1088,7 @@ paths:
   /api/amserver/v1/stream:
     get:
       operationId: openStream
-      summary: Receive server-sent events that say when to ask again
+      summary: Receive server-sent events that announce changes
       description: >-
         `alerts` and `silences` follow a change of these, and `notifications` an attempt to notify. `status`
         follows a reload, and a change of the cluster, the storage's health, the failing integrations or the active
@@ -1147,7 +1147,7 @@ paths:
         schema: {type: string}
     post:
       operationId: postSignedInbound
-      summary: Send a body to an inbound webhook, from a service that can set no header
+      summary: Send a body to an inbound webhook, from a service that cannot set headers
       tags: [Alerts]
       x-right: send
       security: []
@@ -1197,7 +1197,7 @@ paths:
         schema: {type: string}
     get:
       operationId: openLink
-      summary: Show the alerts of a link, and change nothing
+      summary: Show the alerts of an acknowledgement link, without acknowledging them
       parameters:
         - {name: resolve, in: query, description: Asks whether to resolve the alert with this fingerprint., schema: {type: string}}
       tags: [On-call]
@@ -1259,7 +1259,7 @@ paths:
         schema: {type: string}
     post:
       operationId: pressKeyInCall
-      summary: Take the digit that was pressed in a call of Twilio
+      summary: Receive the digit that was pressed during a Twilio call
       tags: [On-call]
       x-right: silence
       security: []
@@ -1280,7 +1280,7 @@ paths:
   /-/healthy:
     get:
       operationId: getHealth
-      summary: Check that the server runs
+      summary: Check that the server is running (liveness)
       tags: [Server]
       x-right: read
       responses:
@@ -1288,7 +1288,7 @@ paths:
         default: {$ref: "#/components/responses/NotServed"}
     head:
       operationId: checkHealth
-      summary: Check that the server runs, without a body
+      summary: Check that the server is running, without a response body
       tags: [Server]
       x-right: read
       responses:
@@ -1298,7 +1298,7 @@ paths:
   /-/ready:
     get:
       operationId: getReadiness
-      summary: Check that the server has got the state of its cluster since its start
+      summary: Check that the server has received the cluster's state since startup (readiness)
       description: Until then the answer is 503, although the server takes requests.
       tags: [Server]
       x-right: read
@@ -1317,7 +1317,7 @@ paths:
   /-/reload:
     post:
       operationId: reload
-      summary: Load the configuration again
+      summary: Reload the configuration
       tags: [Configuration]
       x-right: reload
       responses:
@@ -1340,7 +1340,7 @@ paths:
   /sign-in:
     get:
       operationId: signIn
-      summary: Sign in where anyone may read
+      summary: Sign in to a server that allows anonymous read access
       tags: [Server]
       x-right: read
       responses:

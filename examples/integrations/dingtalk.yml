@@ -1,6 +1,6 @@
 # DingTalk
 #
-# Posts Markdown to a custom robot of a group. Only an empty line or a list item begins a new line.
+# Posts Markdown to a group's custom bot. Only an empty line or a list item begins a new line.
 route:
   receiver: dingtalk
 receivers:

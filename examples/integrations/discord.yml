@@ -1,7 +1,7 @@
 # Discord
 #
-# Posts an embed to a webhook. Discord takes 256 characters of `title`, 4,096 of `message` and 2,000 of
-# `content`. It fails on long non-Latin messages within these limits, so a request has at most 10,000 bytes.
+# Posts an embed to a webhook. Discord accepts 256 characters of `title`, 4,096 of `message` and 2,000 of
+# `content`. Long non-Latin messages can fail even within these limits, so requests are limited to 10,000 bytes.
 route:
   receiver: discord
 receivers:

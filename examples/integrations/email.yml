@@ -1,6 +1,6 @@
 # Email
 #
-# Sends a mail, also [with OAuth 2.0](#mail-with-oauth-20).
+# Sends an email over SMTP, optionally [with OAuth 2.0](#email-with-oauth-20).
 global:
   smtp_smarthost: mail.example.org:587
   smtp_from: alertmanager@example.org

@@ -1,6 +1,6 @@
 # Feishu and Lark
 #
-# Posts a card to a custom bot of a group.
+# Posts a card to a group's custom bot.
 route:
   receiver: feishu
 receivers:

@@ -1,6 +1,6 @@
 # Matrix
 #
-# Posts to a room, without encryption. Make a user for the server, let it join the room, and take its token
+# Posts to a room, without encryption. Create a user for AMServer, join the room as that user, and get its token
 # from `POST /_matrix/client/v3/login`.
 route:
   receiver: matrix

@@ -1,6 +1,6 @@
 # Microsoft Teams (connector)
 #
-# Posts a card to an Office 365 connector. These ended in May 2026, so use `msteamsv2_configs`.
+# Posts a card to an Office 365 connector. Connectors were retired in May 2026, so use `msteamsv2_configs`.
 route:
   receiver: teams
 receivers:

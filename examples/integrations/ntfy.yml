@@ -1,7 +1,7 @@
 # ntfy
 #
 # Publishes to a topic. `server_url` has no default, because the public server shows a topic to whoever guesses
-# its name. For `ack_button`, a proxy must pass `/ack/` without a login, or the app takes the login page for a
+# its name. For `ack_button`, a reverse proxy must allow `/ack/` without a login, or the app treats the login page as a
 # success.
 route:
   receiver: ntfy

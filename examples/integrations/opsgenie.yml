@@ -1,7 +1,7 @@
 # OpsGenie
 #
-# Creates an alert for each group, and updates and closes it. OpsGenie ends on 5 April 2027. Jira Service
-# Management takes the same requests at `https://api.atlassian.com/jsm/ops/integration/`, but may refuse
+# Creates an alert for each group, and updates and closes it. OpsGenie shuts down on 5 April 2027. Jira Service
+# Management accepts the same requests at `https://api.atlassian.com/jsm/ops/integration/`, but may reject
 # `update_alerts`.
 global:
   opsgenie_api_key_file: /etc/amserver/opsgenie-key

@@ -1,6 +1,6 @@
 # Webhook
 #
-# Posts JSON to a URL, or [what another service expects](#webhooks).
+# Posts JSON to a URL, or [a custom request for another service](#webhooks).
 route:
   receiver: webhook
 receivers:

@@ -1,6 +1,6 @@
 # WeChat Work
 #
-# Sends up to 2,048 bytes as an application of a corporation.
+# Sends up to 2,048 bytes from a corporate application.
 global:
   wechat_api_secret_file: /etc/amserver/wechat-secret
   wechat_api_corp_id: ww1234567890abcdef

@@ -1,6 +1,6 @@
 # WeCom
 #
-# Posts to a group robot.
+# Posts to a group bot.
 route:
   receiver: wecom
 receivers:

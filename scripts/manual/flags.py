@@ -49,7 +49,7 @@ def tables(server: Path) -> str:
         listed = flags(text)
         shared = [flag for flag, meaning in listed.items() if of_server.get(flag) == meaning]
         rows = [[f"`{flag}`", meaning] for flag, meaning in listed.items() if flag not in shared]
-        rows += [[codes(shared), "As for the server."]] if shared else []
+        rows += [[codes(shared), "Same as for the server."]] if shared else []
         parts += [f"## amserver {command}", f"`{usage.removeprefix('usage: ')}`", quoted(description)]
         parts.append(table(["flag", "meaning"], rows))
     return "\n\n".join(parts)

@@ -190,7 +190,7 @@ class Tables:
             links.append(f"[{title}](#{anchor(title)})")
             sections += [f"## {title}", with_folders("\n".join(description)), f"```yaml\n{example}\n```"]
             sections.append(self.table(f"{kind}_configs", own, self.declarations.is_own_kind(name)))
-        resolved = f"These have `send_resolved: false` by default: {', '.join(unresolved)}."
+        resolved = f"`send_resolved` is `false` by default for: {', '.join(unresolved)}."
         return "\n\n".join([",\n".join(links) + ".", resolved, *sections])
 
     def http_client(self) -> str:

@@ -47,5 +47,5 @@ def own() -> str:
 def inherited() -> str:
     metrics = [metric for metric in catalogue() if not metric.name.startswith("amserver_")]
     named = codes(metric.name for metric in metrics if not metric.comment)
-    others = textwrap.fill(f"The other metrics of Alertmanager are {named}.", 120, break_long_words=False)
+    others = textwrap.fill(f"The other Alertmanager metrics are {named}.", 120, break_long_words=False)
     return described([metric for metric in metrics if metric.comment]) + "\n\n" + others

@@ -24,4 +24,4 @@ def routes() -> str:
         for method, operation in operations.items()
         if method in ("get", "post", "put", "delete")
     ]
-    return table(["request", "right", "purpose"], rows)
+    return table(["request", "permission", "purpose"], rows)

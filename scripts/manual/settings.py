@@ -74,7 +74,7 @@ def global_table(tables: Tables) -> str:
         ]
         for row in with_variants_joined(list(global_rows(tables)))
     ]
-    return table(["setting", "type", "default", "is the default of"], cells)
+    return table(["setting", "type", "default", "sets the default for"], cells)
 
 
 def cells(page: str, heading: str) -> list[list[str]]:

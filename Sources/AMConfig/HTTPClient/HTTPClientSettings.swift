@@ -7,7 +7,7 @@ package struct HTTPClientSettings: Sendable, Hashable {
     @Indirect package var basicAuth: BasicAuthSettings?
     /// The `Authorization` header. `bearer_token` and `bearer_token_file` end up here too.
     @Indirect package var authorization: AuthorizationSettings?
-    /// Gets access tokens by OAuth 2.0.
+    /// The OAuth 2.0 settings for fetching access tokens.
     @Indirect package var oauth2: OAuth2Settings?
     /// A bearer token, which becomes `authorization`. Deprecated: use `authorization`.
     package var bearerToken = Secret()
@@ -17,7 +17,7 @@ package struct HTTPClientSettings: Sendable, Hashable {
     @Indirect package var tls = TLSClientSettings()
     /// Whether to follow redirects.
     package var followRedirects: Bool
-    /// Whether to use HTTP/2 where the server has it.
+    /// Whether to use HTTP/2 if the server supports it.
     package var enableHTTP2: Bool
     /// Which proxy is used.
     @Indirect package var proxy = ProxySettings()
@@ -97,7 +97,7 @@ package struct AuthorizationSettings: Sendable, Hashable {
 
 /// `tls_config`.
 package struct TLSClientSettings: Sendable, Hashable {
-    /// The CA certificates to trust, in PEM. Default: those of the system.
+    /// The CA certificates to trust, in PEM. Default: the system's CAs.
     package var ca = ""
     /// The client certificate, in PEM.
     package var certificate = ""
@@ -117,11 +117,11 @@ package struct TLSClientSettings: Sendable, Hashable {
     package var keyReference = ""
     /// The name that the server's certificate must have. Default: the host of the URL.
     package var serverName = ""
-    /// Whether to accept any certificate of the server.
+    /// Whether to skip verification of the server's certificate.
     package var insecureSkipVerify = false
-    /// The lowest TLS version, `TLS10` to `TLS13`. Default: `TLS12`.
+    /// The minimum TLS version, `TLS10` to `TLS13`. Default: `TLS12`.
     package var minVersion = ""
-    /// The highest TLS version, `TLS10` to `TLS13`. Default: `TLS13`.
+    /// The maximum TLS version, `TLS10` to `TLS13`. Default: `TLS13`.
     package var maxVersion = ""
 
     package init() {}
@@ -186,13 +186,13 @@ package struct OAuth2Settings: Sendable, Hashable {
     package var issuer = ""
     /// The audience of the assertion. Default: the value of `token_url`.
     package var audience = ""
-    /// Further claims of the assertion.
+    /// Additional claims of the assertion.
     package var claims: [String: YAMLValue] = [:]
     /// The scopes of the token.
     package var scopes: [String] = []
     /// The URL that issues tokens. Required.
     package var tokenURL = ""
-    /// Further parameters of the token request.
+    /// Additional parameters of the token request.
     package var endpointParameters: [String: String] = [:]
     /// The TLS settings of the token request.
     @Indirect package var tls = TLSClientSettings()

@@ -6,7 +6,7 @@ import AMText
 struct AckButtonKeys: Sendable, Hashable {
     /// Whether to offer a [button that acknowledges](on-call-rules.md#buttons). Needs `--web.ack-key-file`.
     var isOn = false
-    /// How long an acknowledgement by the button lasts, at most `24h`. Default: `1h`.
+    /// How long an acknowledgement made with the button lasts, at most `24h`. Default: `1h`.
     var duration: GoDuration?
 
     static let fields: [Field<AckButtonKeys>] = [

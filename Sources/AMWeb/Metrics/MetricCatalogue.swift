@@ -59,7 +59,7 @@ enum MetricCatalogue {
     /// By `integration`.
     static let latency = histogram(
         "alertmanager_notification_latency_seconds", "Duration of each request that sends a notification.")
-    /// By `receiver` and `integration`, for the first 1,000.
+    /// By `receiver` and `integration`, for the first 1,000 combinations.
     static let lastSuccess = gauge(
         "alertmanager_notification_last_success_timestamp_seconds",
         "When an integration of a receiver last sent a notification, in seconds since 1970.")

@@ -36,7 +36,7 @@ extension MetricCatalogue {
         "amserver_history_damaged_total", "Damaged blocks and files of the history that were found.")
     static let historyRetention = gauge(
         "amserver_history_retention_seconds", "How long the history keeps records while it has room.")
-    /// By [`share`](history.md#storage).
+    /// By `share`, the [kind of record](history.md#storage).
     static let historyOldest = gauge(
         "amserver_history_oldest_record_timestamp_seconds", "The time to which the history reaches back.")
     /// By `share`.

@@ -6,7 +6,7 @@ struct ChatKeys: Sendable, Hashable {
     var sendResolved = true
     /// How the HTTP client connects and authenticates. Default: `http_config` of `global`.
     var http: HTTPClientSettings?
-    /// The title, as plain text of one line. At most 200 characters are sent.
+    /// The title, as one line of plain text. At most 200 characters are sent.
     var title = ""
     /// The message, in the [markup of the service](#chats).
     var message = ""
@@ -21,7 +21,7 @@ struct ChatKeys: Sendable, Hashable {
 
 /// The webhook URL of a group chat's robot.
 struct RobotKeys: Sendable, Hashable {
-    /// The URL of the robot, as the service shows it. Required, unless `webhook_url_file` is set.
+    /// The bot's webhook URL, as the service shows it. Required, unless `webhook_url_file` is set.
     var webhookURL: WebURL?
     /// A file that contains the URL. It is read at each attempt.
     var webhookURLFile = ""

@@ -18,7 +18,7 @@ package struct DiscordSection: Sendable {
     package var message = ""
     /// The name under which the message appears. Default: the webhook's name.
     package var username = ""
-    /// The URL of the picture beside the name. Default: the webhook's picture.
+    /// The URL of the avatar. Default: the webhook's avatar.
     package var avatarURL = ""
 
     private init() {}

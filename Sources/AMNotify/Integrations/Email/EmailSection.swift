@@ -30,21 +30,21 @@ package struct EmailSection: Sendable {
     @Indirect package var authXOAuth2: OAuth2Settings? = nil
     /// The authorization identity for PLAIN. Default: `smtp_auth_identity` of `global`.
     package var authIdentity = ""
-    /// Additional email headers. `Subject`, `From` and `To` replace the usual ones. Default: `Subject: {{
-    /// template "email.default.subject" . }}`.
+    /// Additional email headers. `Subject`, `From` and `To` replace the default headers. Default: `Subject:
+    /// {{ template "email.default.subject" . }}`.
     package var headers: [String: String] = [:]
     /// The HTML body. If empty, the email has no HTML part.
     package var html = ""
     /// The plain text body. If empty, the email has no text part.
     package var text = ""
-    /// Whether to switch to TLS by STARTTLS, and to fail without it. Default: `smtp_require_tls` of `global`.
+    /// Whether to require STARTTLS. Default: `smtp_require_tls` of `global`.
     package var requireTLS: Bool?
     /// The TLS settings. Default: `smtp_tls_config` of `global`.
     @Indirect package var tls: TLSClientSettings? = nil
-    /// Whether TLS starts with the connection instead of by STARTTLS. Default: `smtp_force_implicit_tls` of
-    /// `global`, else only on port 465.
+    /// Whether to use implicit TLS instead of STARTTLS. Default: `smtp_force_implicit_tls` of `global`, else
+    /// only on port 465.
     package var forceImplicitTLS: Bool?
-    /// How email clients join emails into threads.
+    /// How email clients group emails into threads.
     package var threading = Threading()
 
     /// How emails are joined to threads.

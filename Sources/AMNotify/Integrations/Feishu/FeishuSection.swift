@@ -4,11 +4,11 @@ import AMConfig
 struct FeishuSection: ChatSection {
     var chat = ChatKeys()
     var robot = RobotKeys()
-    /// The secret with which each attempt is signed, if the robot asks for signatures.
+    /// The secret with which each attempt is signed, if the bot requires signatures.
     var secret = Secret()
     /// A file that contains the secret. It is read at each attempt.
     var secretFile = ""
-    /// Whom to [mention](#mentions), separated by commas: open ids, user ids or `all`.
+    /// Whom to [mention](#mentions), separated by commas: open IDs, user IDs or `all`.
     var mentions = ""
 
     static let kind = "feishu"

@@ -6,7 +6,7 @@ struct GoogleChatSection: ChatSection {
     var robot = RobotKeys()
     /// Whether the messages of a group form one thread.
     var threading = false
-    /// Whom to [mention](#mentions), separated by commas: user ids or `all`.
+    /// Whom to [mention](#mentions), separated by commas: user IDs or `all`.
     var mentions = ""
 
     static let kind = "googlechat"

@@ -21,7 +21,7 @@ package struct IncidentioSection: Sendable {
     package var maxAlerts: UInt64 = 0
     /// The time limit of one attempt. 0: what remains of `group_interval`.
     package var timeout = GoDuration.zero
-    /// Further fields of the message.
+    /// Additional fields of the message.
     package var metadata: [String: String] = [:]
 
     private init() {}

@@ -10,7 +10,7 @@ package struct JiraSection: Sendable {
     /// The URL of the REST API, such as `https://example.atlassian.net/rest/api/3`. Default: `jira_api_url`
     /// of `global`.
     package var apiURL: WebURL?
-    /// The kind of Jira: `cloud`, `datacenter`, or `auto`, which looks at the URL.
+    /// The kind of Jira: `cloud`, `datacenter`, or `auto`, which detects the kind from the URL.
     package var apiType = ""
     /// The key of the project. Required.
     package var project = ""
@@ -32,7 +32,7 @@ package struct JiraSection: Sendable {
     package var wontFixResolution = ""
     /// How long after its resolution an issue may be reopened. 0 means never.
     package var reopenDuration = GoDuration.zero
-    /// Further fields of the issue. All strings in them are templates.
+    /// Additional fields of the issue. All strings in them are templates.
     package var fields: [String: YAMLValue] = [:]
 
     private init() {}

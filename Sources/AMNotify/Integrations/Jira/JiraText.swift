@@ -2,9 +2,9 @@ internal import AMConfig
 
 /// The summary or description of an issue, and whether later notifications update it.
 package struct JiraText: Sendable, Hashable {
-    /// The text, a template.
+    /// The template for the text.
     package var template = ""
-    /// Whether later notifications update it in an issue that exists. Default: `true`.
+    /// Whether later notifications update this field in an existing issue. Default: `true`.
     package var isUpdated: Bool?
 
     init() {}

@@ -5,13 +5,14 @@ struct MatrixSection: ChatSection {
     var chat = ChatKeys()
     /// The URL of the homeserver's client API. Required.
     var homeserverURL: WebURL?
-    /// The id of the room, which begins with `!`. The user must have joined it. Required.
+    /// The ID of the room, which begins with `!`. The user must have joined it. Required.
     var roomID = ""
     /// The access token of the user who posts. Required, unless `access_token_file` is set.
     var accessToken = Secret()
     /// A file that contains the access token. It is read at each attempt.
     var accessTokenFile = ""
-    /// What clients show in place of title and message. It is left out if the request would be too large.
+    /// The HTML that clients show instead of the title and message. It is left out if the request would be
+    /// too large.
     var html = ""
     /// Whom to [mention](#mentions), separated by commas: `@user:server` or `all`.
     var mentions = ""

@@ -4,7 +4,7 @@ internal import AMConfig
 package struct MattermostAttachment: Sendable, Hashable {
     /// The plain text for clients that cannot show attachments.
     package var fallback = ""
-    /// The color of the line beside the attachment.
+    /// The color of the attachment's border.
     package var color = ""
     /// The text above the attachment.
     package var pretext = ""
@@ -12,23 +12,23 @@ package struct MattermostAttachment: Sendable, Hashable {
     package var text = ""
     /// The name of the author.
     package var authorName = ""
-    /// The URL behind the author's name.
+    /// The URL that the author's name links to.
     package var authorLink = ""
-    /// The URL of the picture beside the author's name.
+    /// The URL of the author's icon.
     package var authorIcon = ""
     /// The title.
     package var title = ""
-    /// The URL behind the title.
+    /// The URL that the title links to.
     package var titleLink = ""
     /// Fields, shown as a table. Nil: a null entry, which is skipped.
     package var fields: [MattermostField?] = []
-    /// The URL of a small picture beside the text.
+    /// The URL of a thumbnail next to the text.
     package var thumbURL = ""
-    /// The last line.
+    /// The footer.
     package var footer = ""
-    /// The URL of the picture beside the last line.
+    /// The URL of the footer's icon.
     package var footerIcon = ""
-    /// The URL of a picture.
+    /// The URL of an image.
     package var imageURL = ""
 
     /// Source: notify/mattermost/config.go MattermostAttachment.
@@ -62,7 +62,7 @@ package struct MattermostField: Sendable, Hashable {
     package var title = ""
     /// The text. Required.
     package var value = ""
-    /// Whether it may stand beside another field.
+    /// Whether the field may be shown next to another field.
     package var isShort: Bool?
 
     /// Source: notify/mattermost/config.go MattermostField.

@@ -15,9 +15,9 @@ package struct MattermostSection: Sendable {
     package var channel = ""
     /// The name under which the message appears.
     package var username = ""
-    /// The URL of the picture beside the name.
+    /// The URL of the avatar.
     package var iconURL = ""
-    /// The emoji beside the name.
+    /// An emoji to use as the avatar.
     package var iconEmoji = ""
     /// The type of the post.
     package var type = ""

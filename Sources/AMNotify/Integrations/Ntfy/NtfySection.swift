@@ -5,13 +5,14 @@ import AMText
 /// An entry of `ntfy_configs`: alerts are published to a topic of ntfy.
 struct NtfySection: ChatSection {
     var chat = ChatKeys()
-    /// The URL of the server, without the topic. Log in with `http_config`. Required.
+    /// The URL of the server, without the topic. Set credentials in `http_config`. Required.
     var serverURL: WebURL?
     /// The topic: at most 64 letters, digits, `-` and `_`. Required, unless `topic_file` is set.
     var topic = Secret()
     /// A file that contains the topic. It is read at each attempt.
     var topicFile = ""
-    /// A number from 1 to 5, or `min`, `low`, `default`, `high`, `max` or `urgent`. Default: 4 for alerts that fire, 3 for a handover, else 2.
+    /// A number from 1 to 5, or `min`, `low`, `default`, `high`, `max` or `urgent`. Default: 4 for firing
+    /// alerts, 3 for a handover, else 2.
     var priority = ""
     /// Tags, separated by commas. ntfy shows those that name an emoji before the title.
     var tags = ""
@@ -19,7 +20,7 @@ struct NtfySection: ChatSection {
     var clickURL = ""
     /// Whether the notification has a [button that acknowledges](on-call-rules.md#buttons) its alerts.
     var ackButton = false
-    /// How long an acknowledgement by the button lasts, at most `24h`.
+    /// How long an acknowledgement made with the button lasts, at most `24h`.
     var buttonDuration = GoDuration.zero
 
     static let kind = "ntfy"

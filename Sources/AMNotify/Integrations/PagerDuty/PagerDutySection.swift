@@ -26,9 +26,9 @@ package struct PagerDutySection: Sendable {
     package var description = ""
     /// Details of the incident, in addition to `firing`, `resolved`, `num_firing` and `num_resolved`.
     package var details: [String: YAMLValue] = [:]
-    /// Images of the incident. One without `src` is not sent.
+    /// Images of the incident. An image without `src` is not sent.
     package var images: [Image] = []
-    /// Links of the incident. One without `href` is not sent.
+    /// Links of the incident. A link without `href` is not sent.
     package var links: [Link] = []
     /// The system that the incident is about. Default: the value of `client`.
     package var source = ""

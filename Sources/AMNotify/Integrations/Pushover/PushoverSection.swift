@@ -27,7 +27,7 @@ package struct PushoverSection: Sendable {
     package var device = ""
     /// The name of the sound. Default: the user's default sound.
     package var sound = ""
-    /// The priority, -2 to 2. With the default, the notice of an acknowledgement or a handover has 0.
+    /// The priority, -2 to 2. With the default, notices of acknowledgements and handovers have priority 0.
     package var priority = ""
     /// How often a message of priority 2 repeats until it is acknowledged. At least `30s`.
     package var retry = GoDuration.zero
@@ -39,7 +39,7 @@ package struct PushoverSection: Sendable {
     package var isHTML = false
     /// Whether the message appears in a monospaced font.
     package var isMonospace = false
-    /// The base of the URLs for messages and receipts. Default: `https://api.pushover.net`.
+    /// The base URL for messages and receipts. Default: `https://api.pushover.net`.
     package var apiURL: WebURL?
     var button = AckButtonKeys()
 

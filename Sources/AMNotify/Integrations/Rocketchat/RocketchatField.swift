@@ -2,7 +2,7 @@ internal import AMConfig
 
 /// A field of a message to Rocket.Chat.
 package struct RocketchatField: Sendable, Hashable {
-    /// Whether it may stand beside another field. Default: `short_fields`.
+    /// Whether the field may be shown next to another field. Default: `short_fields`.
     package var isShort: Bool?
     /// The title.
     package var title = ""

@@ -20,29 +20,29 @@ package struct RocketchatSection: Sendable {
     package var tokenFile = ""
     /// The channel or user.
     package var channel = ""
-    /// The color of the line beside the attachment.
+    /// The color of the attachment's border.
     package var color = ""
     /// The title. At most 1,024 characters are sent.
     package var title = ""
-    /// The URL behind the title.
+    /// The URL that the title links to.
     package var titleLink = ""
     /// The text.
     package var text = ""
     /// The text above the attachment, which push notifications show.
     package var messageText = ""
-    /// The emoji beside the name.
+    /// An emoji to use as the avatar.
     package var emoji = ""
-    /// The URL of the picture beside the name.
+    /// The URL of the avatar.
     package var iconURL = ""
-    /// The URL of a picture in the attachment.
+    /// The URL of an image in the attachment.
     package var imageURL = ""
-    /// The URL of a small picture beside the text.
+    /// The URL of a thumbnail next to the text.
     package var thumbURL = ""
     /// Fields of the attachment, shown as a table. Nil: a null entry, which is skipped.
     package var fields: [RocketchatField?] = []
     /// Buttons below the message. Nil: a null entry, which is skipped.
     package var actions: [RocketchatAction?] = []
-    /// Whether fields without `short` are narrow enough to stand side by side.
+    /// Whether fields without `short` are shown side by side.
     package var shortFields = false
     /// Has no effect.
     package var linkNames = false

@@ -18,7 +18,7 @@ package struct SNSSection: Sendable {
     package var targetARN = ""
     /// The subject. At most 99 characters are sent.
     package var subject = ""
-    /// The message. At most 256 KiB with its attributes are sent, to a phone 1,600 bytes.
+    /// The message. At most 256 KiB are sent, including attributes, or 1,600 bytes as an SMS.
     package var message = ""
     /// Message attributes. Empty ones are not sent.
     package var attributes: [String: String] = [:]
@@ -29,7 +29,7 @@ package struct SNSSection: Sendable {
     package struct Signing: Sendable, Hashable {
         /// The AWS region. Default: the region of the environment or the profile.
         package var region = ""
-        /// The access key. Default: found like the AWS tools find it (environment, profile, instance role).
+        /// The access key. Default: the AWS credential chain (environment, profile, instance role).
         package var accessKey = ""
         /// The secret key. Required with `access_key`.
         package var secretKey = Secret()

@@ -6,7 +6,7 @@ package struct SlackActionSection: Sendable, Hashable {
     package var type = ""
     /// The label. Required.
     package var text = ""
-    /// The URL that the button opens. With one, `name`, `value` and `confirm` are ignored.
+    /// The URL that the button opens. If it is set, `name`, `value` and `confirm` are ignored.
     package var url = ""
     /// The color: `primary` or `danger`.
     package var style = ""
@@ -14,7 +14,7 @@ package struct SlackActionSection: Sendable, Hashable {
     package var name = ""
     /// The value that Slack sends to the app.
     package var value = ""
-    /// A question that Slack asks first.
+    /// A confirmation dialog.
     package var confirmation: Confirmation?
 
     /// The question before the action is taken. All values are templates.

@@ -6,7 +6,7 @@ package struct SlackFieldSection: Sendable, Hashable {
     package var title = ""
     /// The text. Required.
     package var value = ""
-    /// Whether it may stand beside another field. Default: `short_fields`.
+    /// Whether the field may be shown next to another field. Default: `short_fields`.
     package var isShort: Bool?
 
     private init() {}

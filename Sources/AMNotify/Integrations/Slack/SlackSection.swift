@@ -24,11 +24,11 @@ package struct SlackSection: Sendable {
     package var channel = ""
     /// The name under which the message appears.
     package var username = ""
-    /// The color of the line beside the attachment.
+    /// The color of the attachment's border.
     package var color = ""
     /// The title of the attachment. At most 1,024 characters are sent.
     package var title = ""
-    /// The URL behind the title.
+    /// The URL that the title links to.
     package var titleLink = ""
     /// The text above the attachment.
     package var pretext = ""
@@ -38,39 +38,39 @@ package struct SlackSection: Sendable {
     package var messageText = ""
     /// Fields of the attachment, shown as a table. Nil: a null entry, which is skipped.
     package var fields: [SlackFieldSection?] = []
-    /// Whether fields without `short` are narrow enough to stand side by side.
+    /// Whether fields without `short` are shown side by side.
     package var shortFields = false
-    /// The last line of the attachment.
+    /// The footer of the attachment.
     package var footer = ""
     /// The plain text for clients that cannot show attachments.
     package var fallback = ""
     /// The identifier of the attachment, which Slack sends back with actions.
     package var callbackID = ""
-    /// The emoji beside the name.
+    /// An emoji to use as the avatar.
     package var iconEmoji = ""
-    /// The URL of the picture beside the name.
+    /// The URL of the avatar.
     package var iconURL = ""
-    /// The URL of a picture in the attachment.
+    /// The URL of an image in the attachment.
     package var imageURL = ""
-    /// The URL of a small picture beside the text.
+    /// The URL of a thumbnail next to the text.
     package var thumbURL = ""
     /// Whether Slack turns names of channels and users into links.
     package var linksNames = false
-    /// The parts with Slack's markup. Default: `fallback`, `pretext`, `text`.
+    /// The fields in which Slack interprets its markup. Default: `fallback`, `pretext`, `text`.
     package var markdownIn: [String] = []
     /// Buttons below the attachment. Nil: a null entry, which is skipped.
     package var actions: [SlackActionSection?] = []
     /// Whether to update the group's message instead of posting a new one. Needs `app_token`, or an `api_url`
     /// that ends in `/chat.postMessage`.
     package var updatesMessage = false
-    /// Whether later notifications of a group reply in the thread of its first message. Needs the same as
-    /// `update_message`.
+    /// Whether later notifications of a group reply in the thread of its first message. Has the same
+    /// requirements as `update_message`.
     package var postsToThread = false
     /// The time limit of one attempt. 0: what remains of `group_interval`.
     package var timeout = GoDuration.zero
     var button = AckButtonKeys()
-    /// The app-level token with which presses of the [button](on-call-rules.md#buttons) are received.
-    /// Required with `ack_button`. Default: `slack_socket_token` of `global`.
+    /// The app-level token for receiving [button](on-call-rules.md#buttons) presses. Required with
+    /// `ack_button`. Default: `slack_socket_token` of `global`.
     package var socketToken = Secret()
     /// A file that contains the app-level token. It is read every 10 seconds. Default:
     /// `slack_socket_token_file` of `global`.

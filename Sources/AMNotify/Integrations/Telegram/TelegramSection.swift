@@ -22,7 +22,7 @@ package struct TelegramSection: Sendable {
     package var messageThreadID: Int64 = 0
     /// The text of the message.
     package var message = ""
-    /// Whether the message arrives without a sound. The notice of an acknowledgement always does.
+    /// Whether the message arrives without a sound. Notices of acknowledgements are always silent.
     package var disableNotifications = false
     /// The markup of the message: `HTML`, `Markdown`, `MarkdownV2`, or empty for plain text.
     package var parseMode = ""

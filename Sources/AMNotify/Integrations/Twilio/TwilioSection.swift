@@ -11,7 +11,8 @@ struct TwilioSection: Sendable {
     var apiURL: WebURL?
     /// The SID of the account, which begins with `AC`. Default: `twilio_account_sid` of `global`.
     var accountSID = ""
-    /// The SID of an API key, which then logs in instead of the account, with its secret as the token.
+    /// The SID of an API key, to authenticate with instead of the account. The key's secret goes in
+    /// `auth_token`.
     var apiKeySID = ""
     /// The account's token, or the secret of the API key. Default: `twilio_auth_token` of `global`.
     var authToken = Secret()
@@ -21,11 +22,11 @@ struct TwilioSection: Sendable {
     /// A number of the account, such as `+12125550100`. SMS may also come from a short code, or from a name
     /// of at most 11 characters. Default: `twilio_from` of `global`.
     var from = ""
-    /// The number of the telephone, such as `+12125550101`. Required.
+    /// The recipient's phone number, such as `+12125550101`. Required.
     var to = ""
     /// Whether to call instead of sending an SMS.
     var isCall = false
-    /// The text that is sent or said. Default: the template `twilio.default.message`, and for calls
+    /// The text of the SMS or the call. Default: the template `twilio.default.message`, and for calls
     /// `twilio.default.call`.
     var message = ""
     /// The language of a call, such as `en-GB`. Default: the account's language.

@@ -23,7 +23,7 @@ package struct VictorOpsSection: Sendable {
     package var entityDisplayName = ""
     /// The name of the monitoring system.
     package var monitoringTool = ""
-    /// Further fields of the message.
+    /// Additional fields of the message.
     package var customFields: [String: String] = [:]
 
     private init() {}

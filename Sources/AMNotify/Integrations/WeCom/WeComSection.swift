@@ -7,8 +7,7 @@ struct WeComSection: ChatSection {
     var robot = RobotKeys()
     /// `markdown` or `text`. With `text`, the default message is `wecom.default.text`.
     var messageType = "markdown"
-    /// Whom to [mention](#mentions), separated by commas: user ids; with `text` also phone numbers
-    /// or `all`.
+    /// Whom to [mention](#mentions), separated by commas: user IDs; with `text` also phone numbers or `all`.
     var mentions = ""
 
     static let kind = "wecom"

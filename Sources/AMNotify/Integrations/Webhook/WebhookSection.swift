@@ -17,22 +17,22 @@ package struct WebhookSection: Sendable {
     package var maxAlerts: UInt64 = 0
     /// The time limit of one attempt. 0: what remains of `group_interval`.
     package var timeout = GoDuration.zero
-    /// JSON instead of the usual body. All strings in it are templates, and their results are
-    /// [read as YAML](#payload).
+    /// JSON that replaces the default body. All strings in it are templates, and their results are [parsed as
+    /// YAML](#payload).
     package var payload = YAMLValue.null
     /// Whether the strings in `payload` stay strings. Default: `false`.
     var payloadAsText: Bool?
     /// `POST`, `PUT`, `PATCH`, or `GET`, which has no body. Default: `POST`.
     var method = ""
-    /// A body instead of the usual one. It is sent exactly as it is rendered.
+    /// A body that replaces the default body. It is sent exactly as it is rendered.
     var body = ""
     /// The content type of `body`. Default: `application/json`.
     var contentType = ""
-    /// The fields of a form that is sent instead of the usual body. The server encodes them.
+    /// The fields of a form that replaces the default body. The server encodes them.
     var form: [String: String] = [:]
-    /// A regular expression that the body of a response must [contain](#refusals-inside-a-200).
+    /// A regular expression that the body of a response must [match](#errors-with-status-200).
     var successPattern = ""
-    /// `whsec_` and Base64: the secret that [signs](#signatures) each attempt.
+    /// The secret that [signs](#signatures) each attempt: `whsec_` followed by Base64.
     var signingSecret = Secret()
     /// A file that contains the secret. It is read at each attempt.
     var signingSecretFile = ""
