@@ -128,8 +128,8 @@ extension ToolOptions {
                 leaf(
                     "url",
                     """
-                    Print the signed URL of an inbound webhook, for services that can set no header. Whoever \
-                    has it can send alerts through this webhook.
+                    Print the signed URL of an inbound webhook, for services that cannot set headers. \
+                    Whoever has it can send alerts through this webhook.
                     """, arguments: [name]),
             ])
     }

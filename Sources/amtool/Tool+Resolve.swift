@@ -67,8 +67,8 @@ extension ToolOptions {
             "resolve",
             help(
                 """
-                End alerts whose recovery will not come: those of inbound webhooks, and those that would fire for \
-                more than 15 minutes without another post.
+                Resolve alerts that their sender will not resolve: alerts of inbound webhooks, and alerts \
+                that would fire for more than 15 minutes without another post.
                 """, matchersOf: "alert resolve"),
             flags: [.string("author", \.author, help: "Who resolves. Default: the current user.").short("a")],
             arguments: [matchers])

@@ -347,7 +347,7 @@ extension ToolOptions {
             flags: additionFlags + [
                 .toggle(
                     "explain", \.explainsConfig,
-                    help: "Report what looks wrong, where, and when each route notifies.")
+                    help: "Report likely mistakes, and when each route notifies.")
             ],
             arguments: [all("check-files", "The files. Default: standard input.")])
     }

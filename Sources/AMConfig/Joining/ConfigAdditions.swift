@@ -21,7 +21,8 @@ package struct ConfigAdditions: Sendable {
         [
             .string(
                 "config.dir", path.appending(path: \.folder),
-                help: "A folder whose *.yml and *.yaml files add routes and receivers to the configuration."
+                help:
+                    "A directory whose *.yml and *.yaml files add routes and receivers to the configuration."
                     + FlagHelp.own
             ).placeholder("DIR"),
             .toggle(

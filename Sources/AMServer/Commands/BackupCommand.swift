@@ -26,24 +26,25 @@ struct BackupCommand {
         var command = Command<Options>(
             "\(program) backup",
             help: """
-                Copies the journal and the history of a running or stopped server into a new folder, and \
-                checks the copy. A server can start on that folder.
+                Copies the journal and the history of a running or stopped server into a new directory, and \
+                verifies the copy. To restore it, start a server on that directory.
                 """)
         command.flags = [
-            .string("storage.path", \.storagePath, default: "data/", help: "The folder to back up."),
+            .string("storage.path", \.storagePath, default: "data/", help: "The directory to back up."),
             .toggle(
                 "stdout", \.writesArchive,
-                help: "Write the files to standard output as a .tar.gz, in place of a folder."),
+                help: "Write the files to standard output as a .tar.gz, instead of to a directory."),
             .string(
                 "temp.path", \.temporaryPath,
                 help: """
-                    Where --stdout makes and checks its copy; by default $TMPDIR or /tmp, or else the \
-                    storage folder.
+                    Where --stdout creates and verifies its copy; by default $TMPDIR or /tmp, or else the \
+                    storage directory.
                     """
             ).placeholder("FOLDER"),
         ]
         command.arguments = [
-            .one("folder", \.target, isRequired: false, help: "The folder to create; it must not be there.")
+            .one(
+                "folder", \.target, isRequired: false, help: "The directory to create, which must not exist.")
         ]
         return FlagSet(command, version: Version.text, initial: Options())
     }

@@ -57,16 +57,16 @@ struct CheckConfigCommand {
                 """)
         command.flags = [
             .toggle(
-                "explain", \.explains, help: "Report what looks wrong, where, and when each route notifies."),
+                "explain", \.explains, help: "Report likely mistakes, and when each route notifies."),
             .toggle(
-                "strict", \.isStrict, help: "As --explain, and exit with 2 if there is a warning."),
+                "strict", \.isStrict, help: "Like --explain, but exit with 2 if there is a warning."),
             .toggle(
                 "compat", \.showsIncompatibilities,
                 help: "List the settings, names in templates, files and variables that need AMServer."),
             .toggle("json", \.writesJSON, help: "Write one JSON object about all files."),
             .toggle(
                 "look-for-files", \.looksForFiles, default: true,
-                help: "Report files that the configuration names and that are missing."),
+                help: "Report missing files that the configuration refers to."),
             .string(
                 "enable-feature", \.features, default: "",
                 help: "Features of the server that affect matchers: classic-mode, utf8-strict-mode."),

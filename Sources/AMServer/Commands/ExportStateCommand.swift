@@ -19,15 +19,15 @@ struct ExportStateCommand {
         var command = Command<Options>(
             "\(program) export-state",
             help: """
-                Writes the files silences and nflog, in Alertmanager's format, into a folder, from the \
-                journal of a server that is not running. (A server writes them into its own folder by \
-                itself, at each maintenance and when it stops.)
+                Exports the journal of a stopped server to a directory, as Alertmanager's files silences and \
+                nflog. (A running server writes these files to its storage directory at each maintenance and \
+                at shutdown.)
                 """)
         command.flags = [
-            .string("storage.path", \.storagePath, default: "data/", help: "The folder with the journal.")
+            .string("storage.path", \.storagePath, default: "data/", help: "The directory with the journal.")
         ]
         command.arguments = [
-            .one("folder", \.target, isRequired: true, help: "Where to write; the folder must be there.")
+            .one("folder", \.target, isRequired: true, help: "The output directory, which must exist.")
         ]
         return FlagSet(command, version: Version.text, initial: Options())
     }

@@ -145,8 +145,8 @@ extension ServerOptions {
             .toggle(
                 "config.strict-templates", \.isStrictWithTemplates,
                 help: """
-                    Refuse a configuration with a template that cannot be parsed or calls one that is not \
-                    defined; without it the log says so.
+                    Reject a configuration in which a template cannot be parsed or calls an undefined \
+                    template. Without this flag, the server logs a warning.
                     """ + FlagHelp.own),
             .string(
                 "storage.path", \.storagePath, default: "data/", help: "The folder that holds all state."),
@@ -188,8 +188,8 @@ extension ServerOptions {
             .value(
                 "alerts.total-limit", \.totalAlertLimit, default: "auto",
                 help: """
-                    The number of alerts from which new ones are refused, first those of the most frequent \
-                    alertnames. auto: what fits into the cgroup's memory limit; 0: no limit.
+                    The maximum number of alerts. New alerts of the most frequent alertnames are rejected \
+                    first. auto: what fits into the cgroup's memory limit; 0: no limit.
                     """ + FlagHelp.own
             ) { text in
                 if text == "auto" { return nil }
@@ -221,7 +221,7 @@ extension ServerOptions {
             .string(
                 "web.access-file", \.accessFile,
                 help:
-                    "A file that says who may do what: tokens, a proxy's users and groups, and their rights."
+                    "A file with tokens, a reverse proxy's users and groups, and their permissions."
                     + FlagHelp.own
             ).placeholder("FILE"),
             .value(
@@ -239,7 +239,7 @@ extension ServerOptions {
             }.placeholder("REGEXP"),
             .string(
                 "web.ack-key-file", \.ackKeyFile,
-                help: "A file with the signing keys, one a line, of acknowledgement links and other URLs."
+                help: "A file with the keys that sign acknowledgement links and other URLs, one per line."
                     + FlagHelp.own),
             .string(
                 "web.ack-url", \.ackURL,
@@ -268,7 +268,8 @@ extension ServerOptions {
             },
             .value(
                 "web.max-body-bytes", \.maxBodyBytes, default: "134217728",
-                help: "The largest body of a request; more is answered with 413. 0: no limit." + FlagHelp.own
+                help: "The maximum size of a request body; larger ones get status 413. 0: no limit."
+                    + FlagHelp.own
             ) { text in
                 let bytes = try whole(text, "web.max-body-bytes")
                 guard 0...(1 << 40) ~= bytes else {

@@ -49,9 +49,9 @@ struct TestReceiverCommand {
         var command = Command<Options>(
             "\(program) test-receiver",
             help: """
-                Sends one notification that says it is a test through each integration of a receiver, and \
-                reports the responses. Exit codes: 0 if all accepted it, 1 if one did not, \
-                2 if the command line or the configuration is wrong.
+                Sends a test notification through each integration of a receiver, and reports the responses. \
+                Exit codes: 0 if all accepted it, 1 if one did not, 2 if the command line or the \
+                configuration is wrong.
                 """)
         command.flags = [
             .string(
@@ -73,13 +73,13 @@ struct TestReceiverCommand {
                 "dry-run", \.isDryRun, help: "Send nothing; show what would be sent, secrets hidden."),
             .string(
                 "web.external-url", \.externalURL, default: "",
-                help: "The server's URL for people, for links in the message."),
+                help: "The server's external URL, for links in the message."),
             .string(
                 "web.ack-url", \.ackURL, default: "",
                 help: "The server's URL for buttons; by default --web.external-url."),
             .value(
                 "timeout", \.timeout, default: "30s",
-                help: "The longest time for each integration; 0: no limit."
+                help: "The timeout for each integration; 0: no limit."
             ) { text in
                 do throws(TimeError) {
                     let limit = try GoDuration.parseFlag(text)

@@ -68,7 +68,7 @@ extension ServerOptions {
             },
             .value(
                 "history.max-bytes", \.history.maxBytes, default: "256MiB",
-                help: "The largest size of history.db; the oldest records go first. 0: no limit."
+                help: "The maximum size of history.db; the oldest records are deleted first. 0: no limit."
                     + FlagHelp.own
             ) { text in
                 guard let bytes = size(text), bytes == 0 || bytes >= HistoryOptions.leastBytes else {

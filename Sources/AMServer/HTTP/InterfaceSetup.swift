@@ -10,11 +10,12 @@ extension ServerOptions {
         [
             .toggle(
                 "web.read-only", \.interface.isReadOnly,
-                help: "Refuse requests that create, change or expire silences. Alerts are still received."
+                help: "Reject requests that create, change or expire silences. Alerts are still received."
                     + FlagHelp.own),
             .value(
                 "web.user-header", \.interface.userHeader,
-                help: "The header in which a proxy names the user, who becomes the author of silences."
+                help:
+                    "The header in which a reverse proxy names the user, who becomes the author of silences."
                     + FlagHelp.own
             ) { name in
                 guard name.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) })
@@ -31,7 +32,8 @@ extension ServerOptions {
             ).placeholder("FILE"),
             .value(
                 "web.max-streams", \.interface.maxStreams, default: "100",
-                help: "The most pages that get live updates; further ones poll. 0: no limit." + FlagHelp.own
+                help: "The maximum number of browser tabs with live updates; others poll. 0: no limit."
+                    + FlagHelp.own
             ) { text in
                 guard let count = Int(text), count >= 0 else {
                     throw FlagError(

@@ -14,7 +14,8 @@ extension ServerOptions {
                     """ + FlagHelp.own),
             .value(
                 "shadow.warm-up", \.shadowWarmUp, default: "5m",
-                help: "How long a shadow compares nothing after it has found the peers." + FlagHelp.own
+                help: "How long a shadow waits after finding its peers before it starts to compare."
+                    + FlagHelp.own
             ) { text in
                 guard let time = try? GoDuration.parseFlag(text), time >= .zero else {
                     throw FlagError(

@@ -10,10 +10,10 @@ enum MetricCatalogue {
     /// By `code`.
     static let refusedPosts = counter(
         "amserver_alert_posts_refused_total",
-        "Posts of alerts and beats refused for their credentials or rate.")
+        "POST requests with alerts or beats that were rejected for their credentials or by a rate limit.")
     /// By `webhook`, which is empty for an unknown name, and `reason`.
     static let refusedBodies = counter(
-        "amserver_inbound_refused_total", "Posts that inbound webhooks have refused.")
+        "amserver_inbound_refused_total", "Requests rejected by inbound webhooks.")
     /// By `alertname` with the feature `alert-names-in-metrics`.
     static let limited = counter(
         "alertmanager_alerts_limited_total", "Alerts dropped by the limit per alert name.")
@@ -55,7 +55,7 @@ enum MetricCatalogue {
         "Fields of messages whose template failed: sent with the plain facts in their place, or left out.")
     static let refusedRecipients = counter(
         "amserver_mail_refused_recipients_total",
-        "Recipients whom mail servers refused, while others got the mail.")
+        "Recipients rejected by an SMTP server while other recipients got the email.")
     /// By `integration`.
     static let latency = histogram(
         "alertmanager_notification_latency_seconds", "Duration of each request that sends a notification.")
@@ -72,7 +72,7 @@ enum MetricCatalogue {
     static let silences = gauge("alertmanager_silences", "Stored silences.")
     static let silencesState = gauge("alertmanager_silences_state_size", "Silences that are kept.")
     static let expiredSilenceIDs = gauge(
-        "amserver_expired_silence_ids", "Silences past their retention of which the id is still kept.")
+        "amserver_expired_silence_ids", "Silences past their retention whose ID is still kept.")
     static let silencesMatchers = gauge(
         "alertmanager_silences_matcher_index_size", "Silences with compiled matchers.")
     static let silencesVersions = gauge(
@@ -132,7 +132,7 @@ enum MetricCatalogue {
     /// See [the list](configuration.md#problems-that-the-server-reports).
     static let configProblems = gauge(
         "amserver_config_problems",
-        "Mistakes in the configuration that cost notifications or acknowledgements.")
+        "Configuration problems that cause lost notifications or acknowledgements.")
     /// `version` is the version of Alertmanager with which the server is compatible.
     static let buildInfo = gauge("alertmanager_build_info", "Always 1; the labels say what was built.")
     static let ownBuildInfo = gauge("amserver_build_info", "Always 1; the version and commit of AMServer.")
@@ -166,7 +166,7 @@ enum MetricCatalogue {
 
     // Metrics that Alertmanager does not have.
     static let journalHealthy = gauge(
-        "amserver_journal_healthy", "Whether the journal on disk can be written; 0: nothing new is kept.")
+        "amserver_journal_healthy", "Whether the journal on disk is writable; 0: changes are not saved.")
     static let commitDuration = histogram(
         "amserver_journal_commit_duration_seconds", "Duration of commits to the journal.")
     static let journalFailures = counter(
@@ -174,19 +174,19 @@ enum MetricCatalogue {
         "Writes to the journal that failed: commits, checkpoints and attempts to recover.")
     static let checkpointFailures = counter(
         "amserver_journal_checkpoint_failures_total",
-        "Checkpoints of the journal that failed or were held up.")
+        "Checkpoints of the journal that failed or were blocked.")
     static let damagedFiles = gauge(
-        "amserver_journal_damaged_files", "Files set aside since the start because they were damaged.")
+        "amserver_journal_damaged_files", "Damaged files that were moved aside since startup.")
     static let unreadFiles = gauge(
         "amserver_snapshot_files_unreadable", "Files of Alertmanager's state that cannot be read.")
     static let safeStart = gauge(
         "amserver_safe_start", "Whether there was a safe start within the last 30 minutes.")
     /// See [too many alerts](failures.md#too-many-alerts).
-    static let totalLimit = gauge("amserver_alerts_limit", "The limit on all alerts; 0: none.")
+    static let totalLimit = gauge("amserver_alerts_limit", "The total alert limit; 0: no limit.")
     static let totalLimitUsed = gauge(
-        "amserver_alerts_limit_used", "What the stored alerts count against the limit on all alerts.")
+        "amserver_alerts_limit_used", "How much of the total alert limit the stored alerts use.")
     static let refusedAlerts = counter(
-        "amserver_alerts_refused_total", "New alerts refused by the limit on all alerts.")
+        "amserver_alerts_refused_total", "New alerts rejected by the total alert limit.")
     static let logFrames = gauge(
         "amserver_journal_log_frames", "Pages in the journal's write-ahead log, of 4 KiB each.")
     static let droppedLogLines = counter(
@@ -198,14 +198,14 @@ enum MetricCatalogue {
         "amserver_notifications_waiting", "Notifications that wait for the pause of their integration.")
     /// By `integration`. They do not count as failed notifications.
     static let unanswered = counter(
-        "amserver_calls_unanswered_total", "Notifications by a call that nobody has answered.")
+        "amserver_calls_unanswered_total", "Notifications whose phone call was not answered.")
     static let turns = counter("amserver_turns_total", "Batches of inputs that the engine has processed.")
     static let inputs = counter("amserver_inputs_total", "Inputs processed by the engine.")
     static let acknowledged = gauge(
         "amserver_alerts_acknowledged", "Firing alerts that are acknowledged and not muted.")
     /// By `integration`. Only on the nodes that fetch button presses.
     static let ackChannelUp = gauge(
-        "amserver_ack_channel_up", "Whether the presses of an integration's buttons reach this node.")
+        "amserver_ack_channel_up", "Whether this node receives the button presses of an integration.")
     /// By `if`. Integrations with `after` count too.
     static let escalations = counter(
         "amserver_escalations_total", "Notifications delivered because an escalation step was due.")
@@ -217,8 +217,8 @@ enum MetricCatalogue {
         "amserver_heartbeat_missing", "Whether the last beat of a heartbeat is older than its timeout.")
     /// By `heartbeat`.
     static let heartbeatSeen = gauge(
-        "amserver_heartbeat_last_seen_timestamp_seconds", "When the last beat came; 0: never.")
-    static let alertsStored = gauge("amserver_alerts_stored", "Alerts in memory, resolved ones too.")
+        "amserver_heartbeat_last_seen_timestamp_seconds", "When the last beat was received; 0: never.")
+    static let alertsStored = gauge("amserver_alerts_stored", "Alerts in memory, including resolved ones.")
     static let logEntries = gauge("amserver_notification_log_entries", "Entries of the notification log.")
 
     static func counter(_ name: String, _ help: String) -> MetricFamily {

@@ -31,14 +31,14 @@ extension MetricCatalogue {
     static let historyHealthy = gauge("amserver_history_healthy", "Whether the history can be written.")
     static let historyBytes = gauge("amserver_history_bytes", "The size of history.db.")
     static let historyDropped = counter(
-        "amserver_history_dropped_total", "Records that found no room in the queue or could not be written.")
+        "amserver_history_dropped_total", "Records dropped because the queue was full or a write failed.")
     static let historyDamaged = counter(
         "amserver_history_damaged_total", "Damaged blocks and files of the history that were found.")
     static let historyRetention = gauge(
-        "amserver_history_retention_seconds", "How long the history keeps records while it has room.")
+        "amserver_history_retention_seconds", "How long the history keeps records unless it is full.")
     /// By `share`, the [kind of record](history.md#storage).
     static let historyOldest = gauge(
-        "amserver_history_oldest_record_timestamp_seconds", "The time to which the history reaches back.")
+        "amserver_history_oldest_record_timestamp_seconds", "The time of the oldest record in the history.")
     /// By `share`.
     static let historyEvicted = counter(
         "amserver_history_evicted_bytes_total", "Records that were deleted early because the history is full."
@@ -61,7 +61,7 @@ extension MetricCatalogue {
         "alertmanager_event_kafka_produce_errors_total", "Events that could not be delivered to Kafka.")
 
     static let spansDropped = counter(
-        "amserver_spans_dropped_total", "Spans that the collector did not get or rejected.")
+        "amserver_spans_dropped_total", "Spans that the collector did not receive or rejected.")
 }
 
 extension MetricsPage {

@@ -48,7 +48,7 @@ extension ToolOptions {
                 help: "Show the records of the alert with this fingerprint."),
             .value(
                 "limit", \.history.limit, default: "100",
-                help: "The most records, or alert names of a summary. 0: no limit."
+                help: "The maximum number of records, or of alert names in a summary. 0: no limit."
             ) {
                 guard let limit = Int($0), limit >= 0 else {
                     throw FlagError("--limit must be a whole number, 0 or more")
