@@ -1,6 +1,6 @@
 # Twilio
 #
-# Sends an SMS of up to 1,600 characters, or [calls a phone](on-call-rules.md#calls-and-text-messages).
+# Sends an SMS of up to 1,600 characters, or [calls a phone](on-call-rules.md#phone-calls-and-sms).
 global:
   twilio_account_sid: AC00000000000000000000000000000000
   twilio_auth_token_file: /etc/amserver/twilio-token
