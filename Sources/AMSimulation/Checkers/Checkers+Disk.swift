@@ -3,18 +3,19 @@ internal import AMText
 
 /// Durability: what a node acknowledged survives a crash, and stays until it expires.
 extension Checkers {
-    /// A node acknowledged a silence.
+    /// Records that a node confirmed a silence to a client.
     mutating func keeps(_ silence: Silence, on machine: Int) {
         machines[machine].silences[silence.id] = silence
         machines[machine].answeredVersions[silence.id] = silence.updatedAt
     }
 
-    /// A node acknowledged the end of a silence.
+    /// Records that a node confirmed the expiry of a silence to a client.
     mutating func keepsEnd(of id: String, on machine: Int) {
         if let silence = machines[machine].silences[id] { keeps(silence, on: machine) }
     }
 
-    /// A client asked to expire a silence. Whatever the answer, nodes may delete it earlier from now on.
+    /// Records a request to expire a silence. Whatever the response, nodes may now delete the silence
+    /// earlier.
     mutating func mayEnd(_ id: String, forgottenAt: Timestamp) {
         for machine in machines.indices {
             guard let known = machines[machine].silences[id] else { continue }
@@ -22,12 +23,12 @@ extension Checkers {
         }
     }
 
-    /// A node acknowledged alerts.
+    /// Records that a node confirmed alerts to a sender.
     mutating func keeps(_ alerts: [PostedAlert], on machine: Int) {
         for alert in alerts { machines[machine].alerts[alert.fingerprint] = alert.times.endsAt }
     }
 
-    /// Notes the clock of a machine in a turn, and the time that its node has used.
+    /// Records a machine's wall clock in a turn, and the time that its node actually used.
     mutating func noteTime(_ wall: Timestamp, inUse: Timestamp, on machine: Int, at second: Double) {
         let error = wall - World.moment(second)
         if machine < clockLeads.count { clockLeads[machine] = max(clockLeads[machine], error) }
@@ -82,7 +83,7 @@ extension Checkers {
         machines[machine].rows[slot]?.endsAt = times.endsAt
     }
 
-    /// Checks what a whole state no longer has.
+    /// Checks the alerts and silences that are missing from a full rewrite of the state.
     private mutating func watchDropped(
         _ state: [Change], _ machine: Int, _ wall: Timestamp, _ second: Double
     ) {
@@ -105,7 +106,7 @@ extension Checkers {
         machines[machine].dropped.insert(row.fingerprint)
         // A node whose clock is behind may follow the clocks of the others.
         let trueWall = World.start + GoDuration(nanoseconds: Int64(second * 1e9) + 1_000_000)
-        // If two others are ahead, it cannot tell that from being behind.
+        // If two other clocks are ahead, the node cannot distinguish that from being behind.
         let leads = clockLeads.indices.filter { $0 != machine }.map { clockLeads[$0] }.sorted()
         let latest = max(wall, trueWall + (leads.dropLast().last ?? .zero))
         if let endsAt = machines[machine].alerts.removeValue(forKey: row.fingerprint), endsAt > latest,
@@ -160,8 +161,8 @@ extension Checkers {
 }
 
 extension Checkers.MachineRecord {
-    /// The latest time that a running flush can have. One from before the time went back may still wait for its
-    /// position.
+    /// Returns the latest timestamp that a running flush can have. A flush that began before the clock went
+    /// back may still be waiting for the nodes ahead of it.
     fileprivate func latestFlushTime(at second: Double) -> Timestamp {
         guard let setBack, second - setBack.at < 120 else { return timeInUse }
         return max(timeInUse, setBack.from)

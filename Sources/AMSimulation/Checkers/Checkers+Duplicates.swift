@@ -3,10 +3,10 @@ internal import AMText
 
 /// No duplicates: each notification has a reason.
 extension Checkers {
-    /// A receiver accepted a notification. In the strict phase it must have changes for the receiver, or be
-    /// due for repetition, or have crossed another one in transit. Before that, a reason from the view of its
-    /// own node is enough.
-    /// - Parameter strictly: The time within which notifications may cross; nil: not in the strict phase.
+    /// Checks a notification that a receiver accepted. In the strict phase it must contain changes for the
+    /// receiver, be due for a repeat, or have crossed another notification in transit. Before that phase, it
+    /// only needs a reason from its own node's point of view.
+    /// - Parameter strictly: The time within which notifications may cross, or nil outside the strict phase.
     mutating func accepted(
         _ notification: Notification, from process: ProcessID, at second: Double, ownsAnswer: Bool,
         strictly: Double?
@@ -28,7 +28,7 @@ extension Checkers {
             if !ownsAnswer, let latest = history.latest[process.machine],
                 (process.life, notification.id) < (latest.life, latest.id)
             {
-                // The node gave this notification up, and a later one overtook it. It cannot be recalled.
+                // The node abandoned this notification, and a later one overtook it. It cannot be recalled.
                 return markUnsure(summary, at: target)
             }
             if !hasCause(notification, summary, history, process.machine, strictly) {
@@ -58,8 +58,8 @@ extension Checkers {
                 continue
             }
             history.excused.insert(machine)
-            // The earlier entry replaces this one if it is still on its way, and is the later one by the
-            // clocks.
+            // The other node's earlier log entry replaces this one if it is still in flight and has the later
+            // timestamp, because that node's clock is ahead.
             let lead =
                 machines[machine].clockError.inSeconds - machines[process.machine].clockError.inSeconds
             if second - own.at < min(lead, 120) { history.excused.insert(process.machine) }
@@ -83,7 +83,7 @@ extension Checkers {
         if mayRepeat(history.last) || history.excused.contains(machine) { return true }
         if history.crossedByLast.contains(where: summary.hasChanges) { return true }
         // Log entries from a time of wrong clocks have wrong times. These decide when to repeat, and can
-        // replace later entries. And if an answer was lost, no node knows what the receiver got.
+        // replace later entries. And if a response was lost, no node knows what the receiver got.
         if history.last.at < strictSince,
             notification.reason == .repeatIntervalElapsed || hadWrongClocks
                 || summary.firing.union(summary.resolved).contains(where: { history.known[$0] == .unsure })
@@ -96,22 +96,22 @@ extension Checkers {
             return sender != machine && summary.at - history.last.at < strictly
         }
         guard let own = history.byMachine[machine] else { return true }
-        // A node whose clock is corrected, or that takes the time of the majority, may repeat early.
+        // A node whose clock is corrected, or that adopts the time of the majority, may repeat early.
         let isDueByItsTime = notification.flushedAt - own.flushedAt >= notification.repeatInterval
         return mayRepeat(own)
             || notification.reason == .repeatIntervalElapsed && isDueByItsTime
                 && (own.hadWrongClock || summary.hadWrongClock)
     }
 
-    /// Whether two flushes are whole intervals apart. The wait of one node then always ends with that of another,
-    /// so they cross whenever a post arrives between their timers.
+    /// Whether two flushes are a whole number of group intervals apart. Both nodes then always finish waiting
+    /// at the same moment, so their notifications cross whenever an update arrives between their timers.
     private func areInStep(_ one: MessageSummary, _ other: MessageSummary) -> Bool {
         let distance = abs((one.flushedAt - other.flushedAt).inSeconds)
         return distance > 1 && abs(distance.remainder(dividingBy: groupInterval)) < 0.1
     }
 
-    /// Whether an alert has ended and fired again, by its sender's word or because it timed out on the node. It
-    /// is then notified even if the receiver did not get its end.
+    /// Whether an alert has resolved and fired again, either as its sender reported or because it timed out
+    /// on the node. It is then notified even if the receiver got no resolved notification.
     private func hasNewIncident(_ notification: Notification, since second: Double, _ machine: Int) -> Bool {
         [.firstNotification, .newAlertsAdded].contains(notification.reason)
             && notification.alerts.contains { alert in
@@ -120,8 +120,8 @@ extension Checkers {
             }
     }
 
-    /// Whether an alert had yet to start at an earlier notification, by the clock of that one's node. It then passes
-    /// for a new incident once, if a silence has ended since.
+    /// Whether an alert's start was still in the future at an earlier notification, by the clock of the node
+    /// that sent it. If a silence has ended since, the alert counts as a new incident once.
     private func hasStartAhead(_ notification: Notification, at before: MessageSummary) -> Bool {
         [.firstNotification, .newAlertsAdded].contains(notification.reason)
             && notification.alerts.contains {
@@ -129,8 +129,8 @@ extension Checkers {
             }
     }
 
-    /// A node logged a notification that it sent. If the receiver last got something else from another node,
-    /// the log no longer has that, so each node may repeat it once.
+    /// Records that a node logged a notification that it sent. If the receiver last got something else from
+    /// another node, that log entry is now overwritten, so each node may repeat it once.
     mutating func logged(_ notification: Notification, by machine: Int) {
         let target = GroupReceiver(
             receiver: notification.receiver, integration: notification.integration.index,

@@ -3,7 +3,7 @@ internal import AMText
 
 /// Muting: silenced, inhibited and muted alerts are not sent.
 extension Checkers {
-    /// No notification has an alert with a silence that its node knew at the flush.
+    /// Checks that no alert in a notification matches a silence that the node knew at the flush.
     mutating func check(
         _ notification: Notification, from machine: Int, at second: Double, silences: [Silence],
         _ view: AlertmanagerView
@@ -26,8 +26,8 @@ extension Checkers {
                 {
                     continue
                 }
-                // A post during the wait for the node's position, or for a retry, may have moved the start under
-                // the limit. The alert was free at the flush.
+                // An update during the wait for other nodes, or for a retry, may have moved the alert's start
+                // into the acknowledged range. The alert was unacknowledged at the flush.
                 if silence.acknowledgesUpTo != nil, view.cluster != nil || notification.attempt > 1,
                     view.wasPosted(alert, since: notification.flushedAt)
                 {
@@ -90,7 +90,7 @@ extension Checkers {
 }
 
 extension AlertmanagerView {
-    /// Whether a post of an alert has reached this node since a moment, perhaps by way of a peer.
+    /// Whether an update of an alert has reached this node since `moment`, possibly through a peer.
     fileprivate func wasPosted(_ alert: NotifiedAlert, since moment: Timestamp) -> Bool {
         alerts.indices.contains { slot in
             alerts[slot].map {

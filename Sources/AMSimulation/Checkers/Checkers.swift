@@ -1,7 +1,7 @@
 internal import AMCore
 internal import AMText
 
-/// Checks the nodes from outside: what clients were answered, what receivers got, what survives a crash.
+/// Checks the nodes from outside: the responses to clients, what receivers got, and what survives a crash.
 package struct Checkers: Sendable {
     /// An integration that gets the notifications of one group.
     struct GroupReceiver: Hashable, Sendable {
@@ -13,7 +13,7 @@ package struct Checkers: Sendable {
     enum KnownAlertState: Hashable, Sendable {
         case firing
         case over
-        /// The last notification got no answer that its node received.
+        /// The node got no response to the last notification.
         case unsure
     }
     /// The alerts in one notification.
@@ -21,7 +21,7 @@ package struct Checkers: Sendable {
         var firing: Set<Fingerprint>
         var resolved: Set<Fingerprint>
         var at: Double
-        /// By the time that its node used; the time of its arrival if that has gone back since.
+        /// The flush time by the node's clock, or the arrival time if that clock has gone back since.
         var flushedAt: Timestamp
         /// Whether some clock was wrong when it arrived.
         var hadWrongClock: Bool
@@ -50,7 +50,8 @@ package struct Checkers: Sendable {
     /// What the checks know of one machine.
     struct MachineRecord: Sendable {
         var silences: [String: Silence] = [:]
-        /// By silence: the last version that a client got an answer for. Later ones may wait for the disk.
+        /// The last version of each silence that was confirmed to a client. Later ones may not be on disk
+        /// yet.
         var answeredVersions: [String: Timestamp] = [:]
         /// The current version of each silence, and when the node got it, by its own clock.
         var learned: [String: (version: Timestamp, at: Timestamp)] = [:]
@@ -61,35 +62,34 @@ package struct Checkers: Sendable {
         var firingSince: [Fingerprint: Timestamp] = [:]
         /// The alerts that it has dropped as resolved.
         var dropped: Set<Fingerprint> = []
-        /// The second of the run at which an alert that was over for the node last fired again.
+        /// The second of the run at which each alert last fired again after the node had seen it resolve.
         var firedAgainAt: [Fingerprint: Double] = [:]
         var hasStarted = false
         /// How far its clock was from the correct time at its last turn.
         var clockError = GoDuration.zero
         /// The time that its node used in that turn, which may be that of the majority.
         var timeInUse = Timestamp.zero
-        /// What that time was before it last went back, and the second of the run at which that
-        /// happened.
+        /// The value of `timeInUse` before it last went back, and the second of the run at which it did.
         var setBack: (from: Timestamp, at: Double)?
     }
 
-    /// Error texts. In the order of discovery.
+    /// The failed checks, in the order of discovery.
     package private(set) var faults: [String] = []
     /// Notifications that receivers accepted.
     package internal(set) var accepted = 0
-    /// Those of the strict phase, and how many of them crossed another one.
+    /// The notifications accepted in the strict phase, and how many of them crossed another one.
     var strictlyAccepted = 0
     var crossed = 0
-    /// The `group_interval` of all routes in the strict phase. Unit: seconds.
+    /// The `group_interval` of all routes in the strict phase, in seconds.
     var groupInterval = Double.infinity
-    /// The start of the strict phase. Unit: seconds of the run.
+    /// The start of the strict phase, in seconds of the run.
     var strictSince = 0.0
     /// Whether clocks were wrong before the strict phase.
     var hadWrongClocks = false
-    /// Whether this is an `OnCallRun`. Its checks take the place of those that know of only one receiver for
-    /// a group and of no events between flushes.
+    /// Whether this is an `OnCallRun`. Its checks replace the ones that assume a single receiver per group
+    /// and no events between flushes.
     var followsOnCall = false
-    /// The most that each node's clock was ahead. Empty unless nodes may follow wrong clocks.
+    /// The maximum by which each node's clock was ahead. Empty unless nodes may follow wrong clocks.
     var clockLeads: [GoDuration] = []
     /// The latest time that a wrong clock has shown.
     var furthestWrongTime = Timestamp.zero
@@ -125,8 +125,8 @@ package struct Checkers: Sendable {
         for target in received.keys { received[target]?.excused = all }
     }
 
-    /// A machine was paused or has crashed. The others may not know what it sent shortly before, and it may not know the
-    /// answers, so each node may repeat that once.
+    /// Allows each node to repeat once what a machine sent just before it paused or crashed. Its peers may
+    /// not know of those notifications, and the machine may have missed the responses.
     mutating func excuse(notifiedBy machine: Int, since second: Double) {
         let all = Set(machines.indices)
         // any order, each is changed on its own
@@ -135,8 +135,8 @@ package struct Checkers: Sendable {
         }
     }
 
-    /// A node that starts goes by its own clock for up to ten seconds. Alerts that have ended by that clock, but
-    /// not by the slowest one, then fire again.
+    /// Records a startup. A node uses its own clock for up to ten seconds after startup, so alerts that have
+    /// resolved by that clock, but not by the slowest one, fire again afterwards.
     mutating func started(_ machine: Int, at second: Double, wall: Timestamp, slowestClock: Timestamp) {
         guard slowestClock < wall else { return }
         // any order, each is noted on its own

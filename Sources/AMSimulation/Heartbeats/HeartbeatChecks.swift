@@ -2,7 +2,7 @@ internal import AMCore
 internal import AMText
 
 /// Derives from the beats that were sent when each heartbeat was missing, and compares that with what the
-/// nodes listed and what the receiver got. Unit of all times: seconds of the run.
+/// nodes listed and what the receiver got. All times are in seconds of the run.
 struct HeartbeatChecks {
     /// The alerts that fired on a node.
     struct Sighting {
@@ -20,7 +20,7 @@ struct HeartbeatChecks {
         var start: Double { (alert.startsAt - World.start).inSeconds }
     }
 
-    /// By heartbeat: when a beat reached a node. In ascending order.
+    /// The times at which each heartbeat's beats reached a node, in ascending order.
     var beats: [String: [Double]] = [:]
     var sightings: [Sighting] = []
     /// When the first node of AMServer started.
@@ -33,9 +33,9 @@ struct HeartbeatChecks {
     private static let precision = 1.1
     /// The time in which a beat reaches all nodes.
     private static let gossip = 5.0
-    /// The time in which a node that is back learns the log of its peers.
+    /// The time that a returning node needs to get the notification log from its peers.
     private static let settling = 20.0
-    /// The time in which such a node raises nothing.
+    /// The grace period in which a returning node raises no alert.
     private static let grace = Limits().senderGrace.inSeconds
 
     init(_ plan: HeartbeatPlan) {
@@ -76,7 +76,8 @@ struct HeartbeatChecks {
         }
     }
 
-    /// Each message is true, and a firing alert starts at the deadline, whichever node sends it.
+    /// Checks that each message is correct, and that a firing alert starts at the deadline, whichever node
+    /// sends it.
     private func untrue(_ messages: [Message], _ gaps: [Range<Double>]) -> [String] {
         messages.indices.compactMap { i -> String? in
             let (second, alert, start) = (messages[i].second, messages[i].alert, messages[i].start)
@@ -96,8 +97,8 @@ struct HeartbeatChecks {
         }
     }
 
-    /// Whether a server that was alone, as soon as it is back, tells the end of the alert that is open at the
-    /// receiver: a beat had ended it, and the server failed before the next flush.
+    /// Whether this is an overdue resolved notification from a server that ran alone: a beat had resolved the
+    /// alert, the server failed before the next flush, and it notifies as soon as it is back.
     private func isOwedEnd(_ end: Message, after earlier: ArraySlice<Message>, _ gaps: [Range<Double>])
         -> Bool
     {
@@ -133,7 +134,7 @@ struct HeartbeatChecks {
         gaps.first { $0.lowerBound - Self.precision <= second && second < $0.upperBound + Self.gossip }
     }
 
-    /// The receiver learns of the beginning and of the end of each gap in time.
+    /// Checks that the receiver is notified in time of the start and the end of each gap.
     private func late(_ messages: [Message], _ gaps: [Range<Double>]) -> [String] {
         func isOpen(at second: Double) -> Bool {
             messages.last { $0.second <= second }?.alert.isResolved == false
@@ -157,8 +158,8 @@ struct HeartbeatChecks {
         return faults
     }
 
-    /// By when a change must be notified: after a flush and the wait of the last node. A failure in that time
-    /// begins the wait anew.
+    /// Returns the deadline for notifying a change: one flush plus the wait of the last node. A failure in
+    /// that time restarts the wait.
     private func dueTime(of change: Double) -> Double {
         let positionWait = Double(plan.troubles.cluster.nodes - 1) * plan.troubles.cluster.peerTimeout
         let wait = HeartbeatPlan.groupInterval + 2 * positionWait + Self.gossip

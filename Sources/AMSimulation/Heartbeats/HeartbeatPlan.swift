@@ -1,12 +1,12 @@
 internal import AMCore
 internal import AMText
 
-/// Everything that is decided about `HeartbeatsFeature` before a run. Unit of all times: seconds of the run.
+/// Everything that is decided about `HeartbeatsFeature` before a run. All times are in seconds of the run.
 struct HeartbeatPlan {
     enum Action {
         /// A sender posts the alert that always fires.
         case watchdog
-        /// Something posts that alert to the original alone, or says that it is resolved.
+        /// That alert is posted only to the Alertmanager node, or as resolved. Neither counts as a beat.
         case noBeat
         case beat(String)
     }
@@ -66,7 +66,8 @@ struct HeartbeatPlan {
         return all
     }
 
-    /// Plans the posts of one sender. None comes just before a trouble: nobody could say whether it counts.
+    /// Plans the beats of one sender. None comes just before a trouble, because it might or might not be
+    /// stored.
     private mutating func send(_ action: Action, every period: Double, except silences: [Range<Double>]) {
         for at in stride(from: 15 + random.draw(0..<period), to: TroublePlan.phases.end, by: period)
         where !silences.contains(where: { $0.contains(at) })

@@ -1,7 +1,7 @@
 internal import AMCore
 internal import AMText
 
-/// Prometheus and two jobs fall silent now and then. Unit of all times: seconds of the run.
+/// Prometheus and two jobs fall silent now and then. All times are in seconds of the run.
 final class HeartbeatsFeature: Feature {
     let alertNames = ["Watchdog", "HeartbeatMissing"]
     let timelines: [Workload.AlertTimeline] = []

@@ -1,14 +1,15 @@
 internal import AMCore
 internal import AMText
 
-/// No stop or pause makes a receiver lose a lasting alert, or hear of it again, and a flapping neighbour makes no noise.
-/// Unit of all times: seconds of the run.
+/// Checks that no shutdown or pause makes a receiver lose a long-firing alert or get it twice, and that a
+/// flapping alert in the same group causes no extra messages.
+/// All times are in seconds of the run.
 struct JobChecks {
     private(set) var faults: [String] = []
 
     init(_ feature: JobsFeature, _ site: Site) {
         let plan = site.plan
-        // What is posted once is gone with the disks that had it.
+        // An alert that is posted only once is lost with the disks that stored it.
         let losses = plan.troubles.filter { $0.isEmpty || $0.backupAt != nil }.map(\.span.lowerBound)
         let end = plan.unknown.isEmpty ? losses.reduce(feature.span.upperBound, min) : 0
         guard end > 0 else { return }
@@ -20,7 +21,7 @@ struct JobChecks {
             where !message.notification.alerts.contains(where: { $0.labels == sender.labels && $0.isFree }) {
                 faults.append("not listed as firing at \(message.second.shown): \(sender.labels)")
             }
-            // Beside an unconfirmed alert, the neighbour begins anew as in a restarted Alertmanager.
+            // Next to an unconfirmed alert, the flapping one counts as new, as in a restarted Alertmanager.
             let calm = sender == .once ? plan.forgetful.ranges.first : plan.troubles.first?.span
             let chat = messages.filter {
                 $0.notification.integration.index == 1 && !plan.wasUnderWay($0)

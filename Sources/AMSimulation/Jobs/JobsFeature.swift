@@ -1,22 +1,22 @@
 internal import AMCore
 internal import AMText
 
-/// Senders that are unlike a steady Prometheus. Each has an alert that fires through the whole run, in a group with
-/// one that flaps. Unit of all times: seconds of the run.
+/// Senders that are unlike a steady Prometheus. Each has an alert that fires through the whole run, in a
+/// group with one that flaps. All times are in seconds of the run.
 final class JobsFeature: Feature {
     enum Sender: String, CaseIterable {
         /// Restarts when all nodes do. Its rule is then pending for five minutes, and fires with a later start.
         case restarting
-        /// Posts the start and the end once.
+        /// Posts the alert once as firing and once as resolved.
         case once
-        /// Posts every four minutes, and gives no end.
+        /// Posts every four minutes, without `endsAt`.
         case endless
         /// Posts every 15 minutes.
         case slow
 
         var labels: LabelSet { ["alertname": "Lasting", "job": rawValue] }
 
-        /// The time between two posts, and from each to the end that it gives.
+        /// The time between two updates, and from each update to its `endsAt`.
         var times: (interval: Double, life: Double?) {
             switch self {
             case .restarting: (Prometheus.resend, Prometheus.alertLife)

@@ -1,19 +1,19 @@
 internal import AMCore
 internal import AMText
 
-/// What really happened to the alerts of a group, from their senders' timelines and the silences, without
-/// the engine's rules. Unit of all times: seconds of the run.
+/// What really happened to the alerts of a group, from their senders' timelines and the silences, without the
+/// engine's rules. All times are in seconds of the run.
 struct GroupTruth {
     enum State { case over, muted, held, free }
 
     let name: String
     let timelines: [Workload.AlertTimeline]
     let mutes: [Silence]
-    /// The notifications that receivers accepted. In order.
+    /// The notifications that receivers accepted, in order.
     let messages: [ReceivedNotification]
     /// When an alert or a silence began or ended.
     let changeTimes: [Double]
-    /// When nothing is promised about the times of its notifications.
+    /// The times at which the timing of the group's notifications is not guaranteed.
     let upsets: RangeSet<Double>
 
     init(_ name: String, of feature: MutesFeature, in site: Site) {
@@ -48,7 +48,8 @@ struct GroupTruth {
         timelines.contains { states(of: $0, in: span).contains(.free) }
     }
 
-    /// Whether the end of a silence would have freed an alert, had that not ended at most `delay` before.
+    /// Whether the end of a silence would have unmuted an alert, except that the alert resolved at most
+    /// `delay` earlier.
     func wouldHaveFreed(_ silence: Silence, endedWithin delay: Double) -> Bool {
         let end = silence.span.upperBound
         let others = mutes.filter { $0.span.contains(end + 1e-6) }
@@ -60,7 +61,7 @@ struct GroupTruth {
         }
     }
 
-    /// Whether one alert was free all the time.
+    /// Whether some alert was firing, unmuted and unacknowledged for the whole span.
     func stayedFree(in span: ClosedRange<Double>) -> Bool {
         timelines.contains { states(of: $0, in: span) == [.free] }
     }
@@ -78,8 +79,8 @@ struct GroupTruth {
 }
 
 extension Silence {
-    /// A silence whose request waited beyond its end, at a paused node, begins after that end.
-    /// Unit: seconds of the run.
+    /// The active period, in seconds of the run. If the request waited at a paused node until after `endsAt`,
+    /// the silence starts later than it ends.
     var span: ClosedRange<Double> {
         (min(startsAt, endsAt) - World.start).inSeconds...(endsAt - World.start).inSeconds
     }

@@ -1,17 +1,17 @@
 internal import AMCore
 internal import AMText
 
-/// Compares what the receivers of `MutesFeature` got with what really happened. Unit of all times: seconds.
+/// Compares what the receivers of `MutesFeature` got with what really happened. All times are in seconds.
 struct MuteChecks {
     private(set) var faults: [String] = []
     private let run: MutesFeature
     private let site: Site
     private let plan: TroublePlan
     private let messages: [ReceivedNotification]
-    /// The time for "at once": a restart, and in a cluster the wait of the last node and an exchange of
-    /// states that makes up for gossip that a crash lost.
+    /// The delay that still counts as "at once": a restart and, in a cluster, the wait of the last node and a
+    /// state exchange that replaces gossip lost in a crash.
     private let slack: Double
-    /// The time for "at the next flush".
+    /// The delay that still counts as "at the next flush".
     private let flushTime: Double
 
     init(_ run: MutesFeature, _ site: Site) {
@@ -23,7 +23,7 @@ struct MuteChecks {
         for message in messages { checkReason(message) }
         checkEnds()
         checkSeries()
-        // A backup has taken silences with it, so the truth is not known for the time before it either.
+        // Restoring a backup loses silences, so even the earlier times cannot be checked.
         guard !plan.hasWrongClocks, plan.cluster.nodes > 1 || !plan.switches.contains(.backups) else {
             return
         }
@@ -42,7 +42,7 @@ struct MuteChecks {
         if !holds { faults.append("\(text) at \(second): \(group)") }
     }
 
-    /// The same for a rule about times, which holds unless an upset falls into the longest step around it.
+    /// Checks a timing rule. A violation is excused if an upset is closer than the longest escalation delay.
     private mutating func require(_ holds: Bool, _ text: String, _ group: GroupTruth, at second: Double) {
         guard !holds else { return }
         let reach = (run.route.escalation.map(\.after.inSeconds).max() ?? 0) + flushTime + slack
@@ -56,7 +56,7 @@ struct MuteChecks {
 
     // MARK: Whatever the faults
 
-    /// Only free alerts page, and of the participants only the one who is on call by the node's clock.
+    /// Checks that only unacknowledged alerts page, and only the participant on call by the node's clock.
     private mutating func checkReason(_ message: ReceivedNotification) {
         let (sent, at) = (message.notification, message.second)
         let holders = sent.alerts.filter { !$0.isResolved }.map(\.acknowledgedBy)
@@ -73,8 +73,8 @@ struct MuteChecks {
         }
     }
 
-    /// Whoever was notified of an alert was notified of its end. That needs the log entry: a crash can lose
-    /// it, and of the entries that separated nodes write only one stays.
+    /// Checks that each receiver that got an alert also got its resolution. That needs the log entry: a crash
+    /// can lose it, and only one of the entries written during a network partition survives.
     private mutating func checkEnds() {
         var later: Set<[String]> = []
         for message in messages.reversed() {
@@ -92,8 +92,8 @@ struct MuteChecks {
         }
     }
 
-    /// Whether a stop outlasted the retention, and the receiver was then told that the whole group is resolved.
-    /// A resolved alert that waits for the others of its group is kept no longer than that.
+    /// Whether downtime outlasted the retention, and the receiver was then notified that the whole group is
+    /// resolved. A resolved alert that waits for the rest of its group is kept only for the retention.
     private func isClosedAfterRetention(_ message: ReceivedNotification) -> Bool {
         let sent = message.notification
         let last = messages.last {
@@ -143,7 +143,8 @@ struct MuteChecks {
             }
     }
 
-    /// Nobody is paged for what is held or muted, no step runs early, and nothing is sent twice.
+    /// Checks that nobody is paged for acknowledged or muted alerts, no step runs early, and nothing is sent
+    /// twice.
     private mutating func checkCause(ofMessage index: Int, _ group: GroupTruth) {
         let (sent, at) = (group.messages[index].notification, group.messages[index].second)
         if sent.alerts.contains(where: { !$0.isResolved && $0.acknowledgedBy.isEmpty }) {
@@ -172,7 +173,7 @@ struct MuteChecks {
             "notified twice", group, at: at)
     }
 
-    /// What stays free reaches the participant who is on call, and the receivers of the steps.
+    /// Checks that an alert that stays free reaches the participant on call and the escalation receivers.
     private mutating func checkDue(_ group: GroupTruth) {
         let isFailing = group.name == MutesFeature.failingGroup
         for start in stride(from: 30, to: TroublePlan.phases.over, by: 30) {
@@ -198,7 +199,8 @@ struct MuteChecks {
         }
     }
 
-    /// Until a notification is delivered, only the nodes that made attempts know since when steps are counted.
+    /// Whether all nodes are replaced by empty ones. Until a notification is delivered, only the nodes that
+    /// attempted it know when the escalation timer started.
     private func replacesAllNodes(in span: ClosedRange<Double>) -> Bool {
         plan.ours.allSatisfy { machine in
             plan.restarts.contains { $0.isEmpty && $0.machine == machine && span.overlaps($0.span) }
@@ -242,7 +244,7 @@ struct MuteChecks {
             let quiet = (end - period + 0.1)...max(end - period + 0.1, end - slack)
             require(!fires(in: quiet), "a silence ended itself too early", group, at: end)
         }
-        // An acknowledgement waits for the senders. A cluster does so for every silence, anew after a crash,
+        // An acknowledgement waits for the senders. A cluster does so for every silence, again after a crash,
         // and waits for peers that it has lost.
         let waits: Double = site.world.isCluster ? 3 : isAcknowledgement ? 1 : 0
         let latest = end - period - slack - waits * Limits().senderGrace.inSeconds

@@ -2,7 +2,7 @@ internal import AMCore
 internal import AMText
 
 /// A route with every on-call key, whose users acknowledge and silence at random.
-/// Unit of all times: seconds of the run.
+/// All times are in seconds of the run.
 final class MutesFeature: Feature {
     /// No notification of this group reaches a participant.
     static let failingGroup = "Failing"
@@ -17,9 +17,9 @@ final class MutesFeature: Feature {
             alertName: MutesFeature.failingGroup)
     ]
     private(set) var timelines: [Workload.AlertTimeline] = []
-    /// The posted ends of the silences that nobody took back.
+    /// The requested `endsAt` of each silence that nobody expired.
     private(set) var chosenEnds: [String: Timestamp] = [:]
-    /// The last version of each silence that a node had on its disk. Sorted by id.
+    /// The last version of each silence that a node had on its disk, sorted by id.
     private(set) var silences: [Silence] = []
     private let settings: Settings
     private var lastID = ""
@@ -70,7 +70,7 @@ final class MutesFeature: Feature {
 
     func faults(in site: Site) -> [String] { MuteChecks(self, site).faults }
 
-    /// People also act during the random faults, whatever becomes of their posts.
+    /// Schedules a user's action. Users also act during the random faults, although their requests may fail.
     private func act(in site: Site, _ action: @escaping (Int) -> Void) {
         let at = random.draw(30..<TroublePlan.phases.over)
         guard site.plan.isCalm(at: at) || site.plan.unknown.contains(at) && at < TroublePlan.phases.calm

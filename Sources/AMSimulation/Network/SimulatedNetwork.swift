@@ -35,7 +35,7 @@ struct SimulatedNetwork {
         var dialler: DialKey
         var acceptor: ProcessID
         var awaitsAnswer: Bool
-        /// Reads the message to the acceptor, then the answer to the dialler.
+        /// Reads the message to the acceptor, then the response to the dialler.
         var reader: StreamReader
         /// Whether the acceptor has got its message.
         var isReceived = false
@@ -46,9 +46,9 @@ struct SimulatedNetwork {
     /// The number of the last partition.
     var partition = 0
     var connections: [UInt64: Connection] = [:]
-    /// Dialled streams without an answer, until they are accepted.
+    /// Dialled streams that expect no response and are not accepted yet.
     var oneWay: Set<DialKey> = []
-    /// Dialled streams that have neither an answer nor an end.
+    /// Dialled streams that have no response yet and are not closed.
     var open: Set<DialKey> = []
     private var nextConnection: UInt64 = 1
 
@@ -60,7 +60,7 @@ struct SimulatedNetwork {
         return nextConnection
     }
 
-    /// The streams of a process. In ascending order.
+    /// The streams of a process, in ascending order.
     func connections(of process: ProcessID) -> [UInt64] {
         // any order, they are sorted right here
         connections.filter { $0.value.acceptor == process || $0.value.dialler.process == process }
@@ -68,7 +68,7 @@ struct SimulatedNetwork {
     }
 }
 
-/// A simulated name service with outdated answers.
+/// A simulated name service whose records may be stale.
 struct NameService {
     var records: [String: [Endpoint]] = [:]
     /// All addresses that machines ever had. The first ones are those at the start of the run.
@@ -86,7 +86,7 @@ struct NameService {
         return literals[number]
     }
 
-    /// Resolves peers. Each endpoint once, in the order of the names.
+    /// Resolves peer names. Returns each endpoint once, in the order of the names.
     func look(_ question: PeerLookup, fails: Bool) -> PeerAddresses {
         var answer = PeerAddresses(purpose: question.purpose, endpoints: [])
         for peer in question.peers {

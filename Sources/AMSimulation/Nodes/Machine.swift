@@ -11,12 +11,12 @@ struct ProcessID: Hashable, Comparable, Sendable {
     static func < (a: ProcessID, b: ProcessID) -> Bool { (a.machine, a.life) < (b.machine, b.life) }
 }
 
-/// What stays when a process ends: the disk, the clocks and the address.
+/// What survives when a process exits: the disk, the clocks and the address.
 struct Machine {
-    /// The process; nil: none runs.
+    /// The running process, if any.
     var node: Node?
     var disk = SimDisk()
-    /// When a commit last succeeded. Unit: seconds of the run.
+    /// When a commit last succeeded, in seconds of the run.
     var writtenAt = 0.0
     /// The error of the wall clock.
     var clockError = GoDuration.zero
@@ -31,20 +31,20 @@ struct Machine {
     /// The name of its process in the cluster.
     var name: NodeName
     var endpoint: Endpoint
-    /// Nil: the process is not paused.
+    /// The current pause, or nil if the process is not paused.
     var standstill: Pause?
-    /// Its last pause; one that goes on has no end. Unit: seconds of the run.
+    /// The last pause, in seconds of the run. The upper bound is infinite while the pause lasts.
     var lastPause = 0.0..<0.0
     /// The last time without a process, in the same form.
     var lastDowntime = 0.0..<0.0
-    /// Its positions among the nodes, with the times of their changes. In the order of time.
+    /// The node's positions in the cluster and when each began, in chronological order.
     var positions: [(second: Double, position: Int)] = []
     /// Whether its process is shutting down.
     var isStopping = false
     /// The generation of its settings.
     var generation = 0
 
-    /// Writes the changes of the process up to those of a turn.
+    /// Writes the changes of the process, up to and including `turn`.
     mutating func commit(upTo turn: UInt64) throws(JournalFailure) {
         try node?.commit(upTo: turn, &disk)
     }

@@ -1,8 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// What the senders said of one alert, and what may have muted it, without the engine's state.
-/// Unit of all times: seconds of the run.
+/// What the senders reported for one alert, and what may have muted it, derived without the engine's state.
+/// All times are in seconds of the run.
 struct AlertTruth {
     let timeline: Workload.AlertTimeline
     let fingerprint: Fingerprint

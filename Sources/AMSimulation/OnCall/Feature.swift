@@ -1,7 +1,7 @@
 internal import AMCore
 
 /// One part of an `OnCallRun`: a route with its receivers and alerts, what its users do, and its checks. The
-/// names of its alerts and receivers are its own. Unit of all times: seconds of the run.
+/// names of its alerts and receivers are its own. All times are in seconds of the run.
 protocol Feature: AnyObject {
     /// The names of the alerts that its route gets.
     var alertNames: [String] { get }
@@ -13,17 +13,19 @@ protocol Feature: AnyObject {
     /// Lines for the trace, with what the checks compare the notifications with.
     var truth: [String] { get }
 
-    /// Its part of the configuration, after so many changes.
+    /// Returns the feature's part of the configuration after `generation` changes.
     func settings(generation: Int) -> Settings
-    /// The route of an alert, and the receivers of which one must be paged; nil: its own checks decide that.
+    /// Returns the route of an alert and its first line: the receivers of which one must be paged before any
+    /// escalation. Returns nil if the feature checks that itself.
     func firstLine(of alert: LabelSet) -> (route: Route, receivers: [String])?
     /// The route of an alert, or nil if its queue may hold a repeat back for longer than `ReminderChecks` allows.
     func route(of alert: LabelSet) -> Route?
-    /// When an acknowledgement matches an alert and does not hold it, because the alert was escalated.
+    /// Returns the times at which a matching acknowledgement does not apply, because the alert was escalated.
     func escalatedTimes(of alert: LabelSet) -> RangeSet<Double>
     /// Schedules what its users do.
     func begin(in site: Site)
-    /// Runs its checks, when all alerts are over and their ends have had time to arrive.
+    /// Runs the feature's checks, after all alerts have resolved and the last notifications have had time to
+    /// arrive.
     func faults(in site: Site) -> [String]
 }
 
@@ -36,7 +38,7 @@ extension Feature {
     func route(of alert: LabelSet) -> Route? { firstLine(of: alert)?.route }
     func escalatedTimes(of alert: LabelSet) -> RangeSet<Double> { RangeSet() }
 
-    /// Those of some notifications that went to its receivers.
+    /// Returns the notifications that went to this feature's receivers.
     func own(_ all: [ReceivedNotification]) -> [ReceivedNotification] {
         let names = Set(settings(generation: 0).receivers.map(\.name))
         return all.filter { names.contains($0.notification.receiver) }
@@ -59,7 +61,7 @@ extension Workload.AlertTimeline {
 }
 
 extension NotifiedAlert {
-    /// Whether it fires and nobody holds it.
+    /// Whether the alert is free: firing and not acknowledged.
     var isFree: Bool { !isResolved && acknowledgedBy.isEmpty }
 }
 
@@ -72,6 +74,6 @@ extension RangeSet<Double> {
 }
 
 extension Double {
-    /// A time for the text of a fault.
+    /// The time, rounded for a failure message.
     var shown: String { "\((self * 10).rounded() / 10)" }
 }

@@ -1,8 +1,9 @@
 internal import AMCore
 internal import AMText
 
-/// Tells when an alert must be flushed after `group_wait`, because Alertmanager would have a new group for it.
-/// Unit of all times: seconds of the run.
+/// Determines when an alert must be flushed after `group_wait`, because Alertmanager would create a new
+/// group.
+/// All times are in seconds of the run.
 struct FirstWaits {
     private let plan: TroublePlan
     private let route: Route
@@ -25,7 +26,7 @@ struct FirstWaits {
         posts = site.senders.flatMap { sender in members.flatMap { sender.posts[$0.fingerprint] ?? [] } }
         for member in members {
             for period in member.timeline.firing {
-                // The end of a muted alert returns to its group for as long as the sender repeats it.
+                // A resolved alert that is muted rejoins its group for as long as the sender repeats it.
                 let repeated = period.upperBound + Workload.resolvedRetention
                 let returns = member.muted.union(member.upsets).touches(from: period.lowerBound, to: repeated)
                 busy.insert(contentsOf: period.lowerBound..<(returns ? repeated : period.upperBound))
@@ -35,7 +36,7 @@ struct FirstWaits {
         for span in feature.outages.map(\.span) + plan.restarts.map(\.span) { busy.insert(contentsOf: span) }
     }
 
-    /// When `group_wait` begins for an alert that starts to fire; nil: it may wait for `group_interval`.
+    /// Returns when `group_wait` begins for a new alert, or nil if the alert may wait for `group_interval`.
     func begin(forAlertFrom start: Double) -> Double? {
         if !hasOtherSenders, isFirstPost(start) || isDrained(at: start) { return start }
         // The nodes reload within three seconds.
@@ -51,12 +52,12 @@ struct FirstWaits {
         return Set(stopped.map(\.machine)).count == plan.cluster.nodes
     }
 
-    /// Whether the node that started last has got no post for the group before.
+    /// Whether this is the first update for the group since the most recent node startup.
     private func isFirstPost(_ start: Double) -> Bool {
         let starts = plan.troubles.filter { $0.endsProcess && $0.machine != plan.original }.map(
             \.span.upperBound)
         let since = starts.filter { $0 < start }.max() ?? 0
-        // Only that node has the new timer, so it must get to use it.
+        // Only that node has the new timer, so no trouble may interrupt it before the flush.
         let isInterrupted = plan.troubles.contains {
             (since...start + route.groupWait.inSeconds + plan.positionWait + plan.lag + 2).contains(
                 $0.span.lowerBound)

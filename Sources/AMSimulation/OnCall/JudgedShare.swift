@@ -1,6 +1,6 @@
-/// How many messages of some on-call runs the checks have judged. Allowances that grow make this share fall.
+/// The share of messages in a batch of on-call runs that was checked. It falls if the checks excuse too much.
 package struct JudgedShare: Sendable {
-    /// The floors, in percent.
+    /// The minimum shares, in percent.
     package static let minJudged = 85
     package static let minTimed = 65
     /// With fewer runs, one long trouble decides the share.

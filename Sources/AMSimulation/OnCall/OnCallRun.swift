@@ -1,16 +1,18 @@
 package import AMCore
 internal import AMText
 
-/// A world with switches, in which each feature meets each trouble. The features share the nodes and the
-/// senders. `ReceiverChecks` judges all notifications, and each feature checks the times of its own.
+/// A simulation that combines on-call features with troubles, as selected by `Switch`. The features share the
+/// nodes and the senders. `ReceiverChecks` checks all notifications, and each feature checks the timing of
+/// its own.
 package struct OnCallRun {
     private let site: Site
     private let features: [any Feature]
 
+    /// Creates a run.
     /// - Parameters:
-    ///   - nodes: Nil: the seed decides, as it does for `switches`.
+    ///   - nodes: The number of nodes. If nil, the seed decides, as it does for `switches`.
     ///   - spoil: Changes each feature's part of the configuration, to show that the checks notice it.
-    ///   - spoilDraft: The same for the silences that people and clients post.
+    ///   - spoilDraft: The same for the silences that users and clients post.
     package init(
         seed: UInt64, nodes: Int? = nil, switches: Set<Switch>? = nil, injectedBug: InjectedBug? = nil,
         spoil: (inout Settings) -> Void = { _ in },
@@ -30,13 +32,13 @@ package struct OnCallRun {
         (world.keepsNotifications, world.checkers.followsOnCall) = (true, true)
         world.outages = features.flatMap(\.outages)
         world.originals = Set([plan.original].compactMap(\.self))
-        // An Alertmanager routes what is paged to a receiver without integrations.
+        // The Alertmanager node routes all alerts to a receiver without integrations.
         world.originalSettings = Self.settings([], 0, spoil)
         (site, self.features) = (Site(plan, world: world), features)
         site.spoilDraft = spoilDraft
     }
 
-    /// Returns: the result, and all events if `isTraced`.
+    /// Runs the simulation. Returns the result, and all events if `isTraced`.
     package func run(isTraced: Bool = false) -> (report: Report, trace: [String]) {
         site.world.isTraced = isTraced
         beginSenders()
@@ -99,7 +101,7 @@ package struct OnCallRun {
         return all
     }
 
-    /// A configuration without what notifies although no alert is posted.
+    /// Removes heartbeats and handover notices, which notify even when no alert is posted.
     private static func atRest(_ settings: Settings) -> Settings {
         var resting = settings
         resting.heartbeats = []

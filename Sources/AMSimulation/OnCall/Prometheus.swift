@@ -1,13 +1,14 @@
 internal import AMCore
 internal import AMText
 
-/// A sender with the default times of Prometheus. It posts the start and the end of an alert at once. At each
-/// evaluation it repeats what it has not posted for more than a minute, which makes two minutes.
-/// Unit of all times: seconds of the run. Source: Prometheus, rules/alerting.go.
+/// A sender with the default timing of Prometheus. It posts an alert at once when it fires or resolves. Each
+/// evaluation resends the alerts last posted more than a minute ago, so each is resent every two minutes.
+/// All times are in seconds of the run. Source: Prometheus, rules/alerting.go.
 final class Prometheus {
     static let evaluation = 60.0
     static let resend = 2 * evaluation
-    /// How far ahead a firing alert ends: four minutes, and a second for the way of the post that renews it.
+    /// How far ahead `endsAt` of a firing alert is: four minutes, plus a second for the next update to
+    /// arrive.
     static let alertLife = 4 * evaluation + 1
     /// All posts take equally long, so that none overtakes another.
     private static let latency = 0.01
@@ -16,7 +17,7 @@ final class Prometheus {
     private let bodies: [AlertBody]
     private var sentAt: [Double]
     private var random: SeededRandom
-    /// The descriptions that it has posted. In order.
+    /// The descriptions that it has posted, in order.
     private(set) var values: [Fingerprint: [(second: Double, text: String)]] = [:]
     /// When it has posted each alert, in order.
     private(set) var posts: [Fingerprint: [Double]] = [:]
@@ -70,7 +71,7 @@ final class Prometheus {
         }
     }
 
-    /// Alerts with a severity have one of three descriptions, so that values return.
+    /// Returns an alert's body. Alerts with a severity get one of three descriptions, so that values recur.
     private func body(_ i: Int, at second: Double) -> AlertBody {
         guard timelines[i].labels["severity"] != nil else { return bodies[i] }
         let text = "\(random.pick([91, 92, 93])) percent are in use."

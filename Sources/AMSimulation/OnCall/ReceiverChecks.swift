@@ -3,16 +3,16 @@ internal import AMText
 
 /// What holds for every feature, at all times and through all troubles: no page for an alert that is over, no
 /// resolved notification for one that fires, and a page for each new incident.
-/// Unit of all times: seconds of the run.
+/// All times are in seconds of the run.
 struct ReceiverChecks {
-    /// For so long after its last post, an alert of which nobody was told is still notified.
+    /// How long after its last update an alert that nobody was notified of is still sent.
     private static let longestOwed = 3_600.0
 
     private(set) var faults: [String] = []
     private let plan: TroublePlan
     private let outages: [Outage]
     private var truths: [Fingerprint: AlertTruth] = [:]
-    /// By alert: the notifications with it that receivers accepted. In order.
+    /// The accepted notifications that contain each alert, in order.
     private var messages: [Fingerprint: [ReceivedNotification]] = [:]
 
     init(_ feature: any Feature, _ site: Site) {
@@ -42,7 +42,8 @@ struct ReceiverChecks {
 
     // MARK: No page for an alert that is over
 
-    /// A node that has missed the end of an alert may list it beside others, but must not page for it.
+    /// Checks firing alerts. A node that missed a resolution may list the alert with others, but must not
+    /// page for it.
     private mutating func checkFiring(in message: ReceivedNotification) {
         let free = message.notification.alerts.filter(\.isFree)
         let over = free.filter { isOver($0, in: message) }
@@ -58,7 +59,7 @@ struct ReceiverChecks {
 
     private func isOver(_ alert: NotifiedAlert, in message: ReceivedNotification) -> Bool {
         guard let truth = truths[alert.fingerprint] else { return false }
-        // A node that was away may mean an earlier period than the last.
+        // A node that was down may refer to an earlier firing period than the last.
         return [message.second, (alert.startsAt - World.start).inSeconds + 0.001].compactMap(truth.period)
             .allSatisfy { isOver($0, of: truth, in: message) }
     }
@@ -82,11 +83,11 @@ struct ReceiverChecks {
             end < $0.flushSecond && $0.second < decided - plan.race && truth.alert(in: $0)?.isResolved == true
         }
         if hasGotEnd, !plan.forgetful.contains(decided) { return true }
-        // The last post that the node got says for how long the alert fires.
+        // The last update that the node got determines how long the alert fires.
         if decided < end + Prometheus.alertLife { return false }
         return !missing.contains { stop in
             let knownUntil = stop.knownUntil
-            // If a sender resolved it by mistake and began it anew, it is owed a page again.
+            // If a sender resolved the alert by mistake and fired it again, another page is due.
             let isOwed = earlier.last { stop.backupAt == nil || $0.second < knownUntil - 1 }.map {
                 guard $0.flushSecond < period.upperBound, let told = truth.alert(in: $0) else { return false }
                 return told.isResolved
@@ -103,7 +104,8 @@ struct ReceiverChecks {
             let firing = truth.undisputed.ranges.first(where: { $0.contains(message.second) }),
             !plan.unknown.contains(message.second - Prometheus.alertLife)
         else { return }
-        // A node that has missed the start still owes the end before it, until the sender repeats the alert.
+        // A node that missed the new start may report the previous resolution until the sender repeats the
+        // alert.
         var known = firing.lowerBound + plan.race + 0.1
         for trouble in plan.troubles
         where trouble.kind != .brokenDisk && trouble.knownUntil < known + 1
@@ -116,8 +118,8 @@ struct ReceiverChecks {
         }
     }
 
-    /// Whether a message resolves the whole group with an old end, although the log showed its node that a peer
-    /// had paged for the next incident.
+    /// Whether a message resolves the whole group with a stale resolution, although the node's log showed
+    /// that a peer had paged for the next incident.
     private func isOvertaken(
         _ truth: AlertTruth, in message: ReceivedNotification, since start: Double
     ) -> Bool {
@@ -144,11 +146,12 @@ struct ReceiverChecks {
             working.remove(
                 contentsOf: outage.span.lowerBound..<outage.span.upperBound + plan.positionWait + 1)
         }
-        // A new name of the receiver makes a new group.
+        // Renaming the receiver creates a new group.
         let regrouping = plan.switches.contains(.renames) ? route.groupWait.inSeconds + plan.positionWait : 0
         let slack = plan.lag + plan.positionWait + regrouping
-        /// By when the first of some times has had a whole flush; nil: none is long enough.
-        /// - Parameter start: When the alert began to fire, if the times are those in which it does.
+        /// Returns the deadline of the first complete flush within `times`, or nil if no range is long
+        /// enough.
+        /// - Parameter start: When the alert began to fire, if `times` are the times in which it fires.
         func flushed(in times: RangeSet<Double>, start: Double? = nil) -> Double? {
             times.ranges.compactMap { span in
                 var due = span.lowerBound + max(route.groupWait, route.groupInterval).inSeconds
@@ -166,8 +169,8 @@ struct ReceiverChecks {
             receivers.contains($0.notification.receiver) && $0.notification.integration.index == 0
                 && truth.alert(in: $0)?.isResolved == false
         }
-        // An alert that fires anew before a flush has seen its end is the same incident for the receiver.
-        // An empty node learns of an end only from the sender.
+        // An alert that fires again before a flush has seen it resolve is the same incident for the receiver.
+        // A node with an empty disk learns of a resolution only from the sender.
         let unaware = plan.troubles.filter(\.isEmpty).map {
             $0.span.lowerBound..<$0.span.upperBound + Prometheus.resend
         }

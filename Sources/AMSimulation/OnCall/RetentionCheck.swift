@@ -1,8 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// All that is kept has a bound: when the alerts are over and the retention has passed, the tables are empty,
-/// although the integrations that were dead still are. Unit of all times: seconds.
+/// Checks that all state is bounded: once the alerts are resolved and the retention has passed, the tables
+/// are empty, even if some integrations still fail. All times are in seconds.
 struct RetentionCheck {
     /// Far more than any retention. The processes are paused meanwhile, which costs nothing to simulate.
     private static let pause = 40 * 86_400.0
@@ -27,7 +27,7 @@ struct RetentionCheck {
         return site.world.checkers.faults.dropFirst(known) + site.plan.ours.flatMap(leftovers)
     }
 
-    /// What a new engine has: the labels of its matchers, and the timers of its upkeep.
+    /// The table sizes of a new engine, which has the labels of its matchers and its maintenance timers.
     private var blank: TableSizes {
         let (world, now) = (site.world, site.world.now(0))
         return Alertmanager(

@@ -1,10 +1,10 @@
 internal import AMCore
 internal import AMText
 
-/// The nodes of an `OnCallRun` as senders, people and operators reach them, and the schedule of what they do.
-/// Unit of all times: seconds of the run.
+/// The nodes of an `OnCallRun` as senders, users and operators see them, with the schedule of their actions.
+/// All times are in seconds of the run.
 final class Site {
-    /// A silence that somebody posted, whatever the answer was.
+    /// A silence that somebody posted, whatever the response was.
     struct PostedSilence {
         var id: String?
         var matchers: [SilenceDraft.DraftMatcher]
@@ -14,7 +14,7 @@ final class Site {
     let plan: TroublePlan
     var world: World
     var senders: [Prometheus] = []
-    /// Changes what people and clients post, to show that the checks notice it.
+    /// Changes what users and clients post, to show that the checks notice it.
     var spoilDraft: (inout SilenceDraft) -> Void = { _ in }
     private(set) var postedSilences: [PostedSilence] = []
     private var schedule = TimeOrderedQueue<Int64, () -> Void>()
@@ -48,25 +48,26 @@ final class Site {
         world.run(until: end)
     }
 
-    /// Drops the actions that are left, which refer to the site.
+    /// Drops the remaining actions, which hold references to the site.
     func close() { schedule = TimeOrderedQueue() }
 
     // MARK: People and clients
 
-    /// Whether a node of AMServer takes requests.
+    /// Whether a machine runs AMServer and accepts requests.
     func answers(_ machine: Int) -> Bool {
         machine != plan.original && world.machines[machine].node != nil
             && world.machines[machine].standstill == nil && !world.machines[machine].isStopping
     }
 
-    /// The nodes that a load balancer gives to people.
+    /// The nodes to which a load balancer would send users.
     var readyMachines: [Int] {
         world.clusterNodes.filter { answers($0) && world.view($0)?.cluster?.isReady ?? true }
     }
 
     func anyReadyMachine() -> Int? { readyMachines.randomElement(using: &random) }
 
-    /// Posts a silence and waits for the answer. Returns: its id; nil: it was refused, or no answer came.
+    /// Posts a silence and waits for the response.
+    /// - Returns: The silence's id, or nil if the request was rejected or got no response.
     func post(_ draft: SilenceDraft, on machine: Int) -> String? {
         var posted = draft
         spoilDraft(&posted)
@@ -121,7 +122,7 @@ final class Site {
         case .restart, .absence, .stop:
             if trouble.isKilled { return world.kill(machine) }
             world.stop(machine)
-            // A single server has nobody to take leave of.
+            // A single server has no cluster to leave, so it exits sooner.
             schedule(at: second + (world.isCluster ? 1.9 : 0.05)) { [unowned self] in world.kill(machine) }
         case .standstill: world.pause(machine)
         case .brokenDisk: world.machines[machine].disk.isBroken = true

@@ -1,6 +1,6 @@
 internal import AMCore
 
-/// What an `OnCallRun` has: the features that its configuration uses, and the troubles that they meet.
+/// An option of an `OnCallRun`: a feature that its configuration uses, or a trouble that occurs.
 package enum Switch: String, Sendable, CaseIterable {
     // MARK: Features
 
@@ -12,7 +12,7 @@ package enum Switch: String, Sendable, CaseIterable {
     case mutes
     /// Participants take over shifts, are notified of that, and get a push message first and a call later.
     case paging
-    /// People take over shifts, and end and edit their overrides.
+    /// Users take over shifts, and end and edit their overrides.
     case overrides
     /// Prometheus and two jobs fall silent now and then.
     case heartbeats
@@ -21,7 +21,7 @@ package enum Switch: String, Sendable, CaseIterable {
 
     // MARK: What teams do
 
-    /// People press the links in the messages that they got.
+    /// Users press the links in the messages that they got.
     case links
     /// A client extends acknowledgements, and knows nothing of annotations.
     case extensions
@@ -36,7 +36,7 @@ package enum Switch: String, Sendable, CaseIterable {
 
     // MARK: Troubles
 
-    /// Services fail, refuse or hang.
+    /// Services fail, reject or hang.
     case outages
     /// There is a second Prometheus. For teams it is late, and now and then resolves an alert for seconds.
     case senders
@@ -46,7 +46,7 @@ package enum Switch: String, Sendable, CaseIterable {
     case crashes
     /// The nodes of a cluster are replaced one by one, and come back empty.
     case rollouts
-    /// One node of a cluster stands for an Alertmanager.
+    /// One node of a cluster acts as an Alertmanager.
     case mixed
     /// A disk cannot write.
     case disks
@@ -54,7 +54,7 @@ package enum Switch: String, Sendable, CaseIterable {
     case standstills
     /// One node of a cluster is cut off from the others.
     case partitions
-    /// One node is away until the others have forgotten the alerts that it knew.
+    /// One node is down until the others have forgotten the alerts that it knew.
     case absences
     /// All nodes stop for minutes.
     case stops
@@ -75,7 +75,7 @@ package enum Switch: String, Sendable, CaseIterable {
     case jobs
     /// Soon after a stop or a pause, a node is restarted or paused again.
     case secondGaps
-    /// People escalate alerts that they have acknowledged.
+    /// Users escalate alerts that they have acknowledged.
     case help
     /// Somebody takes over the shift after such an escalation.
     case standIns
@@ -84,7 +84,8 @@ package enum Switch: String, Sendable, CaseIterable {
         .plain, .teams, .mutes, .paging, .overrides, .heartbeats, .storm, .calls, .jobs, .help,
     ]
 
-    /// In how many runs it is on. A trouble that is always present would hide what happens without it.
+    /// The share of runs in which the switch is on. A trouble that is always present would hide what happens
+    /// without it.
     private var share: Double {
         switch self {
         case .storm, .calls: 0.03
@@ -97,7 +98,7 @@ package enum Switch: String, Sendable, CaseIterable {
     }
 
     /// The switches of a seed.
-    /// - Parameter feature: The only feature; nil: the seed decides.
+    /// - Parameter feature: The only feature, or nil to let the seed decide.
     package static func draw(seed: UInt64, feature: Switch? = nil) -> Set<Switch> {
         var random = SeededRandom(seed: ~seed)
         let drawn = Set(allCases.filter { random.chance($0.share) })
@@ -107,7 +108,7 @@ package enum Switch: String, Sendable, CaseIterable {
 }
 
 extension SeededRandom {
-    /// A generator for one part of a run, which the other parts do not move.
+    /// Creates a generator for one part of a run, which is independent of the other parts.
     init(seed: UInt64, for part: String) {
         self.init(seed: part.utf8.reduce(seed) { $0 &* 1_099_511_628_211 ^ UInt64($1) })
     }

@@ -1,12 +1,11 @@
 internal import AMCore
 internal import AMText
 
-/// What the troubles of a run excuse. Unit of all times: seconds of the run.
+/// What the troubles of a run excuse. All times are in seconds of the run.
 extension TroublePlan {
     /// The time in which a node that has started finds its peers.
     static let joining = 15.0
-    /// The time after a trouble in which senders repeat their alerts, and alerts that they do not repeat run
-    /// out.
+    /// The time after a trouble in which senders repeat their alerts, and the other alerts time out.
     static let recovery = 330.0
 
     /// Whether each node gets the alerts of the others.
@@ -17,7 +16,7 @@ extension TroublePlan {
     var race: Double { cluster.nodes > 1 ? 0.5 + 4 * cluster.gossipInterval : 0 }
     var reloads: [Double] { configurations.map(\.at) }
 
-    /// The ends of processes. Of a long absence, only the time in which the others take over.
+    /// The troubles that end a process. A long absence is cut to the time in which the other nodes take over.
     var restarts: [Trouble] {
         troubles.filter(\.endsProcess).map { trouble in
             var restart = trouble
@@ -32,15 +31,15 @@ extension TroublePlan {
             || faultPlan.standstills * faultPlan.frozenClocks > 0
     }
 
-    /// The time of the random faults, of which no record says what they did. Wrong clocks leave times in the
-    /// tables that last for the whole run.
+    /// The period of the random faults, whose effects are not recorded. With wrong clocks it covers the whole
+    /// run, because wrong timestamps stay in the tables.
     var unknown: Range<Double> {
         guard switches.contains(.faults) else { return 0..<0 }
         return 0..<(hasWrongClocks ? .infinity : Self.phases.calm + 200 + Self.recovery)
     }
 
-    /// When a node may lack what was sent, acknowledged or silenced. A backup loses that for good, unless a
-    /// peer has it.
+    /// The times at which a node may not know what was sent, acknowledged or silenced. Restoring a backup
+    /// loses that permanently, unless a peer has it.
     var forgetful: RangeSet<Double> {
         var times = RangeSet(unknown)
         for trouble in troubles {
@@ -54,8 +53,8 @@ extension TroublePlan {
         return times
     }
 
-    /// When nothing is promised about the times of notifications. They must still be true, and what is owed
-    /// must follow.
+    /// The upsets: times at which the timing of notifications is not guaranteed. Notifications must still be
+    /// correct, and overdue ones must follow later.
     var upsets: RangeSet<Double> {
         var times = forgetful
         for trouble in troubles where [.stop, .standstill, .absence].contains(trouble.kind) {
@@ -65,12 +64,13 @@ extension TroublePlan {
         return times
     }
 
-    /// The same for a group.
+    /// Returns the upsets for a group of alerts.
     func upsets(of timelines: [Workload.AlertTimeline]) -> RangeSet<Double> {
         adding(missedPostsOf: timelines, to: upsets)
     }
 
-    /// When a node may not have heard the state of an alert. That ends with the next post of it to a ready node.
+    /// Returns the times at which a node may not know an alert's state. Each ends when a ready node gets the
+    /// next update.
     func unheard(_ timelines: [Workload.AlertTimeline]) -> RangeSet<Double> {
         var times = RangeSet(unknown)
         let edges = timelines.flatMap(\.edges)
@@ -84,16 +84,17 @@ extension TroublePlan {
         return adding(missedPostsOf: timelines, to: losesLog ? times.union(forgetful) : times)
     }
 
-    /// Until when an alert stays unconfirmed that ran out during a trouble: three times `resolve_timeout`, anew after
-    /// each further gap of the node.
+    /// Returns until when an alert that timed out during a trouble stays unconfirmed: three times
+    /// `resolve_timeout`, counted again after each further downtime or pause of the node.
     func unconfirmedUntil(after trouble: Trouble) -> Double {
         let (back, wait) = (trouble.span.upperBound, 900.0)
         return troubles.filter { $0.machine == trouble.machine && ($0.endsProcess || $0.kind == .standstill) }
             .reduce(back + wait) { (back..<$0).contains($1.span.lowerBound) ? $1.span.upperBound + wait : $0 }
     }
 
-    /// A node that has missed a post, and gets none from a peer, does not know the state of the alert before the
-    /// sender repeats it. If it has missed all posts of an end, the alert is unconfirmed.
+    /// Adds the times at which a node missed an update and got none from a peer. It does not know the alert's
+    /// state until the sender repeats it. If it missed every update with the resolution, the alert is
+    /// unconfirmed.
     private func adding(missedPostsOf timelines: [Workload.AlertTimeline], to others: RangeSet<Double>)
         -> RangeSet<Double>
     {
@@ -123,7 +124,7 @@ extension TroublePlan {
             guard restart.isEmpty && !sharesAlerts || missesNews else { continue }
             times.insert(contentsOf: missed.lowerBound..<end + Prometheus.resend + positionWait + 5)
         }
-        // Without the end in between, the later start looks like a restart of Prometheus.
+        // If the node missed the resolution in between, the later start looks like a restart of Prometheus.
         for (before, period) in timelines.flatMap({ zip($0.firing, $0.firing.dropFirst()) })
         where times.covers(before.upperBound..<period.lowerBound) {
             times.insert(contentsOf: period.lowerBound..<period.upperBound + lag + 1)
@@ -131,8 +132,9 @@ extension TroublePlan {
         return times.union(incidentsWithStartOfBackup(timelines))
     }
 
-    /// A backup has an alert as firing that has resolved and fired again since. Its node takes the later start for
-    /// a restart of Prometheus, and without shared alerts it disagrees with its peers for the rest of the incident.
+    /// Returns the incidents for which a backup has a stale start: the alert has resolved and fired again
+    /// since. The node mistakes the later start for a restart of Prometheus, and without shared alerts it
+    /// disagrees with its peers for the rest of the incident.
     private func incidentsWithStartOfBackup(_ timelines: [Workload.AlertTimeline]) -> RangeSet<Double> {
         var times = RangeSet<Double>()
         for trouble in troubles where trouble.backupAt != nil && !sharesAlerts {
@@ -148,21 +150,23 @@ extension TroublePlan {
         return times
     }
 
-    /// Whether a message lists an alert as firing because its node was away for all posts of the end, which another
-    /// node may have heard. Without shared alerts, both then take that message for news of a later incident.
+    /// Whether a message lists an alert as firing because its node missed every update with the resolution,
+    /// which another node may have received. Without shared alerts, both nodes then treat the message as a
+    /// later incident.
     func hasOutdated(_ timeline: Workload.AlertTimeline, in message: ReceivedNotification) -> Bool {
         guard !sharesAlerts,
             let end = timeline.firing.last(where: { $0.lowerBound < message.second })?.upperBound
         else { return false }
         let away = troubles.filter { $0.missesEnds && $0.span.contains(end) }
-        // A node that is stopped in order takes posts for another moment.
+        // A node that shuts down gracefully accepts updates for a moment longer.
         let deaf = away.filter { $0.isKilled || $0.span.lowerBound + 1 < end }
         return Set(deaf.map(\.machine)).count < cluster.nodes
             && deaf.contains { $0.machine == message.machine && $0.span.upperBound < message.second }
     }
 
-    /// Whether an end was muted, and no node that saw it is left after the mute: Alertmanagers do not note such ends.
-    /// - Parameter gap: From the end until the alert fires again.
+    /// Whether an alert resolved while muted, and no node that saw this is left after the mute. Alertmanager
+    /// does not record such resolutions.
+    /// - Parameter gap: The time from the resolution until the alert fires again.
     func losesMutedEnd(in gap: Range<Double>, muted: RangeSet<Double>) -> Bool {
         guard original != nil, cluster.nodes == 2, let mute = muted.ranges.last(where: gap.overlaps) else {
             return false
@@ -171,7 +175,7 @@ extension TroublePlan {
         return troubles.contains { $0.isEmpty && $0.machine != original && $0.span.overlaps(unreported) }
     }
 
-    /// Whether people can count on a node at a moment, and on its passing their post on.
+    /// Whether no trouble is near, so that a node will accept a user's request and pass it on to its peers.
     func isCalm(at second: Double) -> Bool {
         !(switches.contains(.faults) && second < Self.phases.calm + 300)
             && !troubles.contains { trouble in
@@ -182,7 +186,7 @@ extension TroublePlan {
             }
     }
 
-    /// Whether the node of a message gave it up, or stopped before it could record it or tell the others.
+    /// Whether the sending node abandoned a message, or stopped before it could log it or inform its peers.
     func wasUnderWay(_ message: ReceivedNotification) -> Bool {
         !message.isAnswered
             || restarts.contains {
@@ -197,7 +201,7 @@ extension TroublePlan {
         wasUnderWay(first) || second.wasOvertaken(by: first)
     }
 
-    /// From a message until its group has had the time to be reported as resolved.
+    /// Returns the time from a message until its group must have been reported as resolved.
     /// - Parameter timelines: The alerts of its route.
     func incident(of message: ReceivedNotification, among timelines: [Workload.AlertTimeline]) -> Range<
         Double
@@ -211,8 +215,8 @@ extension TroublePlan {
             .second..<(open.ranges.first { $0.contains(message.second) }?.upperBound ?? message.second)
     }
 
-    /// Whether the nodes may have lost the log entry of a message during its incident, and so do not know that a
-    /// resolved notification is owed.
+    /// Whether the nodes may have lost a message's log entry during its incident, and so do not know that a
+    /// resolved notification is due.
     func mayForget(_ message: ReceivedNotification, among timelines: [Workload.AlertTimeline]) -> Bool {
         wasUnderWay(message)
             || forgetful.touches(from: message.second, to: incident(of: message, among: timelines).upperBound)
@@ -233,10 +237,12 @@ extension TroublePlan {
             }
     }
 
-    /// How many nodes the nodes may count at some moment of a time. A node that was killed and comes back
-    /// empty has a new name, and its old one keeps its position until it is declared dead: after at most two
-    /// rounds of probes, the probe that fails, and four intervals of suspicion. Among four names memberlist awaits
-    /// two confirmations, and takes twelve intervals with one: a new node does not learn a name that is suspect.
+    /// Returns how many members the cluster may appear to have during `time`.
+    ///
+    /// A node that is killed and returns empty has a new name. Its old name keeps its position until it is
+    /// declared dead: after at most two rounds of probes, the failing probe, and four intervals of suspicion.
+    /// With four names, memberlist waits for two confirmations, and needs twelve intervals if it gets only
+    /// one. That can happen because a new node does not learn a name that is already suspect.
     func members(in time: ClosedRange<Double>) -> Int {
         let oldNames = troubles.count { trouble in
             guard trouble.isKilled, trouble.isEmpty else { return false }
@@ -248,7 +254,7 @@ extension TroublePlan {
         return cluster.nodes + oldNames
     }
 
-    /// The longest wait of a node for its slot, in which it retries while no other node does.
+    /// Returns the maximum time that a node waits for its retry slot, in which no other node retries.
     func slots(at moment: Double) -> Double {
         cluster.nodes > 1 ? Double(members(in: moment...moment)) * Limits().retrySlot.inSeconds : 0
     }

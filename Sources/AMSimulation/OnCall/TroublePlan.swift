@@ -2,16 +2,16 @@ internal import AMCore
 internal import AMText
 
 /// The nodes of an `OnCallRun` and what happens to them, one trouble at a time.
-/// Unit of all times: seconds of the run.
+/// All times are in seconds of the run.
 struct TroublePlan {
     /// What happens to one machine for a while.
     struct Trouble {
         enum Kind: Equatable {
-            /// Its process ends and starts again within seconds.
+            /// The process exits and starts again within seconds.
             case restart
-            /// The same for longer, while other nodes work.
+            /// The process is down for longer, while other nodes run.
             case absence
-            /// The same for longer, while no other node works.
+            /// The process is down for longer, while no other node runs.
             case stop
             case standstill, brokenDisk, partition
         }
@@ -19,19 +19,19 @@ struct TroublePlan {
         var kind: Kind
         var machine: Int
         var span: Range<Double>
-        /// Whether the process has no time to leave.
+        /// Whether the process is killed, and so cannot leave the cluster gracefully.
         var isKilled = true
         /// Whether it comes back with an empty disk and a new name.
         var isEmpty = false
-        /// When the copy of its disk was made with which it comes back; nil: it keeps its disk.
+        /// When the backup that the machine is restored from was made, or nil if it keeps its disk.
         var backupAt: Double?
-        /// Since when its node had been stopped or paused when that copy was made; nil: it was running.
+        /// Since when the node had been down or paused when the backup was made, or nil if it was running.
         var backupStaleSince: Double?
 
         var endsProcess: Bool { [.restart, .absence, .stop].contains(kind) }
-        /// Up to when its node has heard the senders when it returns.
+        /// The time up to which the returning node knows the senders' updates.
         var knownUntil: Double { backupStaleSince ?? backupAt ?? span.lowerBound }
-        /// Whether Prometheus may stop repeating an end before the node has heard it.
+        /// Whether Prometheus may stop repeating a resolved alert before the node has received it.
         var missesEnds: Bool {
             backupAt != nil
                 || span.upperBound - span.lowerBound > Workload.resolvedRetention - Prometheus.resend
@@ -46,13 +46,14 @@ struct TroublePlan {
         }
     }
 
-    /// When the random faults end, when the alerts and troubles are over, and when their ends have arrived.
+    /// When the random faults end, when the alerts and troubles are over, and when the last notifications
+    /// have arrived.
     static let phases = (calm: 600.0, over: 2_400.0, end: 3_000.0)
     static let longestRestart = 20.0
 
     let switches: Set<Switch>
     private(set) var cluster = ClusterPlan()
-    /// The machine that stands for an Alertmanager.
+    /// The machine that acts as an Alertmanager.
     private(set) var original: Int?
     private(set) var faultPlan = FaultPlan()
     private(set) var network = NetworkFaultPlan()
@@ -60,7 +61,7 @@ struct TroublePlan {
     private(set) var troubles: [Trouble] = []
     /// When there is a new configuration, and whether running nodes get it or only those that start.
     private(set) var configurations: [(at: Double, isReloaded: Bool)] = []
-    /// When the nodes are back after days; nil: they were not away for so long.
+    /// When the nodes are back after days, or nil if they were not away for so long.
     private(set) var backAfterDays: Double?
     /// By how much the second Prometheus is late.
     private(set) var lag = 0.0
@@ -84,7 +85,8 @@ struct TroublePlan {
         random = SeededRandom(seed: 0)
     }
 
-    /// When the checks run: after the resolved notifications of alerts whose ends no node has heard.
+    /// When the checks run. This is after the resolved notifications of alerts whose resolution no node
+    /// received.
     var end: Double {
         if let backAfterDays { return backAfterDays + 2_000 }
         return troubles.filter(\.missesEnds).map { unconfirmedUntil(after: $0) + 400 }.reduce(
@@ -102,7 +104,7 @@ struct TroublePlan {
         cluster.probeInterval = 10
         let (isBalanced, place) = (random.chance(0.3), random.pick(Array(0..<cluster.nodes)))
         if switches.contains(.mixed), cluster.nodes > 1 { original = place }
-        // Behind a load balancer, a node that is cut off cannot know that its alerts go on.
+        // Behind a load balancer, a partitioned node cannot know that its alerts still fire.
         if isBalanced, sharesAlerts, !switches.contains(.partitions) { cluster.senderRoute = .anyNode }
     }
 
@@ -179,7 +181,7 @@ struct TroublePlan {
             trouble(kind, last.machine, last.span.upperBound + after, for: 5..<Self.longestRestart))
     }
 
-    /// The next node goes only when the last has had time to join.
+    /// Plans a rolling replacement. Each node stops only after the previous one has had time to join.
     private mutating func addRollout(at start: Double) {
         if switches.contains(.renames), random.chance(0.3) { configurations.append((start, false)) }
         var at = start

@@ -1,12 +1,12 @@
 internal import AMCore
 internal import AMText
 
-/// Compares what the receivers of `OverridesFeature` got with who really had the shifts. Unit of all times:
+/// Compares what the receivers of `OverridesFeature` got with who really had the shifts. All times are in
 /// seconds.
 struct OverrideChecks {
     /// The time in which a change reaches all nodes that run.
     static let lag = 2.0
-    /// The time that a receiver's answer takes at most.
+    /// The maximum response time of a receiver.
     private static let answerTime = 0.1
 
     private(set) var faults: [String] = []
@@ -18,7 +18,7 @@ struct OverrideChecks {
         (self.plan, self.truth, self.raceWindow) = (plan, truth, raceWindow)
     }
 
-    /// A node computes the same shifts, also those of the past, whatever it has missed.
+    /// Checks that a node computes the expected shifts, including past ones, whatever it has missed.
     mutating func check(_ schedules: [Schedule], of machine: Int) {
         for schedule in schedules {
             let wrong = stride(from: 0.5, to: TroublePlan.phases.end, by: 5).first {
@@ -47,8 +47,8 @@ struct OverrideChecks {
         faults += found.map { "\($0): \(name)" }
     }
 
-    /// The time for "at once": the wait of the last node, and after a start the time to settle and for the
-    /// senders to post again.
+    /// Returns the delay that still counts as "at once": the wait of the last node and, after a restart, the
+    /// time for the cluster to settle and for the senders to post again.
     private func slack(at second: Double) -> Double {
         let usual = Double(plan.troubles.cluster.nodes - 1) * plan.troubles.cluster.peerTimeout + Self.lag + 1
         let recovery =
@@ -61,11 +61,11 @@ struct OverrideChecks {
         plan.troubles.restarts.contains { span.overlaps($0.span) }
     }
 
-    /// Only who has a shift is paged, and once for each time that a shift comes to them.
+    /// Checks that only the participant on call is paged, and only once for each shift.
     private func strayPages(_ pages: [ReceivedNotification]) -> [String] {
         pages.indices.compactMap { i in
             let (sent, at) = (pages[i].notification, pages[i].second)
-            // A flush may begin at the very handover, whose time the engine has in whole nanoseconds.
+            // A flush may begin exactly at the handover, whose time the engine has in whole nanoseconds.
             let flushedAt = (sent.flushedAt - World.start).inSeconds + 1e-6
             let receivers = [OverridePlan.onCall, OverridePlan.backup]
             let hasShift = receivers.contains {
@@ -101,7 +101,7 @@ struct OverrideChecks {
                     receiver == OverridePlan.onCall
                         || !truth.participants(of: OverridePlan.onCall, in: span).contains(participants[1])
                 else { return nil }
-                // A page that is still under way at the handover, for the other schedule, serves both.
+                // A page that is still in flight at the handover, for the other schedule, serves both.
                 let isPaged = pages.contains {
                     (edge - Self.answerTime...span.upperBound).contains($0.second)
                         && $0.notification.receiver == participants[1]
@@ -111,10 +111,11 @@ struct OverrideChecks {
         }
     }
 
-    /// The last step keeps its time through all handovers, unless an override has spent the backup.
+    /// Checks that handovers do not move the last step. It comes earlier only if an override has already put
+    /// the backup on call.
     private func wrongSteps(_ pages: [ReceivedNotification], in firing: ClosedRange<Double>) -> [String] {
         let delays = plan.route.escalation.map(\.after.inSeconds)
-        // The count begins with the attempt, a moment before its message arrives.
+        // The escalation timer starts with the attempt, a moment before its message arrives.
         let earliest =
             firing.lowerBound
             - (isNearRestart((firing.lowerBound - 60)...firing.lowerBound) ? 60 : raceWindow)
@@ -132,8 +133,8 @@ struct OverrideChecks {
             ? ["the last step had not come at \(latest)"] : []
     }
 
-    /// Whoever was paged gets the end, unless the log entry is lost, or the override of a guest is past its
-    /// retention.
+    /// Checks that everyone who was paged gets the resolution, unless the log entry is lost or a guest's
+    /// override is past its retention.
     private func missedEnds(_ messages: [ReceivedNotification]) -> [String] {
         var seen = Set<String>()
         return messages.reversed().filter { last in

@@ -1,7 +1,7 @@
 internal import AMCore
 internal import AMText
 
-/// Everything that is decided about `OverridesFeature` before a run. Unit of all times: seconds of the run.
+/// Everything that is decided about `OverridesFeature` before a run. All times are in seconds of the run.
 struct OverridePlan {
     /// What somebody does to an override that has not ended.
     enum Edit: CaseIterable {

@@ -1,7 +1,7 @@
 internal import AMCore
 internal import AMText
 
-/// People take over shifts, and end and edit their overrides. Unit of all times: seconds of the run.
+/// Users take over shifts, and end and edit their overrides. All times are in seconds of the run.
 final class OverridesFeature: Feature {
     let alertNames = OverridePlan.alertNames
     private let plan: OverridePlan
@@ -107,7 +107,7 @@ final class OverridesFeature: Feature {
         shifts.overrides.append(entry)
     }
 
-    /// Gives a node a silence as an Alertmanager has stored it.
+    /// Gossips a silence to a node in the form in which an Alertmanager stores it.
     private func gossip(_ draft: SilenceDraft, to machine: Int, _ site: Site) {
         let silence = Silence(
             id: draft.id,

@@ -1,8 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// Who really has a shift, from the plan and from what people have asked for, without the engine's rules.
-/// Unit of all times: seconds of the run.
+/// Who really has a shift, from the plan and from what users have asked for, without the engine's rules.
+/// All times are in seconds of the run.
 struct ShiftTruth {
     struct Entry {
         var id: String
@@ -36,7 +36,7 @@ struct ShiftTruth {
             $0.span.contains(second) && $0.receiver ?? receiver == receiver && $0.replaced ?? named == named
         }
         guard let first = matching.max(by: { $0.span.lowerBound < $1.span.lowerBound }) else { return named }
-        /// Who takes the shifts of a person now.
+        /// Returns the current stand-in for a participant.
         func substitute(_ person: String) -> String? {
             overrides.filter {
                 $0.span.contains(second) && $0.receiver ?? receiver == receiver && $0.replaced == person
@@ -63,7 +63,7 @@ struct ShiftTruth {
         return all.indices.filter { $0 == 0 || all[$0] != all[$0 - 1] }.map { all[$0] }
     }
 
-    /// Whether the backup of a step that is due at the end of a span has been on call in it.
+    /// Whether the backup participant at the end of a span has already been on call during the span.
     func isBackupSpent(in span: ClosedRange<Double>) -> Bool {
         participants(of: OverridePlan.onCall, in: span).contains(
             participant(of: OverridePlan.backup, at: span.upperBound))

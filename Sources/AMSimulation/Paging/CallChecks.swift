@@ -1,10 +1,10 @@
 internal import AMCore
 internal import AMText
 
-/// A participant is called when an alert has stayed free for long enough in their shift: not early, after a
-/// push message, on time, and once. Unit of all times: seconds of the run.
+/// Checks that a participant is called once an alert has been unacknowledged for long enough in their shift:
+/// after a push message, neither early nor late, and only once. All times are in seconds of the run.
 struct CallChecks {
-    /// After this time an attempt without an answer counts as failed.
+    /// After this time an attempt without a response counts as failed.
     private static let patience = 20.0
     private static let longestRetry = 90.0
 
@@ -14,12 +14,13 @@ struct CallChecks {
         var participant: String
         /// Whether the participant is on call for the route's receiver, and not for its step.
         var isFirstLine: Bool
-        /// Whether the participant has yet to get the end of an earlier firing, so that this one is no news.
+        /// Whether the participant has not yet got the resolution of an earlier incident, so this one is not
+        /// new to them.
         var isOpen: Bool
-        /// When the participant's shift came at the earliest, and at the latest; nil: a new node may count
-        /// anew.
+        /// The earliest and the latest start of the duty. The latest is nil if a new node may restart the
+        /// timer.
         var came: (earliest: Double, latest: Double?)
-        /// Until when the participant is on call and the alert is free, and until when a node may think so.
+        /// When the duty really ends, and until when a node may assume that it continues.
         var end: (sure: Double, possible: Double)
 
         /// A flush may begin before the shift comes, since its node waits for the others before it sends.
@@ -71,7 +72,7 @@ struct CallChecks {
             $0.isPage(about: free.group) && (free.span.lowerBound..<known).contains($0.flushSecond + 0.001)
         }
         guard let first = pages.first else { return [] }
-        // A flush that began earlier takes the alert into its next attempt.
+        // A flush that began earlier includes the alert in its next attempt.
         let firstAttempt = record.attempts.first {
             $0.isPage(about: free.group) && free.span.lowerBound <= $0.second + 0.001
         }
@@ -94,8 +95,8 @@ struct CallChecks {
         }
     }
 
-    /// The participant on call, if the alert fires anew and no push message has told them of its last end.
-    /// The count then begins without a new one.
+    /// Returns the participant on call if the alert fires again before a push message has reported its last
+    /// resolution. The call timer then starts without a new push message.
     private func participantWithOpenAlert(at free: PagingPlan.FreeSpan) -> String? {
         let start = free.span.lowerBound
         guard plan.timelines.contains(where: { $0.firing.contains { $0.lowerBound == start } }) else {
@@ -109,7 +110,8 @@ struct CallChecks {
         return last?.notification.alerts[0].isResolved == false ? participant : nil
     }
 
-    /// The count begins with the first attempt. A node that was stopped may have begun it and sent nothing.
+    /// Returns the earliest start of the call timer, which is the first attempt. A node may have started the
+    /// timer and stopped before it sent anything.
     private func earliestCount(_ first: ReceivedNotification, in free: PagingPlan.FreeSpan) -> Double {
         let stop = record.troubles.restarts.map(\.span.lowerBound).first {
             free.span.lowerBound < $0 && $0 < first.second
@@ -130,7 +132,7 @@ struct CallChecks {
         return first.second
     }
 
-    /// When the push messages of a duty count as failed at a moment; nil: they do not.
+    /// Returns since when a duty's push messages count as failed at `moment`, or nil if they do not.
     private func failure(in duty: Duty, at moment: Double, ignoringDeliveriesFrom late: Double) -> Double? {
         guard duty.isFirstLine else { return nil }
         let isPush = { (one: ReceivedNotification) in
@@ -145,7 +147,7 @@ struct CallChecks {
         }.filter { $0 <= moment }.min()
     }
 
-    /// The outage in which a push message from before a duty may still be under way when the duty begins. The
+    /// The outage in which a push message from before a duty may still be in flight when the duty begins. The
     /// next one waits for it, and also for a resolved notification that hangs.
     private func outage(carriedInto duty: Duty) -> Outage? {
         let last = record.attempts.last {
@@ -158,8 +160,8 @@ struct CallChecks {
         return duty.came.earliest < end ? outage : nil
     }
 
-    /// Whether the push message with the end of an earlier firing was failing when a call was decided. While
-    /// the count runs, that is a failure like any other.
+    /// Whether the resolved push message of an earlier incident was failing when a call was decided. While
+    /// the call timer runs, that counts like any other failure.
     private func hasEndFailed(in duty: Duty, before call: ReceivedNotification) -> Bool {
         guard duty.isOpen else { return false }
         let last = record.attempts.last {
@@ -169,7 +171,7 @@ struct CallChecks {
         return last.map { $0.notification.alerts[0].isResolved && record.outage(of: $0) != nil } ?? false
     }
 
-    /// Whether a push message got no answer until its flush ran out of time, which is a failure too.
+    /// Whether a push message got no response until its flush ran out of time, which is a failure too.
     private func wasGivenUp(in duty: Duty, before moment: Double) -> Bool {
         let last = record.attempts.last {
             $0.notification.integration.index == 0 && duty.contains($0) && $0.second < moment
@@ -202,7 +204,7 @@ struct CallChecks {
         if !wasPushed, !duty.isOpen, carried == nil { faults.append("\(text), before any push message") }
     }
 
-    /// Only who was called gets the end by a call.
+    /// Checks that only a participant who was called for an alert is called for its resolution.
     private mutating func checkEnd(_ message: ReceivedNotification) {
         let before = record.accepted.filter {
             $0.second < message.second && $0.notification.groupKey == message.notification.groupKey

@@ -1,8 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// Each handover is told to the new participant and to the chat: not early, on time, once, and with the right
-/// names. Unit of all times: seconds of the run.
+/// Checks that each handover is announced to the new participant and to the chat: neither early nor late,
+/// once, and with the right names. All times are in seconds of the run.
 struct NoticeChecks {
     /// The longest wait between two attempts, by the kind of the outage.
     private static let retries: [Outage.Kind: Double] = [.fails: 90, .refuses: 300, .hangs: 150]

@@ -1,30 +1,31 @@
 internal import AMCore
 internal import AMText
 
-/// Everything that is decided about `PagingFeature` before a run. Unit of all times: seconds of the run.
+/// Everything that is decided about `PagingFeature` before a run. All times are in seconds of the run.
 struct PagingPlan {
     enum Action {
         case acknowledge(group: String, Range<Double>)
         case override(Roster.Cover, of: String)
     }
 
-    /// A time in which the one alert of a group fires and nobody holds it.
+    /// A period in which the only alert of a group fires and is not acknowledged.
     struct FreeSpan {
         var group: String
-        /// Empty if the alert ends while it is held. A node may learn of that only after the hold.
+        /// Empty if the alert resolves while acknowledged. A node may learn of that only after the
+        /// acknowledgement ends.
         var span: Range<Double>
-        /// When the alert ends; nil: somebody acknowledges it before.
+        /// When the alert resolves, or nil if it is acknowledged first.
         var resolvedAt: Double?
     }
 
     static let groups = ["A", "B", "C"]
-    /// The receiver that is told of all handovers.
+    /// The receiver that is notified of all handovers.
     static let chat = "chat"
 
     let troubles: TroublePlan
-    /// Those of the route's receiver and of its step.
+    /// The rosters of the route's receiver and of its escalation step.
     private(set) var rosters: [Roster] = []
-    /// The `after` of each participant's call, and that of the step.
+    /// The `after` settings of each participant's call and of the escalation step.
     private(set) var delays = (call: 0.0, step: 0.0)
     private(set) var timelines: [Workload.AlertTimeline] = []
     private(set) var freeSpans: [FreeSpan] = []
@@ -98,7 +99,7 @@ struct PagingPlan {
         rosters.append(roster)
     }
 
-    /// The alert rests for long enough that its end is notified.
+    /// Plans an alert that stays resolved between incidents for long enough to be notified as resolved.
     private mutating func planAlert(_ group: String) {
         var periods: [ClosedRange<Double>] = []
         var at = random.draw(100..<800)

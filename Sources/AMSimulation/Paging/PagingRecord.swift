@@ -1,13 +1,14 @@
 internal import AMCore
 internal import AMText
 
-/// What happened to `PagingFeature`, and what its checks allow a cluster. Unit of all times: seconds of the run.
+/// What happened to `PagingFeature`, and what its checks allow a cluster. All times are in seconds of the
+/// run.
 struct PagingRecord {
-    /// The most that passes between a decision and the arrival of its message.
+    /// The maximum time between a decision and the arrival of its message.
     static let travel = 0.3
 
     let plan: PagingPlan
-    /// All that nodes sent, and what receivers accepted. In order.
+    /// All that nodes sent, and what receivers accepted, in order.
     let attempts: [ReceivedNotification]
     let accepted: [ReceivedNotification]
 
@@ -17,9 +18,9 @@ struct PagingRecord {
         plan.outages.first { $0.hits(attempt.notification, at: attempt.second) }
     }
 
-    /// Whether the second of two equal messages is excused: the node of the first stopped before it could
-    /// record it or tell the others, or two nodes sent at once because a restart or an outage had put them out
-    /// of their order.
+    /// Whether the second of two equal messages is excused: the first node stopped before it could log its
+    /// message or inform its peers, or two nodes sent at once because a restart or an outage had put them out
+    /// of order.
     func mayRepeat(_ first: ReceivedNotification, _ second: ReceivedNotification, dueAt: Double) -> Bool {
         let outages = plan.outages.filter { $0.receivers.contains(first.notification.receiver) }
         return troubles.wasInterrupted(first, second)

@@ -1,4 +1,4 @@
-/// Who is on call for `PagingFeature`, computed without the engine. Unit of all times: seconds of the run.
+/// Who is on call for `PagingFeature`, computed without the engine. All times are in seconds of the run.
 struct Roster {
     struct Cover {
         var standIn: String

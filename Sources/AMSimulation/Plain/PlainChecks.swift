@@ -1,8 +1,9 @@
 internal import AMCore
 internal import AMText
 
-/// A route without on-call keys sends nothing twice, sends the newest descriptions, and sends each end.
-/// Unit of all times: seconds of the run.
+/// Checks that a route without on-call keys sends no duplicates, the newest descriptions, and every
+/// resolution.
+/// All times are in seconds of the run.
 struct PlainChecks {
     /// The time within which a new description reaches every node.
     /// Source: docs/guides/clustering.md, "Where to send alerts".
@@ -13,7 +14,7 @@ struct PlainChecks {
     private(set) var faults: [String] = []
     private let plan: TroublePlan
     private let feature: PlainFeature
-    /// What the first integration accepted. In order.
+    /// What the first integration accepted, in order.
     private let messages: [ReceivedNotification]
 
     init(_ feature: PlainFeature, _ site: Site) {
@@ -23,7 +24,7 @@ struct PlainChecks {
         for message in messages {
             if let before = lastOfGroup[message.notification.groupKey] {
                 checkOnce(before, message)
-                // It has been repeated already, and so excuses no further message.
+                // An overtaken message has already been repeated, so it excuses no further duplicate.
                 if message.wasOvertaken(by: before) { continue }
             }
             lastOfGroup[message.notification.groupKey] = message
@@ -36,7 +37,7 @@ struct PlainChecks {
         }
     }
 
-    /// The end of a process excuses only what it had under way.
+    /// Checks for a duplicate. A process exit excuses only the notifications that were in flight.
     private mutating func checkOnce(_ first: ReceivedNotification, _ second: ReceivedNotification) {
         func content(_ message: ReceivedNotification) -> [String] {
             message.notification.alerts.map { "\($0.fingerprint) \($0.isResolved) \($0.startsAt)" }
@@ -52,7 +53,7 @@ struct PlainChecks {
                 + "and at \(second.second.shown) by node \(second.machine)")
     }
 
-    /// As in Alertmanager, the end of a muted alert is not owed.
+    /// Checks that the resolution is sent. As in Alertmanager, this is not required for a muted alert.
     private mutating func checkEnd(_ truth: AlertTruth) {
         guard let last = messages.last(where: { truth.alert(in: $0) != nil }),
             truth.alert(in: last)?.isResolved == false, !plan.mayForget(last, among: feature.timelines)
@@ -67,8 +68,9 @@ struct PlainChecks {
         faults.append("the end was never sent: \(truth.timeline.labels), last sent at \(last.second.shown)")
     }
 
-    /// Whether no node has heard the end of an alert, and the next message of its group came from a node that was
-    /// away for the whole incident. Peers share no alert that has run out, so that node's log entry drops the alert.
+    /// Whether no node received an alert's resolution, and the group's next message came from a node that was
+    /// down for the whole incident. Peers do not share timed-out alerts, so that node's log entry drops the
+    /// alert.
     private func isDroppedByAbsentNode(_ truth: AlertTruth, after last: ReceivedNotification) -> Bool {
         let next = messages.first {
             last.second < $0.second && $0.notification.groupKey == last.notification.groupKey

@@ -2,7 +2,7 @@ internal import AMCore
 internal import AMText
 
 /// A route without on-call keys. Its warnings often end while a silence or a critical alert mutes them, and
-/// fire again. Unit of all times: seconds of the run.
+/// fire again. All times are in seconds of the run.
 final class PlainFeature: Feature {
     static let receiver = "desk"
 
@@ -45,7 +45,7 @@ final class PlainFeature: Feature {
             let (at, lasts) = (random.draw(60..<TroublePlan.phases.over - 600), random.draw(60..<600))
             let (name, isExpired) = (random.pick(alertNames), random.chance(0.4))
             guard site.plan.isCalm(at: at), site.plan.isCalm(at: at + lasts) else { continue }
-            // A backup would bring a silence back that was made until further notice.
+            // Restoring a backup would revive an open-ended silence.
             let isOpenEnded = isExpired && site.plan.switches.isDisjoint(with: [.backups, .faults])
             let draft = SilenceDraft(
                 matchers: [.init(name: "alertname", value: name, op: .equal)], startsAt: World.moment(at),

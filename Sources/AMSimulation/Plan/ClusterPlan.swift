@@ -24,7 +24,7 @@ package struct ClusterPlan: Sendable, Equatable {
         case gapped
     }
 
-    /// 1: the node has no cluster.
+    /// The number of nodes. A single node runs without a cluster.
     package var nodes = 1
     package var label = "ours"
     package var peers = PeerStyle.addresses
@@ -33,9 +33,9 @@ package struct ClusterPlan: Sendable, Equatable {
     package var strangers = 0
     package var strangersLabel = "theirs"
     package var sharesAlerts = true
-    /// How many of the last nodes have a version that knows no offers.
+    /// How many of the last nodes run a version that does not support offers.
     package var withoutOffers = 0
-    /// Unit for all of these: seconds.
+    /// This and the following intervals are in seconds.
     package var peerTimeout = 15.0
     package var settleTimeout = 60.0
     package var gossipInterval = 0.2

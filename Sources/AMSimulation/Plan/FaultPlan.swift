@@ -4,33 +4,33 @@ internal import AMText
 /// The faults of a run. Each kind is absent from some runs, because a fault that is always present would hide
 /// what happens without it.
 package struct FaultPlan: Sendable, Equatable {
-    /// The mean time between two crashes; zero: none. Unit for all of these: seconds.
+    /// The mean time between two crashes, or zero for none. All times are in seconds.
     package var crashes: Double = 0
     /// The longest time until the restart.
     package var downtime: Double = 60
-    /// The mean time between two periods in which a disk cannot write; zero: none.
+    /// The mean time between two periods in which a disk cannot write, or zero for none.
     package var diskFailures: Double = 0
-    /// The mean time between two jumps of the wall clock; zero: none.
+    /// The mean time between two jumps of the wall clock, or zero for none.
     package var clockJumps: Double = 0
-    /// The mean time between two reloads; zero: none.
+    /// The mean time between two reloads, or zero for none.
     package var reloads: Double = 0
-    /// The mean time between two pauses of a process or of its machine; zero: none.
+    /// The mean time between two pauses of a process or of its machine, or zero for none.
     package var standstills: Double = 0
     /// The longest pause.
     package var longestStandstill: Double = 60
-    /// How often a pause also stops the clocks, as for a virtual machine. Unit: a fraction.
+    /// The probability that a pause also stops the clocks, as for a virtual machine.
     package var frozenClocks = 0.0
     /// The longest duration of a commit.
     package var slowestCommit: Double = 0.02
-    /// How often a delivery fails and may be retried, fails for good, hangs, or succeeds with a lost answer.
-    /// Unit: fractions.
+    /// The probabilities that a delivery fails with a retryable error, fails permanently, hangs, or succeeds
+    /// but loses its response.
     package var serverErrors = 0.0
     package var refusals = 0.0
     package var hangs = 0.0
     package var lostAnswers = 0.0
-    /// The longest time until a receiver answers.
+    /// The maximum response time of a receiver.
     package var slowestAnswer = 0.2
-    /// How often a post is lost. Unit: a fraction.
+    /// The probability that a POST request is lost.
     package var lostPosts = 0.0
 
     /// No faults.

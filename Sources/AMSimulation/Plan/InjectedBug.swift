@@ -15,7 +15,7 @@ package enum InjectedBug: Sendable, CaseIterable {
     case losesNotifications
     /// The same, but only for notifications with nothing but resolved alerts.
     case losesEnds
-    /// A single notification of a process is lost, or arrives twice: its first.
+    /// The first notification of each process is lost, or arrives twice.
     case losesFirstNotification, doublesFirstNotification
     /// Firing alerts are sent as resolved.
     case sendsWrongState

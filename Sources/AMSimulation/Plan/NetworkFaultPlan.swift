@@ -2,30 +2,31 @@ package import AMCore
 
 /// The faults between the nodes of a run. As in `FaultPlan`, each kind is absent from some runs.
 package struct NetworkFaultPlan: Sendable, Equatable {
-    /// The latency of packets. Unit for all of these: seconds.
+    /// The minimum and maximum latency of packets. All times are in seconds.
     package var fastest = 0.001
     package var slowest = 0.02
-    /// How often a packet is lost, duplicated, or delayed behind others. For streams this only adds latency.
-    /// Unit: fractions.
+    /// The probability that a packet is lost, duplicated, or delayed behind others. For streams this only
+    /// adds latency.
     package var loss = 0.0
     package var duplication = 0.0
     package var reordering = 0.0
-    /// The mean time between two partitions; zero: none.
+    /// The mean time between two partitions, or zero for none.
     package var partitions = 0.0
     /// The longest partition.
     package var longestPartition = 300.0
-    /// How often a partition affects only one direction. Unit: a fraction.
+    /// The probability that a partition affects only one direction.
     package var oneWay = 0.0
     /// The largest error of a node's clock at its start.
     package var clockSkew = 0.0
     /// The delay of changes in the name service.
     package var staleness = 0.0
-    /// How often a lookup fails. Unit: a fraction.
+    /// The probability that a lookup fails.
     package var failedLookups = 0.0
     /// Whether nodes can have another address, or another name, after a restart.
     package var movesAddresses = false
     package var changesNames = false
-    /// The mean time between two starts of another cluster's node at an old address of this one; zero: none.
+    /// The mean time between two startups of another cluster's node at a former address of this cluster, or
+    /// zero for none.
     package var strangers = 0.0
     /// The longest time to encode or decode a full state.
     package var slowestCodec = 0.02

@@ -3,21 +3,21 @@ internal import AMCore
 /// A time in which the service behind some receivers accepts nothing.
 struct Outage: Sendable {
     enum Kind: CaseIterable {
-        /// It answers with an error that allows another attempt.
+        /// The service responds with a retryable error.
         case fails
-        /// It answers with an error that allows none.
+        /// The service responds with a permanent error.
         case refuses
-        /// It does not answer, and resets its connections when it is back.
+        /// The service does not respond, and resets its connections when it is back.
         case hangs
     }
 
     var receivers: [String]
     var kind: Kind
-    /// Unit: seconds of the run.
+    /// When the outage happens, in seconds of the run.
     var span: Range<Double>
-    /// The one integration of each receiver that it concerns; nil: all.
+    /// The index of the affected integration in each receiver, or nil for all.
     var index: Int?
-    /// The one group that it concerns; nil: all.
+    /// The name of the affected group, or nil for all.
     var alertName: String?
 
     func hits(_ notification: Notification, at second: Double) -> Bool {

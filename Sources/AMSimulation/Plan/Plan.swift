@@ -4,19 +4,19 @@ internal import AMText
 /// Everything that is decided before a run, by a seed or by a scene.
 package struct Plan: Sendable {
     package var seed: UInt64
-    /// Unit: seconds.
+    /// The length of the run, in seconds.
     package var seconds: Double
-    /// The end of the faults. Unit: seconds of the run.
+    /// The end of the faults, in seconds of the run.
     package var faultsEndAt: Double
-    /// The start of the strict phase, in which duplicate notifications are errors; nil: some time after
-    /// `calmFrom`. Unit: seconds of the run.
+    /// The second of the run at which the strict phase starts, in which duplicate notifications are errors.
+    /// If nil, a cluster enters it once it has settled after `faultsEndAt`.
     package var strictFrom: Double?
     package var faultPlan: FaultPlan
     package var network: NetworkFaultPlan
     package var cluster: ClusterPlan
     package var workload: Workload
     package var injectedBug: InjectedBug?
-    /// How often nodes collect alerts, silences and log entries; nil: as by default.
+    /// The interval of garbage collection for alerts, silences and log entries, or nil for the default.
     var upkeep: GoDuration?
 
     /// A random plan. Worlds with several nodes are shorter, because they take longer to simulate.

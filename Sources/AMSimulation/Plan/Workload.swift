@@ -6,7 +6,7 @@ package struct Workload: Sendable {
     /// An alert with the periods in which it fires.
     package struct AlertTimeline: Sendable {
         package var labels: LabelSet
-        /// In ascending order, without overlap. Unit: seconds of the run.
+        /// In ascending order, without overlap, in seconds of the run.
         package var firing: [ClosedRange<Double>]
 
         package init(labels: LabelSet, firing: [ClosedRange<Double>]) {
@@ -21,12 +21,12 @@ package struct Workload: Sendable {
             firing.last { $0.upperBound <= second }?.upperBound
         }
     }
-    /// A silence that a client creates. Unit: seconds of the run.
+    /// A silence that a client creates, in seconds of the run.
     package struct PlannedSilence: Sendable {
         package var at: Double
         package var lasts: Double
         package var matcher: SilenceDraft.DraftMatcher
-        /// When it is expired early; nil: it is not.
+        /// When the silence is expired early, or nil if it is not.
         package var endedAt: Double?
 
         package init(at: Double, lasts: Double, matcher: SilenceDraft.DraftMatcher, endedAt: Double? = nil) {
@@ -38,10 +38,10 @@ package struct Workload: Sendable {
     }
 
     package var timelines: [AlertTimeline] = []
-    /// The same alerts as the second sender sees them; nil: it agrees with the first.
+    /// The same alerts as the second sender sees them, or nil if it agrees with the first.
     var secondTimelines: [AlertTimeline]?
     package var silences: [PlannedSilence] = []
-    /// The interval at which senders repeat firing alerts. Unit: seconds.
+    /// The interval at which senders repeat firing alerts, in seconds.
     package var resend: Double
     package var settings: [Settings]
     /// Whether a reload moves alerts to other groups or receivers.
@@ -50,10 +50,10 @@ package struct Workload: Sendable {
     package var senders = 1
     /// Whether each post has another value in the descriptions.
     package var hasValues = false
-    /// The time after a start without notifications. Unit: seconds.
+    /// The time after startup in which no notifications are sent, in seconds.
     package var startDelay = 0.0
 
-    /// How long a sender repeats a resolved alert. Unit: seconds.
+    /// How long a sender repeats a resolved alert, in seconds.
     /// Source: Prometheus, rules/alerting.go resolvedRetention.
     package static let resolvedRetention = 900.0
 

@@ -1,8 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// A storm is one page: there is at most one call in each pause, its key acknowledges what it stood for and
-/// nothing else, and then no backup is woken. Unit of all times: seconds of the run.
+/// Checks that a storm causes one page: there is at most one call per `pause`, pressing the key acknowledges
+/// exactly the alerts of that call, and the backup is then not paged. All times are in seconds of the run.
 struct BundleChecks {
     private(set) var faults: [String] = []
     private let run: CallsFeature
@@ -28,8 +28,9 @@ struct BundleChecks {
         }
     }
 
-    /// From when the nodes have the timers that led to two calls. As in Alertmanager, the timer of a group runs from
-    /// the first post that a node has got, so one that missed this post stays out of step while the group lasts.
+    /// Returns when the timers that led to two calls were started. As in Alertmanager, a group's timer runs
+    /// from the first update that a node gets, so a node that missed this update stays out of step while the
+    /// group exists.
     private func timersSetAt(_ first: ReceivedNotification, _ second: ReceivedNotification) -> Double {
         let services = (first.notification.parts + second.notification.parts).map {
             $0.groupLabels["service"]
@@ -38,7 +39,7 @@ struct BundleChecks {
         return starts.reduce(first.second - CallsFeature.pause, min)
     }
 
-    /// Whether a node started after the end of an alert had replaced each log entry of a call.
+    /// Whether the node of `next` restarted after a resolved alert had replaced every log entry of `call`.
     private func isForgotten(_ call: ReceivedNotification, byNodeOf next: ReceivedNotification) -> Bool {
         let starts = plan.troubles.filter { $0.endsProcess && $0.machine == next.machine }.map(
             \.span.upperBound)

@@ -2,9 +2,9 @@ internal import AMCore
 internal import AMText
 
 /// 30 groups fire within a minute and ring one telephone, whose owner presses the key in each call.
-/// Unit of all times: seconds of the run.
+/// All times are in seconds of the run.
 final class CallsFeature: Feature {
-    /// A key that a node has taken.
+    /// A key press that a node has accepted.
     struct Press {
         let call: ReceivedNotification
         let span: Range<Double>
@@ -21,13 +21,13 @@ final class CallsFeature: Feature {
     let alertNames = ["ZoneDown"]
     let timelines: [Workload.AlertTimeline]
     private(set) var presses: [Press] = []
-    /// Whether a key could not be pressed, because no node was sure to take it.
+    /// Whether a key could not be pressed, because no node was certain to accept it.
     private(set) var hasMissedCall = false
     private var heard = 0
 
     init(random: SeededRandom) {
         var random = random
-        // The last ten join groups that fire already, some while a call about these is under way.
+        // The last ten join groups that fire already, some while a call about these is in flight.
         timelines = (0..<40).map { number in
             let start = 100 + random.draw(number < 30 ? 0..<60 : 10..<600)
             let end = random.chance(0.2) ? start + random.draw(100..<900) : 2_000
@@ -70,7 +70,7 @@ final class CallsFeature: Feature {
         }
     }
 
-    /// Returns: whether a node has answered.
+    /// Presses the key in a call. Returns whether a node responded.
     private func press(in call: ReceivedNotification, _ site: Site) -> Bool {
         guard site.plan.isCalm(at: site.second), let machine = site.anyReadyMachine(),
             let view = site.world.view(machine),

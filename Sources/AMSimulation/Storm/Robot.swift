@@ -2,14 +2,14 @@
 struct Robot: Sendable {
     /// The receivers that post to it.
     let receivers: [String]
-    /// When it was blocked. Unit: seconds of the run.
+    /// When it was blocked, in seconds of the run.
     private(set) var blocks: [Double] = []
     /// The requests of the last minute.
     private var recent: [Double] = []
 
     init(receivers: [String]) { self.receivers = receivers }
 
-    /// Counts a request. Returns: whether the robot refuses it as too fast.
+    /// Counts a request. Returns whether the rate limit rejects it.
     mutating func refuses(_ receiver: String, at second: Double) -> Bool {
         guard receivers.contains(receiver) else { return false }
         if let last = blocks.last, second < last + 600 { return true }

@@ -1,8 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// The promises of `pause`: nothing waits for ever, nothing is sent twice, the pace is kept, and only a robot
-/// that is dead causes escalations.
+/// Checks the guarantees of `pause`: nothing waits forever, nothing is sent twice, the rate limit is kept,
+/// and only a failing robot causes escalations.
 struct StormChecks {
     private let run: StormFeature
     private let plan: TroublePlan
@@ -10,9 +10,9 @@ struct StormChecks {
     private let upsets: RangeSet<Double>
     private(set) var faults: [String] = []
 
-    /// Unit for these: seconds. From the storm's begin to the first flush of the last node.
+    /// The time from the start of the storm to the first flush of the last node, in seconds.
     private static let firstFlush = 30.0 + 10 + 30
-    /// How long a line may stand still when another node takes it over.
+    /// How long a queue may stall when another node takes it over, in seconds.
     private static let takeover = 60.0
 
     init(_ run: StormFeature, _ site: Site) {
@@ -29,7 +29,7 @@ struct StormChecks {
     }
 
     private mutating func checkPace(_ world: World) {
-        // Nodes that do not hear each other each keep the pace for themselves.
+        // Partitioned nodes each apply the rate limit separately.
         for second in world.robot?.blocks ?? [] where !plan.forgetful.contains(second) {
             faults.append("the robot was blocked at \(second)")
         }
@@ -37,7 +37,7 @@ struct StormChecks {
             let starts = run.own(world.attempts).filter {
                 $0.machine == machine && $0.notification.receiver != StormFeature.fallback
             }
-            // A start waits for the disk, and a process does not know the last one of its predecessor.
+            // An attempt waits for the disk, and a new process does not know its predecessor's last attempt.
             let early = zip(starts, starts.dropFirst()).first { first, second in
                 second.second - first.second < StormFeature.pause - 0.1 && !plan.wasUnderWay(first)
                     && !upsets.contains(second.second) && !isForgottenFailure(first, before: second)
@@ -46,8 +46,8 @@ struct StormChecks {
         }
     }
 
-    /// Whether an attempt failed and its node restarted before the next one. A new process takes the pace from the
-    /// log, which has only what was delivered.
+    /// Whether an attempt failed and its node restarted before the next one. A new process reads the time of
+    /// the last message from the log, which has only successful deliveries.
     private func isForgottenFailure(_ attempt: ReceivedNotification, before next: ReceivedNotification)
         -> Bool
     {
@@ -74,7 +74,7 @@ struct StormChecks {
         }
         let hadTime =
             !upsets.touches(from: StormFeature.phases.over, to: plan.end)
-        // Only the nodes that tried know of a start that was missed.
+        // Only the nodes that attempted a firing notification know that it was missed.
         let knowsMissed = upsets.isEmpty && !plan.troubles.contains(where: \.isEmpty)
         if ends.isEmpty, hadTime,
             knowsMissed || starts.contains(where: { !plan.mayForget($0, among: [alert]) })
@@ -85,8 +85,8 @@ struct StormChecks {
             !upsets.touches(from: 0, to: StormFeature.phases.over)
         else { return }
         guard let first = starts.first else { return faults.append("never notified: \(alert.labels)") }
-        // After a refusal a group waits for its next flush. Then places that have failed share the line with
-        // the ends of short alerts.
+        // After a rejection a group waits for its next flush. The failed notifications then share the queue
+        // with the resolved notifications of short alerts.
         let interval = run.settings.route.groupInterval.inSeconds
         let begin =
             !run.outages.isEmpty
@@ -106,7 +106,8 @@ struct StormChecks {
             }
             return
         }
-        // A refusal is the failure of one message, until the robot has taken none for a while.
+        // A rejection counts as the failure of one message only, until the robot has accepted none for a
+        // while.
         let patience = run.outages[0].kind == .refuses ? Limits().refusalPatience : Limits().unansweredAttempt
         let due =
             StormFeature.phases.storm + Self.firstFlush + patience.inSeconds + StormFeature.fallbackAfter

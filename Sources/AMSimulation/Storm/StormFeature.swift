@@ -2,7 +2,7 @@ internal import AMCore
 internal import AMText
 
 /// 200 groups of two receivers fire at once, and later end at once, with one robot for all.
-/// Unit of all times: seconds of the run.
+/// All times are in seconds of the run.
 final class StormFeature: Feature {
     static let groups = 200
     static let teams = ["shop", "db"]

@@ -2,14 +2,15 @@ internal import AMCore
 internal import AMText
 
 /// An unacknowledged page reaches each step, once, and not before the step's time.
-/// Unit of all times: seconds of the run.
+/// All times are in seconds of the run.
 struct EscalationChecks {
-    /// After this time an attempt without an answer counts as failed.
+    /// After this time an attempt without a response counts as failed.
     private static let patience = 20.0
 
     private(set) var faults: [String] = []
     private let group: PagedGroup
-    /// When a count must run, and when one may: the first line was paged for an alert that is still free.
+    /// When an escalation timer must run, and when one may: the first line was paged for an alert that is
+    /// still free.
     private var surelyCounted = RangeSet<Double>()
     private var possiblyCounted = RangeSet<Double>()
 
@@ -17,14 +18,15 @@ struct EscalationChecks {
         self.group = group
         for firing in group.firings {
             var paged = pagedTimes(firing.fingerprint)
-            // The message of an end need not stop the count of an alert that fires.
+            // A resolved notification need not stop the timer of an alert that is firing.
             if let first = paged.intersection(RangeSet(firing.span)).ranges.first {
                 paged.insert(contentsOf: first.lowerBound..<Double.infinity)
             }
             possiblyCounted.formUnion(firing.possiblyFree.intersection(paged))
             for free in firing.surelyFree.ranges {
                 guard let page = pages(for: firing, in: free).first else { continue }
-                // Without a disk to wait for, a page leaves at the very moment of the event that causes it.
+                // Without a disk write to wait for, a page is sent at the same instant as the event that
+                // causes it.
                 surelyCounted.insert(contentsOf: min(page.second + 0.001, free.upperBound)..<free.upperBound)
             }
         }
@@ -39,8 +41,8 @@ struct EscalationChecks {
         }
     }
 
-    /// A count goes on for the alerts that still wait for their first page if its own alert ends, or is muted
-    /// or held before the first line has got it.
+    /// Extends the timers. If an alert resolves, or is muted or acknowledged before the first line has got
+    /// it, its timer keeps running for the alerts that still wait for their first page.
     private mutating func continueCounts() {
         let exits = group.firings.flatMap { firing in
             firing.possiblyFree.ranges.compactMap { free -> Range<Double>? in
@@ -63,7 +65,7 @@ struct EscalationChecks {
         }
     }
 
-    /// Whether an empty node started while no delivered notification could tell it of a count.
+    /// Whether an empty node started before any delivered notification could inform it of a running timer.
     private func isUnknownToNewNode(_ step: EscalationStep, from start: Double, until end: Double) -> Bool {
         let failedNode = group.pages.last { $0.second <= start && group.outage(of: $0) != nil }?.machine
         let told = group.messages.first { message in
@@ -90,7 +92,7 @@ struct EscalationChecks {
         group.pages.filter { span.contains($0.second) && firing.alert(in: $0)?.isFree == true }
     }
 
-    /// The times from each attempt to page for an alert until the receiver got its end.
+    /// Returns the times from each attempt to page for an alert until the receiver got its resolution.
     private func pagedTimes(_ alert: Fingerprint) -> RangeSet<Double> {
         func says(_ message: ReceivedNotification, isResolved: Bool) -> Bool {
             message.notification.alerts.contains { $0.fingerprint == alert && $0.isResolved == isResolved }
@@ -128,7 +130,8 @@ struct EscalationChecks {
         return latest
     }
 
-    /// When the count for a step has begun at the latest, if an alert is free in a span; nil: it need not.
+    /// Returns the latest start of a step's timer for an alert that is free in a span, or nil if none need
+    /// start.
     private func latestStart(of step: EscalationStep, _ firing: PagedGroup.Firing, in free: Range<Double>)
         -> Double?
     {
@@ -141,7 +144,8 @@ struct EscalationChecks {
         return attempts.lazy.compactMap(failure).first
     }
 
-    /// When an attempt counts as failed; nil: it does not, or a restart or reload may have cancelled it.
+    /// Returns when an attempt counts as failed, or nil if it did not fail or a restart or reload may have
+    /// cancelled it.
     private func failure(of attempt: ReceivedNotification) -> Double? {
         guard let outage = group.outage(of: attempt) else { return nil }
         let end = attempt.second + (outage.kind == .hangs ? Self.patience : 0)
@@ -162,7 +166,7 @@ struct EscalationChecks {
         if step.condition == .failed, hasRecovered(in: (start - Self.patience)...latest) { return }
         let since = possiblyCounted.ranges.first { $0.contains(latest) }?.lowerBound ?? free.lowerBound
         let text = "\(firing.name), free since \(free.lowerBound.shown), counted since \(start.shown)"
-        // If an earlier count has gone on, the receiver gets the alert as a new one, and needs no step.
+        // If an earlier timer kept running, the receiver gets the alert as a new one, without another step.
         let paged = group.messages.filter { message in
             message.notification.receiver == step.receiver && firing.alert(in: message)?.isFree == true
                 && messages(of: step).contains { $0.second < message.second }
@@ -198,16 +202,16 @@ struct EscalationChecks {
 
     private mutating func checkDue(_ step: EscalationStep, _ message: ReceivedNotification) {
         let decided = message.flushSecond
-        // A count may begin at the very time of an event, and these times are rounded.
+        // A timer may start at the same instant as an event, and these times are rounded.
         let start = decided - step.after.inSeconds + 0.001
-        // The log entry of a peer passes its count on.
+        // A peer's log entry carries its timer to the other nodes.
         let sentMeanwhile = group.messages.filter {
             (start...max(start, message.second)).contains($0.second)
         }
         guard !group.plan.troubles.forgetful.touches(from: start, to: decided),
             !sentMeanwhile.contains(where: knowsOneSender)
         else { return }
-        // A page does not end a failure if its node was interrupted before it could record the answer.
+        // A page does not end a failure if its node was interrupted before it could record the response.
         let hasFailed = group.pages.contains { attempt in
             attempt.second <= start + 0.1 && group.outage(of: attempt) != nil
                 && !group.deliveredPages(in: attempt.second...Double.infinity).contains {
@@ -220,8 +224,8 @@ struct EscalationChecks {
         }
     }
 
-    /// Whether a node that came back without an alert, or after it had run out, has heard only the sender that
-    /// gives a later start, which no acknowledgement holds.
+    /// Whether a node returned without an alert, or after it had timed out, and has heard only from the
+    /// sender that reports a later start. No acknowledgement covers that later start.
     private func knowsOneSender(_ message: ReceivedNotification) -> Bool {
         let trouble = group.plan.troubles.troubles.last {
             $0.endsProcess && $0.machine == message.machine
@@ -238,8 +242,8 @@ struct EscalationChecks {
         }
     }
 
-    /// Whether its node returned empty while one sender called a firing alert resolved, and still lacks that alert
-    /// or its true start. It cannot know that this alert has kept the count running.
+    /// Whether the sending node returned empty while one sender reported a firing alert as resolved, and
+    /// still lacks that alert or its true start. The node cannot know that this alert kept the timer running.
     private func isFromEmptyNodeInDoubt(_ message: ReceivedNotification) -> Bool {
         let returned = group.plan.troubles.troubles.last {
             $0.isEmpty && $0.machine == message.machine && $0.span.upperBound <= message.flushSecond
@@ -255,13 +259,13 @@ struct EscalationChecks {
     private mutating func checkOnce(
         _ step: EscalationStep, _ first: ReceivedNotification, _ second: ReceivedNotification
     ) {
-        // The second needs a count of its own, which begins after the first one's has stopped.
+        // The second message needs its own timer, which starts after the first timer has stopped.
         let from = min(first.flushSecond, second.flushSecond) - group.raceWindow - 1
         let span = from..<max(from + 0.1, second.flushSecond - step.after.inSeconds + 0.1)
         guard surelyCounted.covers(span), !group.upsets.touches(from: from, to: second.second) else { return }
         if step.condition == .failed, hasRecovered(in: from...second.second) { return }
         let wasLost = group.plan.troubles.wasInterrupted(first, second)
-        // A reload that replaces the group cancels the attempt, whose answer then counts for nothing.
+        // A reload that replaces the group cancels the attempt, whose response then counts for nothing.
         let wasCancelled =
             first.machine == second.machine
             && group.plan.troubles.reloads.contains(where: (first.second - 3.3...first.second + 0.3).contains)

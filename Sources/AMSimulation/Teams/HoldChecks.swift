@@ -1,12 +1,12 @@
 internal import AMCore
 
-/// An acknowledgement holds what the person saw, and nothing else.
+/// Checks that an acknowledgement covers the alerts that the user saw, and no others.
 struct HoldChecks {
     private(set) var faults: [String] = []
 
     init(_ group: PagedGroup) {
         for firing in group.firings {
-            // Until the next post, a node may show the period before.
+            // Until the next update, a node may still show the previous firing period.
             let shown = (group.record.sightings[firing.fingerprint] ?? []).filter {
                 firing.span.contains($0.second)
                     && $0.second > firing.span.lowerBound + TroublePlan.joining + 1
@@ -30,7 +30,7 @@ struct HoldChecks {
         }
     }
 
-    /// However long an alert was held, the first line that was paged gets its end.
+    /// Checks that the paged first line gets an alert's resolution, however long the alert was acknowledged.
     private mutating func checkEnd(of firing: PagedGroup.Firing, _ group: PagedGroup) {
         let firstLine = group.firstLine(at: .infinity)
         let last = group.messages.last { message in

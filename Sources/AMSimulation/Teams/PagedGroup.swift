@@ -1,10 +1,10 @@
 internal import AMCore
 internal import AMText
 
-/// What really happened to the alerts of one team and name, from their senders' timelines, the messages and
-/// what people did, without the engine's state. News takes time to reach the nodes, so an alert has times in
-/// which it is surely free, and more in which a node may take it for free.
-/// Unit of all times: seconds of the run.
+/// What really happened to the alerts of one team and name, derived from the senders' timelines, the messages
+/// and the users' actions, without the engine's state. Updates take time to reach the nodes, so an alert is
+/// certainly free at some times, and a node may consider it free at more times.
+/// All times are in seconds of the run.
 struct PagedGroup {
     /// One period in which an alert fires.
     struct Firing {
@@ -15,7 +15,7 @@ struct PagedGroup {
         var undisputed = RangeSet<Double>()
         /// From when one sender calls it resolved by mistake until the other has repeated it.
         var lapsed = RangeSet<Double>()
-        /// From when somebody who got it in a message has pressed a link; nil: nobody has.
+        /// From when somebody who got it in a message has pressed a link, or nil if nobody has.
         var acknowledgedFrom: Double?
         var surelyHeld = RangeSet<Double>()
         var surelyFree = RangeSet<Double>()
@@ -33,9 +33,9 @@ struct PagedGroup {
     let plan: TeamsPlan
     let record: TeamsRecord
     let restarts: [TroublePlan.Trouble]
-    /// When nothing is promised about the times of its notifications.
+    /// The times at which the timing of the group's notifications is not guaranteed.
     let upsets: RangeSet<Double>
-    /// What the group's receivers accepted, and all attempts to notify the first line. In order.
+    /// What the group's receivers accepted, and all attempts to notify the first line, in order.
     let messages: [ReceivedNotification]
     let pages: [ReceivedNotification]
     /// The time that another node needs to learn of a notification or a silence.
@@ -97,7 +97,7 @@ struct PagedGroup {
         return max(next, upsets.ranges.first { $0.contains(second) }?.upperBound ?? next)
     }
 
-    /// When all nodes know a silence. One that is away or is joining gets it with an exchange of states.
+    /// Returns when all nodes know a silence. A node that is down or joining gets it with a state exchange.
     private func spread(after second: Double) -> Double {
         let isMissed = restarts.contains { $0.span.overlaps((second - 5)..<(second + 5)) }
         return second + raceWindow + 1 + (isMissed ? plan.troubles.cluster.pushPullInterval : 0)
@@ -107,7 +107,8 @@ struct PagedGroup {
         let (begin, end) = (firing.span.lowerBound, firing.span.upperBound)
         let lag = plan.troubles.lag
         var disputed = upsets
-        // The late sender may repeat the last end. After a lapse, it posts a later start than the other.
+        // The late sender may repeat the last resolution. After a lapse, it posts a later start than the
+        // other sender.
         if lag > 0 { disputed.insert(contentsOf: begin..<posted(after: begin + lag)) }
         for lapse in lapses {
             var repeated = lapse + TeamsPlan.lapse + Prometheus.resend
@@ -134,7 +135,7 @@ struct PagedGroup {
             let got = messages.filter {
                 $0.second <= at && $0.notification.receiver == press.message.notification.receiver
             }
-            // Whoever was not told that the alert's last period ended has this one as firing too.
+            // A user who got no resolution for the previous period still sees the alert as firing.
             let lastWord = got.flatMap(\.notification.alerts).last { $0.fingerprint == firing.fingerprint }
             let isOpen =
                 lastWord?.isResolved == false && firing.span.lowerBound < press.message.second && at < end
@@ -143,7 +144,7 @@ struct PagedGroup {
             }
             firing.acknowledgedFrom = firing.acknowledgedFrom ?? at
             firing.surelyFree.remove(contentsOf: at..<latestEnd(of: press))
-            // The link holds the alerts of its message that the person still has as firing.
+            // The link acknowledges those alerts of its message that the user still sees as firing.
             guard firing.alert(in: press.message)?.isResolved == false, !muted.contains(at),
                 firing.undisputed.contains(at), firing.undisputed.contains(press.message.second),
                 got.compactMap(firing.alert).last?.isResolved == false, !isOverwritten(press)

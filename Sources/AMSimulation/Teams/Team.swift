@@ -3,12 +3,13 @@ internal import AMText
 
 /// A team with its paging route. All teams use the same alert names, and group by them.
 struct Team: Sendable {
-    /// The value of the label `team`; empty: the team has the catch-all route, and its alerts lack the label.
+    /// The value of the label `team`. Empty for the team with the catch-all route, whose alerts lack the
+    /// label.
     let label: String
     let name: String
     /// The route before any reload.
     private(set) var route: Route
-    /// A route with the same matchers whose receiver one of the steps names too.
+    /// A route with the same matchers, whose receiver is also the receiver of an escalation step.
     private(set) var sibling: Route?
     private let isSiblingFirst: Bool
     private let hook: IntegrationRef
@@ -53,8 +54,7 @@ struct Team: Sendable {
     /// Adds the team to a configuration. The one with the catch-all route must come first.
     /// - Parameters:
     ///   - participant: The one of `firstLine` that the route pages.
-    ///   - schedule: The name of an on-call receiver with that participant; nil: the route names the
-    ///   participant.
+    ///   - schedule: The name of an on-call receiver with that participant, or nil to page directly.
     func add(to settings: inout Settings, participant: String, schedule: String?) {
         var paging = route
         paging.receiver = schedule ?? participant

@@ -1,12 +1,12 @@
 internal import AMCore
 internal import AMText
 
-/// Three teams are paged, escalate and acknowledge. Unit of all times: seconds of the run.
+/// Three teams are paged, escalate and acknowledge. All times are in seconds of the run.
 final class TeamsFeature: Feature {
     let plan: TeamsPlan
     private(set) var record = TeamsRecord()
     private var random: SeededRandom
-    /// How many of the world's notifications people have read.
+    /// How many of the world's notifications users have read.
     private var readCount = 0
 
     init(_ troubles: TroublePlan, random: SeededRandom) {
@@ -74,7 +74,7 @@ final class TeamsFeature: Feature {
         record.mutes.append(.init(id: id, alert: Fingerprint(of: labels), span: span))
     }
 
-    /// People press the links of some messages, at once or minutes later.
+    /// Users press the links of some messages, at once or minutes later.
     private func readMessages(_ site: Site) {
         let unread = site.world.notifications[readCount...]
         readCount += unread.count
@@ -95,14 +95,14 @@ final class TeamsFeature: Feature {
         }
     }
 
-    /// A node that lives to answer a post and to pass it on.
+    /// Returns a node that will run long enough to respond to a request and pass it on to its peers.
     private func machine(_ site: Site) -> Int? {
         let isTroubleNear = site.plan.troubles.contains { (0..<2).contains($0.span.lowerBound - site.second) }
         return isTroubleNear || site.plan.unknown.contains(site.second) && !site.plan.isCalm(at: site.second)
             ? nil : site.anyReadyMachine()
     }
 
-    /// Does what the page of a link does with its form. Returns: whether the person saw a confirmation.
+    /// Submits the form of an acknowledgement link. Returns whether the user saw a confirmation.
     private func press(_ message: ReceivedNotification, _ site: Site) -> Bool {
         guard let machine = machine(site), let view = site.world.view(machine),
             let link = AckLink(message.notification, sentAt: World.moment(message.second))
@@ -143,7 +143,7 @@ final class TeamsFeature: Feature {
         }
     }
 
-    /// Notes what the API says of each firing alert, on the nodes that have had time to join.
+    /// Records the API status of each firing alert, on the nodes that have had time to join.
     private func look(_ site: Site) {
         guard site.plan.switches.contains(.links) else { return }
         for machine in site.readyMachines {

@@ -1,16 +1,16 @@
 internal import AMCore
 internal import AMText
 
-/// Everything that is decided about teams before a run. Unit of all times: seconds of the run.
+/// Everything that is decided about teams before a run. All times are in seconds of the run.
 struct TeamsPlan {
     static let alertNames = ["Down", "Full"]
-    /// For how long the second sender wrongly takes an alert for resolved.
+    /// How long the second sender wrongly reports an alert as resolved.
     static let lapse = 15.0
 
     let troubles: TroublePlan
     let teams: [Team]
     private(set) var timelines: [Workload.AlertTimeline] = []
-    /// For each of `timelines`, when the second sender wrongly takes it for resolved.
+    /// For each of `timelines`, when the second sender wrongly reports the alert as resolved.
     private(set) var lapses: [[Double]] = []
     private(set) var outages: [Outage] = []
     private(set) var mutes: [(alert: LabelSet, span: Range<Double>)] = []

@@ -1,9 +1,9 @@
 internal import AMCore
 
-/// What the people and clients of teams did, and what they saw.
-/// Unit of all times: seconds of the run. Shape of all lists: in order.
+/// What the users and clients of teams did, and what they saw.
+/// All times are in seconds of the run, and all lists are in chronological order.
 struct TeamsRecord {
-    /// A post that was answered with the id of a silence, and the time that it asked for.
+    /// A request that returned the id of a silence, and the period that it asked for.
     struct Acknowledgement {
         var id: String
         var machine: Int

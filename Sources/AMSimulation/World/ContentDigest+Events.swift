@@ -1,8 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// What the digest of a run covers beside its times: all that a receiver reads, and all that the journal gets. A
-/// change to the engine that keeps the digests of many seeds has so changed no behaviour.
+/// What the digest of a run covers besides times: everything that receivers and the journal get. If a change
+/// to the engine keeps the digests of many seeds, it has not changed behaviour.
 extension ContentDigest {
     mutating func add(_ notification: Notification) {
         add([

@@ -4,7 +4,7 @@ internal import AMText
 
 /// The checks at the end of a run: receivers know the state of all alerts, and all nodes agree.
 extension World {
-    /// The time within which a change must reach the receivers. Unit: seconds.
+    /// The time within which a change must reach the receivers, in seconds.
     private var bound: Double {
         let route = workload.settings[0].route
         let others = isCluster ? Double(clusterNodes.count) * plan.cluster.peerTimeout : 0
@@ -12,7 +12,7 @@ extension World {
             + others
     }
 
-    /// The time after the last fault in which the nodes find each other and send what is due. Unit: seconds.
+    /// The time after the last fault in which the nodes find each other and send what is due, in seconds.
     var settling: Double { bound + longestFlush + 180 }
 
     mutating func checkEnd() {
@@ -134,7 +134,7 @@ extension World {
         if Set(listed).count > 1 { checkers.fault("nodes list \(listed.map(\.count)) alerts") }
     }
 
-    /// Removes the expiry and what each node derives from the ends that it has seen.
+    /// Removes the expiry time and the fields that each node derives from the resolutions that it has seen.
     private static func withoutExpiry(_ entry: LogEntry) -> LogEntry {
         var entry = entry
         entry.expiresAt = .zero

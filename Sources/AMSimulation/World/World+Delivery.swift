@@ -57,7 +57,7 @@ extension World {
         limit += faultPlan.hangs
         if draw < limit { return }
         limit += faultPlan.lostAnswers
-        // An answer after the deadline counts as lost.
+        // A response after the deadline counts as lost.
         let isInTime = now.steady + GoDuration(nanoseconds: Int64(latency * 1e9)) < notification.deadline
         let ownsAnswer = draw >= limit && isInTime
         let isFirst = notification.id.number == 1
@@ -103,8 +103,8 @@ extension World {
                     isAnswered: ownsAnswer && !isCancelled))
         }
         if isStrict, !checkers.followsOnCall { checkTruth(notification, from: process.machine) }
-        // A paused node cannot inform the others, and may give the attempt up before it reads the answer.
-        // So does a reload that moves alerts, although its cancellation may still wait for the disk.
+        // A paused node cannot inform its peers, and may abandon the attempt before it reads the response. A
+        // reload that moves alerts also abandons it, although the cancellation may still wait for the disk.
         let machine = machines[process.machine]
         let isMoved = workload.moves && notification.generation != machine.node?.value.generation
         let isAnswerReceived = ownsAnswer && !isCancelled && machine.standstill == nil && !isMoved
@@ -127,11 +127,11 @@ extension World {
     }
 
     /// The time that another node needs to learn of a notification. As timers differ, a node may flush just
-    /// when another one notifies. Unit: seconds.
+    /// when another one notifies, in seconds.
     var raceWindow: Double { 0.5 + 4 * plan.cluster.gossipInterval }
 
-    /// Whether this node depends on the only one that gets posts, and that one was just paused or down until
-    /// they expired.
+    /// Whether this node gets alerts only through its one peer, and that peer was recently paused or down
+    /// until the alerts timed out.
     private func wereAllPostsUnread(by machine: Int) -> Bool {
         guard plan.cluster.senderRoute == .gapped, clusterNodes.count == 2, workload.senders == 1,
             machine == 0
@@ -165,7 +165,7 @@ extension World {
         }
     }
 
-    /// The longest time from the timer of a flush to its last attempt. Unit: seconds.
+    /// The longest time from the timer of a flush to its last attempt, in seconds.
     var longestFlush: Double {
         let interval = workload.settings[0].route.groupInterval.inSeconds
         return max(interval, 10) + Double(clusterNodes.count - 1) * plan.cluster.peerTimeout

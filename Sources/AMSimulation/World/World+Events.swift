@@ -104,7 +104,7 @@ extension World {
         }
         options.exportsFiles = isCluster
         options.cluster = clusterSettings(machine)
-        // No world has enough groups for the real backlog.
+        // No simulation has enough groups to reach the default backlog limit.
         if plan.seed % 4 == 3 { options.limits.backlog = 1 }
         if injectedBug == .neverCatchesUp {
             options.limits.standstill = .hours(1_000)
@@ -222,7 +222,7 @@ extension World {
     private mutating func endSilence(_ i: Int) {
         guard let id = silenceIDs[i] else { return }
         let machine = anyMachine()
-        // The clock of this node may be ahead of that of the node that created the silence.
+        // The clock of this node may be ahead of the clock of the node that created the silence.
         checkers.mayEnd(id, forgottenAt: now(machine).wall + plan.cluster.retention)
         if isCluster, machines[machine].node == nil { return after(20, .endSilence(i)) }
         ask(machine, .endOfSilence(hush: i)) { .expireSilence(id: id, $0) }

@@ -27,7 +27,7 @@ extension World {
         }
     }
 
-    /// A random latency of one packet. Unit: seconds.
+    /// A random latency of one packet, in seconds.
     private mutating func latency() -> Double {
         if haveFaultsEnded { return 0.001 + randomSource.fraction() * 0.019 }
         return network.fastest + randomSource.fraction() * max(0, network.slowest - network.fastest)
@@ -112,7 +112,7 @@ extension World {
         if !expectsAnswer { after(last + latency(), .network(.end(key, .written))) }
     }
 
-    /// Sends bytes in parts of random sizes. Returns: the time until the last one arrives. Unit: seconds.
+    /// Sends bytes in parts of random sizes. Returns the time until the last part arrives, in seconds.
     private mutating func stream(_ bytes: [UInt8], _ connection: UInt64, toDialler: Bool) -> Double {
         var cuts = [0, bytes.count]
         for _ in 0..<Int(randomSource.next() % 4) {

@@ -17,7 +17,7 @@ extension World {
         machines[machines.count - 1].disk.forgetsRows = injectedBug == .forgetsRows
     }
 
-    /// The cluster flags of a node; nil: it has no cluster.
+    /// The cluster flags of a node, or nil if it has no cluster.
     func clusterSettings(_ machine: Int) -> ClusterSettings? {
         let its = machines[machine]
         guard isCluster || its.isInOtherCluster else { return nil }
@@ -90,7 +90,7 @@ extension World {
         requests = requests.filter { $0.value.process != process }
         cancelled[process] = nil
         breakStreams(of: process)
-        // It may not have recorded its last notifications, or not have told the others of them.
+        // The node may not have logged its last notifications, or not have gossiped them.
         let underWay = faultPlan.slowestAnswer + faultPlan.slowestCommit + raceWindow
         checkers.excuse(notifiedBy: machine, since: machines[machine].writtenAt - underWay)
     }

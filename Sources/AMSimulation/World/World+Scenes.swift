@@ -7,7 +7,7 @@ extension World {
     /// Kills a process.
     package mutating func kill(_ machine: Int) { crash(machine) }
 
-    /// Starts the shutdown of a process. It ends once it has left the cluster.
+    /// Starts the shutdown of a process, which exits once it has left the cluster.
     package mutating func stop(_ machine: Int) {
         trace("node \(machine) is to stop")
         machines[machine].isStopping = true
@@ -42,12 +42,12 @@ extension World {
     /// Ends all partitions.
     package mutating func healNetwork() { heal() }
 
-    /// Sets the error of a node's clock. Unit: seconds.
+    /// Sets a node's clock ahead by `seconds`.
     package mutating func setClock(_ machine: Int, ahead seconds: Double) {
         machines[machine].clockError = GoDuration(nanoseconds: Int64(seconds * 1e9))
     }
 
-    /// Posts alerts to a node. Unit: of `delay`, seconds.
+    /// Posts alerts to a node after `delay` seconds.
     package mutating func post(_ posted: [Posted], to machine: Int, after delay: Double = 0) {
         for one in posted { known.insert(one.body.fingerprint) }
         after(delay, .arrive(machine: machine, posted))
@@ -68,21 +68,21 @@ extension World {
         checkers.machines[machine].hasStarted = true
     }
 
-    /// Creates or changes a silence. Returns: the id for `reply`.
+    /// Creates or changes a silence. Returns the id for `reply`.
     package mutating func setSilence(_ draft: SilenceDraft, on machine: Int) -> RequestID {
         let id = RequestID(number: nextRequest)
         ask(machine, .anything) { .setSilence(draft, $0) }
         return id
     }
 
-    /// Expires a silence. Returns: the id for `reply`.
+    /// Expires a silence. Returns the id for `reply`.
     package mutating func expireSilence(_ id: String, on machine: Int) -> RequestID {
         let request = RequestID(number: nextRequest)
         ask(machine, .anything) { .expireSilence(id: id, $0) }
         return request
     }
 
-    /// Nil: there is no reply yet.
+    /// Returns the reply to a request, or nil if there is none yet.
     package func reply(_ request: RequestID) -> Reply? { replies[request] }
 
     /// Starts the strict phase, in which duplicate notifications are errors.
@@ -93,10 +93,10 @@ extension World {
 
     // MARK: State
 
-    /// Nil: the node is down.
+    /// Returns a node's view, or nil if the node is down.
     package func view(_ machine: Int) -> AlertmanagerView? { machines[machine].node?.value.view() }
 
-    /// Nil: the node is down.
+    /// Returns a node's table sizes, or nil if the node is down.
     package func tableSizes(_ machine: Int) -> TableSizes? { machines[machine].node?.value.tableSizes }
 
     package func disk(_ machine: Int) -> JournalContents { machines[machine].disk.contents }
@@ -106,7 +106,7 @@ extension World {
         view(machine).map(silences)?.sorted { $0.id < $1.id } ?? []
     }
 
-    /// The alerts that fire on a node. Sorted.
+    /// The alerts that fire on a node, sorted.
     package func firing(_ machine: Int) -> [Fingerprint] {
         guard let view = view(machine) else { return [] }
         let wall = now(machine).wall
@@ -117,7 +117,7 @@ extension World {
         return all.sorted()
     }
 
-    /// The names of the nodes that a node knows; empty: it is down.
+    /// Returns the names of the members that a node knows. Empty if the node is down.
     package func members(_ machine: Int) -> [String] { view(machine)?.cluster?.peers.map(\.name) ?? [] }
 
     /// Whether all running nodes know the current address of a machine.

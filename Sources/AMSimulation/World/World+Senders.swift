@@ -1,14 +1,14 @@
 package import AMCore
 package import AMText
 
-/// An alert in a post.
+/// An alert in a POST request.
 package struct Posted: Sendable {
     package var body: AlertBody
     package var startsAt: Timestamp
-    /// Zero: the sender gives none.
+    /// Zero if the sender sets no end time.
     package var endsAt: Timestamp
 
-    /// An alert as its sender reports it. Unit: seconds of the run.
+    /// Creates an alert as its sender reports it. The times are in seconds of the run.
     package init(_ labels: LabelSet, from start: Double, until end: Double) {
         body = AlertBody(labels: labels, annotations: [:], generatorURL: "")
         startsAt = World.moment(start)

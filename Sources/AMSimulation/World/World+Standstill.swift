@@ -11,11 +11,11 @@ struct Pause {
 
     /// The number of the pause in the run.
     var number: Int
-    /// Unit: nanoseconds of the run.
+    /// When the pause began, in nanoseconds of the run.
     var since: Int64
     /// Whether the clocks of its machine stop, too.
     var hasFrozenClocks: Bool
-    /// In the order of time.
+    /// The waiting events, in chronological order.
     var happenings: [Event] = []
     /// The number of packets among them. At most `mostPackets` are kept, as in the buffer of a socket.
     var packets = 0

@@ -2,7 +2,7 @@ internal import AMCore
 internal import AMGossip
 internal import AMText
 
-/// Short texts of events and effects for the trace of a run.
+/// Short descriptions of events and effects for the trace of a run.
 extension World {
     static func summary(_ input: Input) -> String {
         switch input {

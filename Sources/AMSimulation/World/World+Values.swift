@@ -4,10 +4,10 @@ internal import AMText
 /// Senders put a value into the description of their alerts, and notifications must have a recent one. The
 /// value is the second of the post.
 extension World {
-    /// The time within which a new description reaches every node. Unit: seconds.
+    /// The time within which a new description reaches every node, in seconds.
     /// Source: docs/guides/clustering.md, "Where to send alerts".
     private static let spreading = 7.0
-    /// Posts within this time may arrive in any order. Unit: seconds.
+    /// Posts within this time may arrive in any order, in seconds.
     private static let transit = 0.1
 
     /// An alert as a sender posts it now.
@@ -27,10 +27,11 @@ extension World {
         let flushedAt = second - (now(machine).wall - notification.flushedAt).inSeconds
         let known = flushedAt - Self.spreading
         guard let newest = valuesPosted.last(where: { $0 < known }) else { return }
-        // A paused node keeps its posts to itself, and then takes them for new ones.
+        // A paused node does not share the updates that it gets, and treats them as new when it resumes.
         guard clusterNodes.allSatisfy({ machines[$0].lastPause.upperBound < newest - 2 * workload.resend })
         else { return }
-        // Stamps of a clock that was ahead only count on, and order no posts that have not spread yet.
+        // After a clock was ahead, update stamps only increment, so they cannot order updates that have not
+        // reached all nodes yet.
         let hasStampsAhead = checkers.furthestWrongTime > Self.moment(newest)
         let oldest = newest - (hasStampsAhead ? Self.spreading : Self.transit)
         for alert in notification.alerts where !alert.isResolved {

@@ -52,7 +52,7 @@ package struct World {
     let injectedBug: InjectedBug?
     var randomSource: SeededRandom
     var queue = TimeOrderedQueue<Int64, Event>()
-    /// Unit: nanoseconds of the run.
+    /// The current time, in nanoseconds of the run.
     var time: Int64 = 0
     var machines: [Machine] = []
     var processCount = 0
@@ -74,9 +74,9 @@ package struct World {
     var silenceIDs: [Int: String] = [:]
     /// The posted form of each alert in the workload.
     var bodies: [AlertBody]
-    /// When senders posted values in the strict phase. In ascending order. Unit: seconds of the run.
+    /// When senders posted values in the strict phase. In ascending order, in seconds of the run.
     var valuesPosted: [Double] = []
-    /// What nodes have written to streams with messages, as it is on the wire. Unit: bytes.
+    /// The encoded size of the user messages that nodes have written to streams, in bytes.
     package internal(set) var messageBytes = 0
     /// Alerts that scenes post besides the workload.
     var known: Set<Fingerprint> = []
@@ -85,14 +85,14 @@ package struct World {
     var turns = 0
     /// Accepted notifications, if `keepsNotifications`.
     package internal(set) var notifications: [ReceivedNotification] = []
-    /// All that nodes sent, accepted or not, if `keepsNotifications`. In order.
+    /// All that nodes sent, accepted or not, if `keepsNotifications`, in order.
     var attempts: [ReceivedNotification] = []
     package var keepsNotifications = false
     var outages: [Outage] = []
     var robot: Robot?
-    /// Machines that stand for an Alertmanager: they share no alerts and have no heartbeats.
+    /// Machines that act as an Alertmanager: they share no alerts and have no heartbeats.
     var originals: Set<Int> = []
-    /// The configuration with which they start; nil: that of the others.
+    /// The configuration with which `originals` start, or nil to use the same as the other nodes.
     var originalSettings: Settings?
     package var isTraced = false
     /// All events and effects, one a line, if `isTraced`.
@@ -101,7 +101,7 @@ package struct World {
     static let start = Timestamp(seconds: 1_800_000_000)
 
     /// A random world.
-    /// - Parameter nodes: Nil: the seed decides.
+    /// - Parameter nodes: The number of nodes, or nil to let the seed decide.
     package init(seed: UInt64, hours: Double, nodes: Int? = nil, injectedBug: InjectedBug? = nil) {
         var random = SeededRandom(seed: seed)
         var plan = Plan(seed: seed, hours: hours, using: &random, nodes: nodes)
@@ -128,7 +128,7 @@ package struct World {
     }
 
     var seconds: Double { plan.seconds }
-    /// Unit: seconds of the run.
+    /// The current time, in seconds of the run.
     package var second: Double { Double(time) / 1e9 }
     /// The correct time, which all senders use.
     var trueWall: Timestamp { Self.start + GoDuration(nanoseconds: time) }
@@ -150,7 +150,7 @@ package struct World {
         return finish()
     }
 
-    /// Runs until a time. Unit: seconds of the run.
+    /// Runs until the given second of the run.
     package mutating func run(until second: Double) {
         begin()
         let end = Int64(second * 1e9)
@@ -203,7 +203,7 @@ package struct World {
     }
 
     /// Schedules the next fault of a kind, unless the plan has none or the faults have ended.
-    /// - Parameter mean: The mean time between two of them. Unit: seconds.
+    /// - Parameter mean: The mean time between two of them, in seconds.
     mutating func scheduleNext(_ event: Event, _ mean: Double) {
         if mean > 0, !haveFaultsEnded { after(mean * (0.2 + 1.6 * randomSource.fraction()), event) }
     }
@@ -240,8 +240,8 @@ package struct World {
         for effect in turn.effects { perform(effect, process) }
     }
 
-    /// The changes of a turn, for the checks. While the journal cannot write, there are none, and the state
-    /// shows them.
+    /// Returns a turn's changes for the checks. While the journal cannot write, turns have no changes, so
+    /// this returns the whole state instead.
     private func changes(of turn: Turn, _ machine: Int) -> [Change] {
         guard let node = machines[machine].node, node.value.journalFailure != nil else { return turn.changes }
         var state: [Change] = [.startOver]
@@ -286,7 +286,7 @@ package struct World {
 /// The result of a run.
 package struct Report: Sendable, Equatable {
     package var seed: UInt64
-    /// Error texts; empty: the run passed.
+    /// The failed checks. Empty if the run passed.
     package var faults: [String]
     package var faultPlan: FaultPlan
     package var network: NetworkFaultPlan
@@ -296,31 +296,32 @@ package struct Report: Sendable, Equatable {
     /// How many of them repeated a notification that another node sent at the same time.
     package var crossed: Int
     package var turns: Int
-    /// What nodes wrote to streams with messages. Unit: bytes.
+    /// The encoded size of the user messages that nodes wrote to streams, in bytes.
     package var messageBytes: Int
     /// A digest of all events.
     package var digest: UInt64
     /// The next random number after the run. Equal runs have used equally many.
     package var lastRandom: UInt64
-    /// Nil: it was no `OnCallRun`.
+    /// The switches of an `OnCallRun`, or nil for other runs.
     package var switches: [Switch]?
     /// How many messages of an `OnCallRun` were compared with what really fired. The others came during random faults.
     package var judged = 0
     package var unjudged = 0
-    /// How many of the judged ones had to keep their times too, because no stop, pause or partition was near.
+    /// How many judged messages also had their timing checked, because no shutdown, pause or partition was
+    /// near.
     package var timed = 0
 }
 
 /// A notification that a receiver accepted.
 package struct ReceivedNotification: Sendable {
-    /// Unit: seconds of the run.
+    /// The arrival time, in seconds of the run.
     package var second: Double
     package var machine: Int
     package var notification: Notification
-    /// Whether its node was still waiting when the answer came.
+    /// Whether its node was still waiting when the response came.
     var isAnswered = true
 
-    /// One for each group that it stands for.
+    /// One notification for each group that this one bundles.
     var parts: [ReceivedNotification] {
         notification.parts.map { ReceivedNotification(second: second, machine: machine, notification: $0) }
     }
@@ -331,6 +332,6 @@ package struct ReceivedNotification: Sendable {
             && notification.flushedAt <= other.notification.flushedAt
     }
 
-    /// When its flush began. Unit: seconds of the run.
+    /// When its flush began, in seconds of the run.
     var flushSecond: Double { (notification.flushedAt - World.start).inSeconds }
 }
