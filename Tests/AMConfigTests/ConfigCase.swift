@@ -17,7 +17,7 @@ struct ConfigCase {
     let receivers: Int?
     let inhibitRules: Int?
     let templates: Int?
-    /// The error of a running server that reloads the file; nil: it accepts it.
+    /// The error of a running server that reloads the file, or nil if it accepts it.
     let reloadError: String?
     /// Whole log lines.
     let warnings: [String]
@@ -63,7 +63,7 @@ enum Loading {
         try load(Array(source.utf8))
     }
 
-    /// The error about a text; nil: it is accepted.
+    /// Returns the error for a configuration, or nil if it is accepted.
     static func refusal(_ source: String) -> ConfigError? { refusal(Array(source.utf8)) }
 
     static func refusal(_ source: [UInt8]) -> ConfigError? {

@@ -27,11 +27,12 @@ struct ConfigVectorTests {
         "ti-dom-negative-start-positive-end.yml", "ti-dom-reverse.yml", "ti-month-reverse.yml",
     ]
 
-    /// The difference from the captured result; nil: there is none.
+    /// The difference from the captured result, or nil if there is none.
     private static func fault(_ given: ConfigCase) -> String? {
         do throws(ConfigError) {
             let configuration = try Loading.load(given.source)
-            // The key that this case has as an unknown one is AMServer's own, and is reported as that.
+            // The key that is unknown to Alertmanager in this case is an AMServer key, and is reported as
+            // one.
             if given.name == "webhook-unknown.yml", configuration.ownKeys.map(\.name) == ["method"] {
                 return nil
             }

@@ -1,7 +1,7 @@
 import AMConfig
 import Testing
 
-/// Malformed and oversized texts: each is rejected with a reason, before it costs much.
+/// Malformed and oversized strings: each is rejected with a reason, before it costs much.
 struct MalformedConfigTests {
     private static func bomb(levels: Int, width: Int) -> String {
         var text = "x0: &x0 [" + Array(repeating: "a", count: width).joined(separator: ", ") + "]\n"

@@ -13,7 +13,7 @@ struct WebConfigurationTests {
         },
         glob: { (_) throws(FileAccess.Failure) in [] })
 
-    /// The error about a file at the start; nil: it is accepted.
+    /// Returns the startup error for a file, or nil if it is accepted.
     private static func refusal(_ source: String) -> String? {
         do throws(ConfigError) {
             let web = try WebConfiguration(Array(source.utf8), folder: "conf")

@@ -99,7 +99,7 @@ struct YAMLTests {
         ("<<: [*d, 1]", nil), ("<<: *s", nil), ("!!merge <<: *d", "d.example"), ("'<<': *d", nil),
     ]
 
-    /// The URLs of a list of webhooks; nil: the list is rejected.
+    /// The URLs of a list of webhooks, or nil if the list is rejected.
     private static func urls(_ source: String) -> [String]? {
         struct Holder: Sendable {
             var hooks: [WebhookSection] = []

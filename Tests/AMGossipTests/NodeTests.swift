@@ -42,7 +42,7 @@ import Testing
                     port: endpoint.port, metadata: metadata, versions: versions))
         }
 
-        /// Lets time pass, and wakes the node when it wants to be woken. Returns: its actions.
+        /// Lets time pass, and wakes the node when it wants to be woken. Returns its actions.
         mutating func wait(_ span: Nanoseconds) -> [GossipAction] {
             let end = now + span
             var actions: [GossipAction] = []

@@ -6,7 +6,7 @@ import Testing
 
 /// Which requests start while others hang.
 @Suite struct FairQueueTests {
-    /// Adds requests that never end. Returns: how many requests started.
+    /// Adds requests that never end. Returns how many requests started.
     @discardableResult
     private func hang(_ count: Int, _ owner: String, at host: String, in queue: FairQueue<String>) -> Int {
         for _ in 0..<count { _ = queue.add(owner, owner: owner, host: host, at: at(0)) }

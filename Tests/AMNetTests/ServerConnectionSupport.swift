@@ -4,7 +4,7 @@ import Testing
 
 @testable import AMNet
 
-/// A client and a `ServerConnection` without a socket. It notes the actions as texts.
+/// A client and a `ServerConnection` without a socket. It records the actions as strings.
 struct SimulatedConnection {
     private(set) var connection: ServerConnection
     let counters: ServerCounters
@@ -12,11 +12,11 @@ struct SimulatedConnection {
     private(set) var actions: [String] = []
     /// The closures of streamed responses that are to be called.
     private(set) var streams: [(next: @Sendable () -> [UInt8]?, number: Int)] = []
-    /// Whether the client takes all bytes at once.
+    /// Whether the client reads all bytes at once.
     var clientReads = true
-    /// The bytes that the client has not taken.
+    /// The bytes that the client has not read.
     private(set) var unsent = 0
-    /// Unit: milliseconds since the connection was accepted.
+    /// The time since the connection was accepted, in milliseconds.
     private(set) var clock: Int64 = 0
 
     init(
@@ -36,7 +36,7 @@ struct SimulatedConnection {
             wall: Timestamp(seconds: 1_700_000_000) + passed, steady: SteadyTime(nanoseconds: 0) + passed)
     }
 
-    /// Passes an event, as `ServerConnectionHandler` does. Returns: the actions that followed.
+    /// Passes an event, as `ServerConnectionHandler` does. Returns the actions that followed.
     @discardableResult
     mutating func handle(_ event: ServerConnection.Event) -> [String] {
         let before = actions.count
@@ -110,7 +110,7 @@ struct SimulatedConnection {
         return Array(actions[before...])
     }
 
-    /// The client takes some of the bytes that were sent.
+    /// The client reads some of the bytes that were sent.
     @discardableResult
     mutating func take(_ bytes: Int) -> [String] {
         unsent -= bytes
@@ -124,7 +124,7 @@ struct SimulatedConnection {
         handle(.response(HTTPResponse(status: status, body: body), to: number))
     }
 
-    /// Lets time pass, with the timers that are due. Returns: the actions that followed.
+    /// Lets time pass, with the timers that are due. Returns the actions that followed.
     @discardableResult
     mutating func wait(_ milliseconds: Int64) -> [String] {
         let before = actions.count

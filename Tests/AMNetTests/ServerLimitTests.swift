@@ -4,7 +4,7 @@ import AMTesting
 import Glibc
 import Testing
 
-/// Requests that the server refuses: malformed, too large, too slow, too many.
+/// Requests that the server rejects: malformed, too large, too slow, too many.
 @Suite struct ServerLimitTests {
     @Test(arguments: [
         ("GARBAGE\r\n", "400 Bad Request: malformed request line"),

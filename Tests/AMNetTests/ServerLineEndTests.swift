@@ -2,7 +2,7 @@ import AMBytes
 import AMNet
 import Testing
 
-/// Requests in forms that Go's server takes, and the ones among them that could hide another request.
+/// Requests in forms that Go's server accepts, and the ones among them that could hide another request.
 @Suite struct ServerLineEndTests {
     private static let next = "GET /next HTTP/1.1\r\nHost: h\r\n\r\n"
 

@@ -190,7 +190,7 @@ import Testing
 }
 
 extension String {
-    /// How often a text occurs.
+    /// How often a string occurs.
     fileprivate func components(_ text: String) -> Int {
         split(separator: text, omittingEmptySubsequences: false).count - 1
     }

@@ -52,7 +52,7 @@ final class BlockingQueue<Element: Sendable>: Sendable {
         _ = write(ends.writer, &byte, 1)
     }
 
-    /// The next element; nil if there is none within the time limit. Unit: milliseconds.
+    /// Returns the next element, or nil if there is none within the timeout.
     func take(within milliseconds: CInt = 10_000) -> Element? {
         var wanted = pollfd(fd: ends.reader, events: Int16(POLLIN), revents: 0)
         guard poll(&wanted, 1, milliseconds) == 1 else { return nil }
@@ -150,7 +150,7 @@ final class RawClient {
         return true
     }
 
-    /// The remaining bytes until the server closes the connection; nil if it does not within a minute.
+    /// The remaining bytes until the server closes the connection, or nil if it does not within a minute.
     func readToEnd() -> String? {
         while receive() {}
         guard hasEnded else { return nil }
@@ -158,8 +158,8 @@ final class RawClient {
         return String(decoding: unread, as: UTF8.self)
     }
 
-    /// The next response; nil if there is none. With `isHead` the response has no body, whatever its header
-    /// says.
+    /// The next response, or nil if there is none. With `isHead` the response has no body, whatever its
+    /// header says.
     func answer(isHead: Bool = false) -> Answer? {
         guard let head = take(upTo: "\r\n\r\n") else { return nil }
         let lines = head.split(separator: "\r\n", omittingEmptySubsequences: false)

@@ -1,7 +1,7 @@
 import Glibc
 import Synchronization
 
-/// Certificates for one test, made with openssl in a folder that is deleted with this object.
+/// Certificates for one test, made with openssl in a directory that is deleted with this object.
 final class TestAuthority {
     let folder: String
 
@@ -103,7 +103,7 @@ enum Command {
 extension TestAuthority {
     /// Sends the client's certificate, some bytes and the end of the connection in one segment of TCP. With
     /// `resets`, the end is a reset that follows at once.
-    /// Returns: whether that succeeded.
+    /// - Returns: Whether that succeeded.
     func sendWithHandshake(
         _ bytes: [UInt8], to port: UInt16, speaking name: String = "http/1.1", resets: Bool = false,
         times: Int = 1

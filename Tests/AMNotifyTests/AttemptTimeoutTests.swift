@@ -8,7 +8,7 @@ import Testing
 
 /// The key `timeout`, with services that never respond.
 @Suite struct AttemptTimeoutTests {
-    /// Returns: how the attempt ended, and how long it took in milliseconds.
+    /// Returns how the attempt ended, and how long it took in milliseconds.
     /// - Parameter answers: The responses before the service hangs; each takes two seconds.
     private static func attempt(
         _ kind: String, _ settings: String, answers: [String] = []

@@ -5,7 +5,7 @@ import Testing
 /// How attempts at chat services fail: the error text, whether they are retried, and the reason in the
 /// metrics.
 @Suite struct ChatFailureTests {
-    /// An entry of each kind whose templates are plain texts.
+    /// An entry of each kind whose templates are plain strings.
     private static let entries = [
         ("discord", "{webhook_url: 'http://h/secret', title: t, message: m}"),
         ("msteams", "{webhook_url: 'http://h/secret', title: t, text: x, summary: s}"),

@@ -33,7 +33,7 @@ import Testing
 
     /// How attempts end. The result is `delivered`, `retry` or `failed`; then the pause, if the service asks
     /// for one.
-    /// - Parameter answers: By address; nil: no connection.
+    /// - Parameter answers: The responses by URL. A nil response means that the connection fails.
     private static func ending(
         _ addresses: [String], _ answers: [String: IncomingResponse?]
     ) async -> String {
@@ -65,7 +65,7 @@ import Testing
         return IncomingResponse(status: status, headers: headers)
     }
 
-    /// The differences from a table. Shape of a row: status, header, ending.
+    /// The differences from a table whose rows are status, header and ending.
     private static func faults(_ table: [(Int, String?, String)]) async -> [String] {
         var faults: [String] = []
         for (status, header, expected) in table {

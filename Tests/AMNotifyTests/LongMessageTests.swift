@@ -4,7 +4,7 @@ import AMNotify
 import AMText
 import Testing
 
-/// Messages about many alerts, for every service that limits the length of texts.
+/// Messages about many alerts, for every service that limits the length of strings.
 @Suite struct LongMessageTests {
     /// Each row has an integration, and its entry.
     private static let services = [

@@ -4,7 +4,7 @@ import AMNotify
 import AMText
 import Testing
 
-/// The error texts of refused entries, and what entries inherit from `global`.
+/// The error texts of rejected entries, and what entries inherit from `global`.
 @Suite struct SectionRefusalTests {
     private static let loader = ConfigurationLoader(
         catalogue: .known,

@@ -4,7 +4,7 @@ import AMNotify
 import AMText
 import Testing
 
-/// A reload gives a request up if, and only if, the settings of its integration may have changed.
+/// A reload cancels a request if, and only if, the settings of its integration may have changed.
 @Suite struct SettingsHashTests {
     /// The hash of the first integration. The word is the content of every file, and replaces `WORD`.
     private func hash(_ entries: String, _ global: String, word: String) throws -> UInt64? {

@@ -16,7 +16,7 @@ import Testing
             in: folder)
     }
 
-    /// Makes an alert fire. Returns: the link in its notification, if any.
+    /// Makes an alert fire. Returns the link in its notification, if any.
     private static func link(_ node: TestNode, _ receiver: TestReceiver) async throws -> String? {
         _ = try await node.post("A")
         return try JSONValue(parsing: try #require(await receiver.next()).body)["ackURL"]?.string

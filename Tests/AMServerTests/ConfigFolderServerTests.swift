@@ -14,7 +14,7 @@ import Testing
         + "receivers: [{name: duty}]"
 
     /// Writes a version of a Secret as the kubelet does: each key is a link into `..data`, which is a link to
-    /// the folder of the version.
+    /// the directory of the version.
     private static func mount(_ secret: String, _ keys: [String: String], version: Int, in folder: TestFolder)
     {
         let base = "\(folder.path)/\(secret)"

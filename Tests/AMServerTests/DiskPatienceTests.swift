@@ -9,7 +9,7 @@ import Testing
     private var now = SteadyTime(nanoseconds: 1_000_000_000)
     private var turn = Turn()
 
-    /// Waits until a commit has ended, or the engine no longer waits for it. Returns: whether it has ended.
+    /// Waits until a commit has ended, or the engine no longer waits for it. Returns whether it has ended.
     private mutating func wait(for milliseconds: Int64, as waiter: DiskLag) -> Bool {
         let end = now + .milliseconds(milliseconds)
         (turn.number, turn.changes, turn.hasWaitingSender) = (

@@ -4,7 +4,7 @@ import Testing
 
 @testable import AMServer
 
-/// The places of responses that are made while they are sent.
+/// The limited slots for responses that are generated while they are sent.
 @Suite struct DownloadsTests {
     private final class Scene: Sendable {
         let time = Mutex(SteadyTime(nanoseconds: 0))

@@ -17,7 +17,7 @@ import Testing
     private static let cluster = ["--cluster.listen-address=127.0.0.1:0"]
 
     /// Starts a server with flags and sends an alert and a silence.
-    /// Returns: `works`, or what went wrong.
+    /// - Returns: `works`, or what went wrong.
     private static func trial(_ flags: [String]) async throws -> String {
         do {
             let receiver = try TestReceiver()
@@ -63,7 +63,7 @@ import Testing
         #expect(try await Self.trial(allowed) == "works")
     }
 
-    /// Why the server does not start with these flags; nil: it does.
+    /// Why the server does not start with these flags, or nil if it starts.
     private static func refusal(_ flags: [String]) -> String? {
         do {
             try TestNode("route: {receiver: a}\nreceivers: [{name: a}]", cluster + flags).server.stop()

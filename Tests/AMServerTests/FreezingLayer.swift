@@ -20,7 +20,7 @@ enum FreezingLayer {
 
     static let name: String = {
         guard let usual = sqlite3_vfs_find(nil) else { return "" }
-        // SQLite uses the layer and its methods until the process ends, so they are never freed.
+        // SQLite uses the layer and its methods until the process exits, so they are never freed.
         let layer = UnsafeMutablePointer<sqlite3_vfs>.allocate(capacity: 1)
         layer.initialize(to: usual.pointee)
         layer.pointee.zName = UnsafePointer(strdup("freezing"))

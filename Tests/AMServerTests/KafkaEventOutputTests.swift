@@ -37,7 +37,7 @@ import Testing
             settings, OutputContext(schema: schema, client: client, environment: [:]), report)
     }
 
-    /// Returns: the event as the topic should get it.
+    /// Returns the event as the topic should get it.
     private func send(_ key: String, to output: KafkaEventOutput) throws -> [UInt8] {
         let event = try #require(schema.translate(SampleEvents.notification(key), at: .epoch))
         _ = output.send(event)

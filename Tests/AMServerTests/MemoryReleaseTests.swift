@@ -4,7 +4,7 @@ import Testing
 @testable import AMServer
 
 @Suite struct MemoryReleaseTests {
-    /// The seconds after which memory is released. Unit of work and cost: milliseconds of processor time.
+    /// The seconds after which memory is released. `work` and `cost` are in milliseconds of CPU time.
     private static func releases(work: [Int64], cost: Int64) -> [Int] {
         var release = MemoryRelease()
         var used: Int64 = 0

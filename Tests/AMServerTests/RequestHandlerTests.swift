@@ -35,7 +35,7 @@ import Testing
             _ = recv(descriptor, &byte, 1, 0)
         }
 
-        /// Reads until the server closes the connection, or `text` has come. Returns: whether it has.
+        /// Reads until the server closes the connection, or `text` has come. Returns whether it has.
         func read(until text: String) -> Bool {
             var received = ""
             var chunk = [UInt8](repeating: 0, count: 4_096)

@@ -16,7 +16,7 @@ final class RunningProgram {
     private var isOver = false
 
     /// Starts the program and returns when it listens. The log is read no further. `largestFile` limits the
-    /// size of its files. Unit: KiB.
+    /// size of its files, in KiB.
     init(
         _ configuration: String, flags: [String] = [], descriptors: Int? = nil, largestFile: Int? = nil
     ) throws {
@@ -53,7 +53,7 @@ final class RunningProgram {
     }
 
     /// Stops the program.
-    /// Returns: the rest of the log.
+    /// - Returns: The rest of the log.
     func stop() -> String {
         kill(process, SIGTERM)
         let text = Self.everything(log)
@@ -73,7 +73,7 @@ final class RunningProgram {
     }
 
     /// Sets the limit on descriptors of the running program.
-    /// Returns: the previous limit.
+    /// - Returns: The previous limit.
     func limitDescriptors(to count: Int) -> Int {
         let words = ["prlimit", "--pid=\(process)"]
         let old = Self.output(words + ["--nofile", "--output=SOFT", "--noheadings"]).filter(\.isNumber)
@@ -94,7 +94,7 @@ final class RunningProgram {
         return descriptor
     }
 
-    /// The path of a program of the package: it is in the same folder as the tests.
+    /// The path of a program of the package: it is in the same directory as the tests.
     static func path(_ name: String) -> String {
         guard let real = realpath("/proc/self/exe", nil) else { return name }
         defer { free(real) }
@@ -104,7 +104,7 @@ final class RunningProgram {
     }
 
     /// Runs a program to its end.
-    /// Returns: its output and errors.
+    /// - Returns: Its output and errors.
     static func output(_ words: [String]) -> String {
         guard let (process, output) = spawn(words) else { return "" }
         defer { close(output) }

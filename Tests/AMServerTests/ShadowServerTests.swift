@@ -17,7 +17,7 @@ import Testing
         try JSONValue(parsing: Array(try await node.get(target).text.utf8))
     }
 
-    /// Starts a shadow of a peer, and returns when it judges.
+    /// Starts a shadow of a peer, and returns when it begins to compare notifications.
     private static func shadow(
         _ configuration: String, of member: TestNode, _ flags: [String] = [],
         in folder: TestFolder = TestFolder()
@@ -30,7 +30,7 @@ import Testing
         return node
     }
 
-    /// Posts new alerts until the result has what is wanted. A process that stalls judges nothing of that time.
+    /// Posts new alerts until the result meets a condition. A stalled process compares nothing for that time.
     private static func post(to nodes: [TestNode], until holds: (JSONValue) -> Bool) async throws -> JSONValue
     {
         for number in 0... {
@@ -144,7 +144,7 @@ import Testing
     }
 
     @Test func `it warns of the secret files that exist and cannot be read`() throws {
-        // Not even root can read a folder.
+        // Not even root can read a directory.
         let folder = TestFolder()
         for name in ["keys", "token", "url"] { folder.makeFolder(name) }
         folder.write("readable", "http://127.0.0.1:9/")

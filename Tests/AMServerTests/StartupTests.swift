@@ -3,7 +3,7 @@ import Testing
 
 @testable import AMServer
 
-/// How a start treats invalid templates and unsupported features.
+/// How startup treats invalid templates and unsupported features.
 struct StartupTests {
     private static let undefined = """
         route: {receiver: team}
@@ -14,7 +14,7 @@ struct StartupTests {
             payload: {text: '{{ template "nope" . }}'}
         """
 
-    /// The error of a start with a configuration; nil: it starts.
+    /// Returns the startup error for a configuration, or nil if the server starts.
     private static func refusal(_ configuration: String, _ flags: [String] = []) throws -> String? {
         do {
             let node = try TestNode(configuration, flags)

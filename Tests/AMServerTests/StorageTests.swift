@@ -8,7 +8,8 @@ import Testing
 
 @testable import AMServer
 
-/// A storage folder that is full, damaged or removed: notifications go on, and later everything is written.
+/// A storage directory that is full, damaged or removed: notifications go on, and later everything is
+/// written.
 @Suite(.serialized, .timeLimit(.minutes(2))) struct StorageTests {
     private static let quick: @Sendable (inout ServerOptions) -> Void = {
         $0.journalProbe = .milliseconds(20)
@@ -33,7 +34,7 @@ import Testing
             .sorted()
     }
 
-    /// The state that a kill would leave in the storage folder.
+    /// The state that a kill would leave in the storage directory.
     private static func killed(_ node: TestNode) throws -> JournalContents {
         let copy = TestFolder()
         for name in ["amserver.db", "amserver.db-wal"] { copy.write(name, node.folder.read("data/" + name)) }
@@ -94,7 +95,7 @@ import Testing
         _ = try await node.post("New")
         _ = try await node.post("Ended", ",\"endsAt\":\"2020-01-01T00:00:00Z\"")
         let empty = try await Self.comments(node)
-        // In one step, so that no folder can be created in between.
+        // In one step, so that no directory can be created in between.
         symlink(source.folder.path + "/data", folder.path + "/link")
         rename(folder.path + "/link", folder.path + "/data")
         try await Self.keptSilence(node, "New")
@@ -133,7 +134,7 @@ import Testing
         #expect(names.first?.hasPrefix("nflog.") == true && folder.read("data/silences") == whole)
     }
 
-    /// A folder with a silence in the file `silences`, and in a journal whose page of silences is lost.
+    /// A directory with a silence in the file `silences`, and in a journal whose page of silences is lost.
     private static func folderWithDamagedJournal() async throws -> TestFolder {
         let node = try TestNode("route: {receiver: a}\nreceivers: [{name: a}]")
         _ = try await node.silence("Kept", comment: "Kept")
@@ -172,7 +173,7 @@ import Testing
         let node = try TestNode(route, ["--alerts.gc-interval=20ms"]) {
             ($0.journal.pageLimit, $0.journalProbe) = (256, .milliseconds(20))
         }
-        // The journal would shorten a text that repeats.
+        // The journal would shorten a string that repeats.
         var random = SeededRandom(seed: 1)
         let large = (0..<120_000).map { _ in String(random.next(), radix: 36) }.joined()
         _ = try await node.post("Large", ",\"annotations\":{\"a\":\"\(large)\"}")

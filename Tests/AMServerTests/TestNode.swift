@@ -9,7 +9,7 @@ import Synchronization
 
 @testable import AMServer
 
-/// A temporary folder for one test, removed with this object.
+/// A temporary directory for one test, removed with this object.
 final class TestFolder: Sendable {
     let path: String
 
@@ -36,7 +36,7 @@ final class TestFolder: Sendable {
         return Array(bytes.prefix(max(0, count)))
     }
 
-    /// Creates a folder inside.
+    /// Creates a directory inside.
     func makeFolder(_ name: String) { mkdir(path + "/" + name, 0o755) }
 
     /// Writes a file under another name and renames it, so that no reader sees half of it.
@@ -198,7 +198,7 @@ final class TestNode: Sendable {
         return try await send("POST", "/api/v2/silences", body)
     }
 
-    /// The value of a metric; nil: it is not exposed.
+    /// The value of a metric, or nil if it is not exposed.
     func metric(_ name: String) async throws -> Double? {
         let page = try await get("/metrics").text
         for line in page.split(separator: "\n") where line.hasPrefix(name + " ") {

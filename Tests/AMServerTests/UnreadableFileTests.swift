@@ -7,11 +7,12 @@ import Testing
 @testable import AMServer
 @testable import AMStore
 
-/// The files `silences` and `nflog`: a read that fails is no damage, and a crash does not outdate the way back.
+/// The files `silences` and `nflog`: a failed read is not treated as damage, and a crash does not leave them
+/// stale for a rollback to Alertmanager.
 @Suite(.timeLimit(.minutes(2))) struct UnreadableFileTests {
     private static let plain = "route: {receiver: a}\nreceivers: [{name: a}]"
 
-    /// A storage folder as Alertmanager leaves it, with one silence.
+    /// A storage directory as Alertmanager leaves it, with one silence.
     private static func inherited() async throws -> TestFolder {
         let node = try TestNode(plain)
         _ = try await node.silence("Old", comment: "Old")
@@ -23,7 +24,7 @@ import Testing
     }
 
     /// Starts a server for which `silences` fails while `fails` is set.
-    /// - Parameter reason: The error of opening; 0: the file opens, and reading it fails.
+    /// - Parameter reason: The error from opening the file. If it is 0, the file opens and reading it fails.
     private static func start(in folder: TestFolder, reason: CInt, fails: ConditionLock<Bool>) throws
         -> TestNode
     {

@@ -6,7 +6,7 @@ import Testing
     private static let system = "/usr/share/zoneinfo/"
     private static let moments = [Timestamp(seconds: 1_768_000_000), Timestamp(seconds: 1_781_000_000)]
 
-    /// A folder with these files of the system only.
+    /// A directory with these files of the system only.
     private static func folder(with names: [String]) throws -> TestFolder {
         let folder = TestFolder()
         for name in names {

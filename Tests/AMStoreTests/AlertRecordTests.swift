@@ -159,7 +159,7 @@ import Testing
         var options = JournalOptions()
         if !inRecentPages { options.recentPages = 0 }
         for batch in batches {
-            // After a start, the journal goes on with a new page.
+            // After a restart, the journal goes on with a new page.
             let journal = try folder.open(options)
             try journal.commit(batch)
             journal.close()

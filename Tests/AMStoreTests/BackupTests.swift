@@ -31,7 +31,7 @@ import Testing
         }
     }
 
-    /// What a start finds in the backup, which must be sound.
+    /// What a restart finds in the backup, which must be sound.
     private func restored() throws -> JournalContents {
         let journal = try SQLiteJournal.open(directory: target, at: SystemClock.wall())
         defer { journal.close() }

@@ -9,7 +9,7 @@ import Testing
 @Suite struct DamagedStateFileTests {
     private static let now = Timestamp(seconds: 1_795_262_468)
 
-    /// Silences with texts of different lengths, so that encoded lengths of one and of two bytes occur.
+    /// Silences with strings of different lengths, so that encoded lengths of one and of two bytes occur.
     private static func silences(_ count: Int) throws -> [Silence] {
         try (0..<count).map { number in
             let matcher = try Matcher(name: "instance", op: .equal, value: "machine-\(number)")
@@ -30,7 +30,7 @@ import Testing
         }
     }
 
-    /// The damage and the silences that a start finds in a file with these bytes.
+    /// The damage and the silences that a restart finds in a file with these bytes.
     private static func found(_ bytes: [UInt8]) -> (damage: SnapshotFiles.Damage?, ids: [String]) {
         let folder = TestFolder()
         folder.write("silences", bytes)

@@ -18,7 +18,7 @@ import Testing
 
     /// Repeats a commit, each time with more writes and synchronizations that succeed, until it does not
     /// fail.
-    /// Returns: what went wrong, and how many commits failed.
+    /// - Returns: What went wrong, and how many commits failed.
     private static func rounds(_ layer: FaultLayer, _ code: Int32) throws -> (wrong: [String], failed: Int) {
         let folder = TestFolder()
         var options = JournalOptions()

@@ -20,13 +20,13 @@ final class FaultLayer: Sendable {
         case map
     }
 
-    /// Sees each call with the path of its file. Returns: the result; nil: the call is carried out.
-    /// One that fails a read or an opening sets `errno`, as the system would.
+    /// Intercepts each call with the path of its file. Returns the result, or nil to carry the call out. An
+    /// interceptor that fails a read or an open sets `errno`, as the system would.
     typealias Interceptor = @Sendable (Call, _ path: String) -> Int32?
 
     /// The settings of the layer, used by its C functions.
     final class Control: Sendable {
-        /// The number of writes and synchronizations that still succeed; negative: all of them.
+        /// The number of writes and fsyncs that still succeed. If it is negative, all succeed.
         let budget = Atomic<Int>(-1)
         /// The result of the others.
         let code = Atomic<Int32>(SQLITE_IOERR | 3 << 8)
@@ -54,7 +54,7 @@ final class FaultLayer: Sendable {
             openings.change { $0.waiting -= 1 }
         }
 
-        /// The error to return instead of writing; nil: write.
+        /// The error to return instead of writing, or nil to write.
         func fault() -> Int32? {
             let left = budget.load(ordering: .relaxed)
             if left < 0 { return nil }
@@ -74,7 +74,7 @@ final class FaultLayer: Sendable {
     init(_ name: String) {
         self.name = name
         guard let usual = sqlite3_vfs_find(nil) else { return }
-        // SQLite uses the layer until the process ends, so it is never freed.
+        // SQLite uses the layer until the process exits, so it is never freed.
         let layer = UnsafeMutablePointer<sqlite3_vfs>.allocate(capacity: 1)
         layer.initialize(to: usual.pointee)
         layer.pointee.szOsFile += Int32(Self.offset)
@@ -141,7 +141,7 @@ final class FaultLayer: Sendable {
     func setOpeningsBlocked(_ isBlocked: Bool) { control.openings.change { $0.isBlocked = isBlocked } }
 
     /// Waits until a thread is blocked while it opens a database.
-    /// Returns: false if none was within half a minute.
+    /// - Returns: False if none was within half a minute.
     func waitForOpening() -> Bool {
         control.openings.wait(until: SystemClock.steady() + .seconds(30)) { $0.waiting > 0 ? true : nil }
             ?? false

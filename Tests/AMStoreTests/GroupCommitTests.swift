@@ -11,7 +11,7 @@ import Testing
 
     private var commits = GroupCommit(JournalOptions())
 
-    /// Returns: how long the changes then wait. Unit: milliseconds.
+    /// Returns how long the changes then wait, in milliseconds.
     private mutating func add(waiters: Int, at milliseconds: Int64) -> Int64? {
         _ = commits.add(waiters: waiters, at: Self.time(milliseconds))
         return wait(from: milliseconds)

@@ -139,7 +139,7 @@ extension HistoryTests {
         }
     }
 
-    /// The reads fail from each one on in turn: in the opening, in a search and in a write.
+    /// Reads start to fail at each call in turn: while opening, in a search and in a write.
     @Test(arguments: [
         (SQLITE_IOERR | 33 << 8, EIO), (SQLITE_IOERR | 1 << 8, EIO), (SQLITE_IOERR | 1 << 8, ESTALE),
     ])
@@ -189,7 +189,7 @@ extension HistoryTests {
 private enum LocklessLayer {
     static let name: String = {
         guard let usual = sqlite3_vfs_find(nil) else { return "" }
-        // SQLite uses the layer and its methods until the process ends, so they are never freed.
+        // SQLite uses the layer and its methods until the process exits, so they are never freed.
         let layer = UnsafeMutablePointer<sqlite3_vfs>.allocate(capacity: 1)
         layer.initialize(to: usual.pointee)
         layer.pointee.zName = UnsafePointer(strdup("history-lockless"))

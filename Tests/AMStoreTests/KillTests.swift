@@ -28,8 +28,8 @@ import Testing
     }
 
     /// Random operations until one fails.
-    /// Returns: the states that may be found afterwards: the acknowledged one, and the one that includes the
-    /// failed operation.
+    /// - Returns: The states that may be found afterwards: the acknowledged one, and the one that includes
+    ///   the failed operation.
     private static func work(
         _ journal: SQLiteJournal, from start: JournalContents, _ random: inout RandomChanges
     ) -> [JournalContents] {
@@ -78,7 +78,7 @@ import Testing
         }
     }
 
-    /// A folder with a journal that has one unreadable record, and the state without it.
+    /// A directory with a journal that has one unreadable record, and the state without it.
     private static func damaged() throws -> (TestFolder, JournalContents) {
         let folder = TestFolder()
         var random = RandomChanges(seed: 71)

@@ -5,7 +5,7 @@ import CSQLite
 import Glibc
 import Testing
 
-/// Opening a journal: what it creates, refuses and sets aside.
+/// Opening a journal: what it creates, rejects and sets aside.
 @Suite struct OpeningTests {
     private static func refusal(of path: String) -> String? {
         do throws(JournalFailure) {

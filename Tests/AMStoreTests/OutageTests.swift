@@ -5,7 +5,7 @@ import CSQLite
 import Glibc
 import Testing
 
-/// A start with a folder that cannot be written, or not completely read.
+/// A restart with a directory that cannot be written, or not completely read.
 @Suite struct OutageTests {
     private static func failure(_ body: () throws(JournalFailure) -> Void) -> String? {
         do throws(JournalFailure) {
@@ -16,7 +16,7 @@ import Testing
         }
     }
 
-    /// A folder with random content: closed properly, or as a kill leaves it.
+    /// A directory with random content: closed properly, or as a kill leaves it.
     private static func filled(killed: Bool) throws -> (TestFolder, JournalContents) {
         let folder = TestFolder()
         var random = RandomChanges(seed: 31)
@@ -29,7 +29,7 @@ import Testing
         return (killed ? copy : folder, JournalContents(changes))
     }
 
-    /// The state that a start loads.
+    /// The state that a restart loads.
     private static func load(_ journal: SQLiteJournal) throws -> JournalContents {
         var state = JournalContents()
         try journal.load { state.apply($0) }
@@ -128,7 +128,7 @@ import Testing
         }
         used.close()
         folder.blockWrites()
-        // Both run from memory, and only one of them may use the folder later.
+        // Both run from memory, and only one of them may use the directory later.
         let first = try folder.start()
         let second = Self.failure { () throws(JournalFailure) in
             _ = try SQLiteJournal.start(directory: folder.path, at: .epoch)

@@ -6,8 +6,8 @@ import Testing
 
 @testable import AMStore
 
-/// Each write, synchronization, truncation, renaming and removal of a journal's life fails in turn, and power
-/// is lost before and after it. A start finds every change that was answered.
+/// Each write, fsync, truncation, rename and removal in a journal's life fails in turn, and power is lost
+/// before and after it. A restart finds every change that was acknowledged.
 @Suite struct PowerLossTests {
     /// Silences and alerts alternate, so that a lost page is not made good by the next commit.
     private static let batches: [[Change]] = (0..<6 as Range<UInt32>).map { step in
@@ -71,7 +71,7 @@ import Testing
         }
     }
 
-    /// The state that a start finds in an image.
+    /// The state that a restart finds in an image.
     private static func recover(_ image: VolatileDisk.Image, _ layer: FaultLayer) throws -> JournalContents {
         let folder = TestFolder()
         for (name, bytes) in image.files { folder.write(name, bytes) }

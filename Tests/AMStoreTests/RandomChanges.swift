@@ -2,7 +2,7 @@ import AMCore
 import AMText
 
 extension String {
-    /// Letters in which nothing repeats, so that they take their room on disk.
+    /// Letters without repetition, so that they cannot be compressed on disk.
     static func noise(_ count: Int, seed: UInt64) -> String {
         var random = SeededRandom(seed: seed)
         var bytes: [UInt8] = []

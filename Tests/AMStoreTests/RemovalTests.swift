@@ -7,9 +7,9 @@ import Testing
 @testable import AMStore
 
 /// Another process removes or replaces files of an open journal: this is detected before a commit is
-/// acknowledged, and the whole state is written anew.
+/// acknowledged, and the whole state is written again.
 @Suite struct RemovalTests {
-    /// A change of a folder by another process, which has an older copy of it.
+    /// A change of a directory by another process, which has an older copy of it.
     private typealias FolderChange = @Sendable (_ folder: TestFolder, _ copy: TestFolder) -> Void
 
     private static let folderChanges: [(name: String, run: FolderChange)] = [
@@ -33,7 +33,7 @@ import Testing
         ),
     ]
 
-    /// A journal with content in the file and in its log, and an older copy of the folder.
+    /// A journal with content in the file and in its log, and an older copy of the directory.
     private static func begun(_ folder: TestFolder, _ copy: TestFolder) throws -> (
         SQLiteJournal, JournalContents
     ) {

@@ -10,7 +10,7 @@ import Testing
     private static let capacity = 4 << 20
     private static let silences = (0..<1000).map { Change.silence(id: "s\($0)") }
 
-    /// Options with which the files in a folder cannot grow beyond the capacity.
+    /// Options with which the files in a directory cannot grow beyond the capacity.
     private static func options(_ layer: FaultLayer, _ folder: TestFolder) -> JournalOptions {
         let path = folder.path
         let free: @Sendable () -> Int = {
@@ -33,7 +33,7 @@ import Testing
     }
 
     /// Commits alerts until the volume is full.
-    /// Returns: their number.
+    /// - Returns: Their number.
     private static func fill(_ journal: SQLiteJournal) throws -> Int {
         try journal.commit(silences)
         var count: UInt32 = 0

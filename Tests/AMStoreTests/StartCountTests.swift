@@ -4,12 +4,12 @@ import Testing
 
 @testable import AMStore
 
-/// The count of starts that did not last.
+/// The count of startups after which the process soon crashed.
 @Suite struct StartCountTests {
     private let folder = TestFolder()
 
     /// A process that starts at a minute, writes for so many minutes, and is killed or stops.
-    /// Returns: the short starts before it.
+    /// - Returns: The short starts before it.
     private func run(at minute: Int64, for minutes: Int64 = 1, stops: Bool = false) throws -> Int {
         let start = Timestamp(seconds: 1_800_000_000) + .minutes(minute)
         let journal = try SQLiteJournal.start(directory: folder.path, at: start)

@@ -3,7 +3,7 @@ import AMStore
 import AMText
 import Glibc
 
-/// A temporary folder for one test, removed with this object.
+/// A temporary directory for one test, removed with this object.
 final class TestFolder: Sendable {
     let path: String
 
@@ -14,7 +14,7 @@ final class TestFolder: Sendable {
 
     deinit { removeAll() }
 
-    /// Removes the folder with its content.
+    /// Removes the directory with its content.
     func removeAll() { Self.remove(path) }
 
     private static func remove(_ path: String) {
@@ -25,7 +25,7 @@ final class TestFolder: Sendable {
         rmdir(path)
     }
 
-    /// The names in a folder, sorted.
+    /// The names in a directory, sorted.
     static func names(_ path: String) -> [String] {
         guard let folder = opendir(path) else { return [] }
         defer { closedir(folder) }
@@ -91,7 +91,7 @@ final class TestFolder: Sendable {
         try SQLiteJournal.open(directory: path, options: options, at: Timestamp(seconds: 1_795_262_468))
     }
 
-    /// The state that a start would find.
+    /// The state that a restart would find.
     func recovered(_ options: JournalOptions = JournalOptions()) throws -> JournalContents {
         let journal = try open(options)
         defer { journal.close() }

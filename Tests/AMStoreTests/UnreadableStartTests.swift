@@ -7,7 +7,7 @@ import Testing
 
 @testable import AMStore
 
-/// A start on a disk whose reads fail for a while. A file that may be intact is not replaced.
+/// A restart on a disk whose reads fail for a while. A file that may be intact is not replaced.
 @Suite struct UnreadableStartTests {
     private static let state = Change.alerts(0..<10) + (0..<40).map { Change.silence(id: "s\($0)") }
 
@@ -63,7 +63,7 @@ import Testing
         }
     }
 
-    /// A folder with the state: closed in order, or as a kill leaves it.
+    /// A directory with the state, either closed cleanly or as a kill leaves it.
     private static func filled(killed: Bool) throws -> TestFolder {
         let (source, copy) = (TestFolder(), TestFolder())
         let journal = try source.open()

@@ -41,7 +41,7 @@ struct UpgradeTests {
         #expect(try folder.recovered() == contents && journal.damagedFiles == 0)
     }
 
-    /// A folder of format 4, and its contents.
+    /// A directory of format 4, and its contents.
     private static func earlier() throws -> (TestFolder, JournalContents) {
         let (folder, copy) = (TestFolder(), TestFolder())
         OpeningTests.sql(folder, try VectorFile.text("storage/version-4.sql") + "PRAGMA journal_mode = WAL")

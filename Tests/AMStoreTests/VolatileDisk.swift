@@ -5,11 +5,11 @@ import Glibc
 
 @testable import AMStore
 
-/// Knows what a folder would hold after a loss of power, and lets one call fail. The real files are the
+/// Knows what a directory would hold after a loss of power, and lets one call fail. The real files are the
 /// system's cache. As on Linux, a failed synchronization drops the writes that it covered: they can still be
 /// read, but never reach the disk.
 final class VolatileDisk: Sendable {
-    /// The files after a loss of power, and the last change that had been answered before it.
+    /// The files after a power loss, and the last change that had been acknowledged before it.
     struct Image: Sendable {
         var files: [String: [UInt8]]
         var answered: Int
@@ -47,7 +47,7 @@ final class VolatileDisk: Sendable {
         var durableNames: [String: Int] = [:]
         var waitingNames: [Naming] = []
         var random: SeededRandom
-        /// The number of calls that succeed before one fails; negative: it has failed.
+        /// The number of calls that succeed before one fails. Negative after that failure.
         var callsLeft: Int
         var failedCall: String?
         var answered = 0
@@ -98,7 +98,7 @@ final class VolatileDisk: Sendable {
         state = ConditionLock(State(random: SeededRandom(seed: seed), callsLeft: failingCall))
     }
 
-    /// The kind of the call that failed; nil: there were fewer calls.
+    /// The kind of the call that failed, or nil if there were fewer calls.
     var failedCall: String? { state.withLock { $0.failedCall } }
     var images: [Image] { state.withLock { $0.images } }
 

@@ -11,7 +11,7 @@ import Testing
 @Suite struct VolumeTests {
     private static let state = Change.alerts(0..<200) + (0..<200).map { Change.silence(id: "s\($0)") }
 
-    /// A folder as a kill leaves it, with rows in the file and in the log.
+    /// A directory as a kill leaves it, with rows in the file and in the log.
     private static func killed() throws -> TestFolder {
         let (source, folder) = (TestFolder(), TestFolder())
         let journal = try source.open()
@@ -166,7 +166,7 @@ import Testing
 }
 
 extension Int {
-    /// Returns: whether it was 0.
+    /// Returns whether it was 0.
     fileprivate mutating func countDown() -> Bool {
         self -= 1
         return self == -1

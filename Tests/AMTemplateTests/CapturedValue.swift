@@ -2,9 +2,9 @@ import AMTemplate
 import AMTesting
 import AMText
 
-/// Reads values and texts in the form of the captured cases.
+/// Reads values and strings in the form of the captured cases.
 enum CapturedValue {
-    /// A text: a string, or an object with the bytes in hexadecimal.
+    /// Text given as a string, or as an object with the bytes in hexadecimal.
     static func text(_ json: JSONValue?) -> TemplateText {
         if let string = json?.string { return TemplateText(string) }
         let digits = Array((json?["hex"]?.string ?? "").utf8)

@@ -2,7 +2,7 @@ import AMTemplate
 import AMText
 import Testing
 
-/// What the texts of one set share.
+/// What the templates of one set share.
 struct TemplateLinkerTests {
     private var linker: TemplateLinker
 

@@ -2,7 +2,7 @@ import AMTesting
 import AMText
 import Testing
 
-/// The error for a pattern; nil if it is valid.
+/// The error for a pattern, or nil if it is valid.
 private func compileError(_ pattern: String) -> String? {
     do throws(RegexpError) {
         _ = try Regexp(pattern)
@@ -12,7 +12,8 @@ private func compileError(_ pattern: String) -> String? {
     }
 }
 
-/// All matches of a text in Go's way: not overlapping, and without an empty match directly after another one.
+/// All matches of a string in Go's way: not overlapping, and without an empty match directly after another
+/// one.
 private func allMatches(_ regexp: Regexp, _ text: String) -> [[Int]] {
     var found: [[Int]] = []
     var position = 0

@@ -3,7 +3,7 @@ import AMText
 import Testing
 
 @Suite struct TimestampTests {
-    /// The time that the API reads from a text, with its offset and all digits, or the error text.
+    /// The time that the API reads from a string, with its offset and all digits, or the error text.
     private func read(_ text: String) -> String {
         do {
             let parsed = try Timestamp.parseAPI(text)

@@ -1,7 +1,7 @@
 import AMText
 import Testing
 
-/// Texts truncated to the limits of services.
+/// Strings truncated to the limits of services.
 @Suite struct TruncateTests {
     private static let runes: [(String, Int, String)] = [
         ("", 5, ""), ("abc", 3, "abc"), ("abcdef", 6, "abcdef"), ("abcdef", 5, "abcd…"),

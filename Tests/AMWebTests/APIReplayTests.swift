@@ -29,7 +29,7 @@ struct APIReplay {
             if let wait = step["wait_before_ms"]?.integer { live.pass(.milliseconds(Int64(wait))) }
             let answer = live.answer(request(step, pattern))
             if let clean = Self.cleanTarget(step) ?? Self.pageOfHead(step) {
-                // Alertmanager redirects or refuses, which fails for probes and clients that do not follow.
+                // Alertmanager redirects or rejects, which fails for probes and clients that do not follow.
                 let wanted = live.answer(HTTPRequest("GET", clean))
                 if answer.status != 200 || answer.headers != wanted.headers {
                     found.append("\(name) step \(i)")
@@ -42,12 +42,12 @@ struct APIReplay {
         return found
     }
 
-    /// The page whose HEAD Alertmanager refuses; nil: the step is another one.
+    /// The page for which Alertmanager rejects HEAD, or nil for any other step.
     private static func pageOfHead(_ step: JSONValue) -> String? {
         step["request"]?["method"]?.string == "HEAD" && step["request"]?["target"]?.string == "/" ? "/" : nil
     }
 
-    /// Where Alertmanager redirects a GET because of an extra slash; nil: it does not.
+    /// Where Alertmanager redirects a GET because of an extra slash, or nil if it does not.
     private static func cleanTarget(_ step: JSONValue) -> String? {
         guard let target = step["request"]?["target"]?.string,
             let place = step["response"]?["headers"]?["location"]?.string

@@ -35,7 +35,7 @@ struct CallEndpointTests {
 
     private var silences: [Silence] { server.value.view().silences(SilenceQuery(), at: server.now.wall) }
 
-    /// Returns: the status and the TwiML.
+    /// Returns the status and the TwiML.
     private mutating func press(_ form: String = "Digits=1", at other: String? = nil) -> String {
         var request = HTTPRequest("POST", other ?? path)
         request.body = Array(form.utf8)

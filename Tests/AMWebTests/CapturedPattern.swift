@@ -1,13 +1,13 @@
 import AMText
 
-/// Compares JSON with a captured pattern: `<uuid:N>`, `<datetime>` and `<any>` stand for texts that vary.
+/// Compares JSON with a captured pattern: `<uuid:N>`, `<datetime>` and `<any>` stand for strings that vary.
 struct CapturedPattern {
     /// UUIDs by their placeholders.
     private(set) var uuids: [String: String] = [:]
     /// The last `startsAt` of each silence.
     private(set) var starts: [String: String] = [:]
 
-    /// The difference from the captured value; nil: there is none.
+    /// The difference from the captured value, or nil if there is none.
     mutating func difference(_ got: JSONValue, _ wanted: JSONValue, at path: String = "$") -> String? {
         switch (got, wanted) {
         case (.string(let text), .string(let pattern)): return difference(text, pattern, path)

@@ -196,7 +196,7 @@ struct OverrideAPITests {
         #expect(ask { .expireSilence(id: id, $0, permission: permission) }.isEmpty == isAllowed)
     }
 
-    /// Returns: the text of a refusal; empty: it was done.
+    /// Returns the error message, or an empty string on success.
     private mutating func ask(_ input: (RequestID) -> Input) -> String {
         server.take(input(RequestID(number: 999)))
         for case .reply(RequestID(number: 999), let reply) in server.effects {

@@ -15,7 +15,7 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
         return code.map { "\(answer.status)/\($0)" } ?? "\(answer.status)"
     }
 
-    /// Texts with only common escapes have a reader of their own, which has room for 8 KiB.
+    /// Strings with only common escapes have their own reader, whose buffer holds 8 KiB.
     @Test(arguments: 1...4) func `escapes are read as in any other JSON`(seed: Int) throws {
         var random = TestRandom(seed: UInt64(seed))
         let common = [

@@ -20,7 +20,7 @@ import Testing
         time_intervals: [{name: nights, time_intervals: [{weekdays: [monday]}]}]
         """
 
-    /// Compares `old` with a copy in which texts are replaced.
+    /// Compares `old` with a copy in which strings are replaced.
     private static func run(
         _ changes: [(String, String)], _ arguments: [String] = [], _ files: [String: String] = [:],
         server: @escaping FakeMachine.Server = { _, _, _ in (500, "") }

@@ -30,7 +30,7 @@ import Testing
         "endsAt":"2026-01-02T10:00:00Z","matchers":[{"isEqual":true,"isRegex":false,"name":"a","value":"b"}]}]
         """#.utf8)
 
-    /// Every prefix of a text, and the text with each byte replaced.
+    /// Every prefix of a string, and the string with each byte replaced.
     private static func damaged(_ text: [UInt8]) -> [[UInt8]] {
         var all = text.indices.map { Array(text[..<$0]) }
         for place in text.indices {

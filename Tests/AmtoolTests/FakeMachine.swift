@@ -24,7 +24,7 @@ final class FakeMachine: Sendable {
     private let files: [String: [UInt8]]
     private let environment: [String: String]
     private let server: Server
-    /// Of every response.
+    /// The headers of every response.
     private let headers: HTTPFields
     private let terminals: Set<Int32>
     private let width: Int
@@ -62,7 +62,7 @@ final class FakeMachine: Sendable {
     /// The files that amtool wrote.
     var madeFiles: [String: String] { writtenFiles.withLock { $0 } }
 
-    /// Method, target and body of each request, except that of the version check.
+    /// The method, target and body of each request, except the version check.
     var requests: [String] { received.withLock { $0 } }
 
     /// The credentials of all requests.

@@ -2,7 +2,7 @@ import Testing
 
 @testable import amtool
 
-/// Suites that say what becomes of calls and text messages.
+/// Suites that say what becomes of calls and SMS.
 struct SuiteCallTests {
     private static let configuration = """
         global: {twilio_account_sid: AC1, twilio_auth_token: secret, twilio_from: '+15550100'}

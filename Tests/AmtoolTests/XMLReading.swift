@@ -3,7 +3,7 @@
 struct XMLReading {
     private var all: [(name: String, attributes: [String: String])] = []
 
-    /// Nil: the text is not well-formed.
+    /// Returns nil if the text is not well-formed.
     init?(_ text: String) {
         var rest = Substring(text)
         guard rest.hasPrefix("<?xml "), let end = rest.firstRange(of: "?>") else { return nil }
@@ -29,7 +29,7 @@ struct XMLReading {
         guard open.isEmpty, isClosed, rest.allSatisfy(\.isWhitespace) else { return nil }
     }
 
-    /// The attributes of all elements with a name. In order.
+    /// The attributes of all elements with a name, in order.
     func elements(_ name: String) -> [[String: String]] { all.filter { $0.name == name }.map(\.attributes) }
 
     private static func read(_ tag: Substring) -> (String, [String: String])? {
@@ -49,7 +49,7 @@ struct XMLReading {
         return (String(name), attributes)
     }
 
-    /// Replaces the entities in a text; nil: the text is invalid.
+    /// Replaces the entities in a string. Returns nil if the string is invalid.
     private static func plain(_ text: Substring) -> String? {
         guard !text.contains(">"), !text.unicodeScalars.contains(where: { $0.value < 0x20 && $0 != "\n" })
         else { return nil }

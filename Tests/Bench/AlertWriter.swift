@@ -15,12 +15,12 @@ struct AlertWriter {
     private let endsAt: [UInt8]
 
     /// The alerts start a minute before `now` and end an hour after it, plus `later`.
-    /// Unit: of `now`, seconds since 1970; of `later`, seconds.
+    /// `now` is in seconds since 1970, and `later` in seconds.
     init(shape: Shape = Shape(), now: UInt64 = Clock.wall() / 1_000_000_000, later: UInt64 = 0) {
         self.init(shape: shape, startsAt: now - 60, endsAt: now + 3600 + later)
     }
 
-    /// Unit: seconds since 1970.
+    /// The times are in seconds since 1970.
     init(shape: Shape, startsAt: UInt64, endsAt: UInt64) {
         self.shape = shape
         self.startsAt = Array(Clock.timestamp(startsAt).utf8)

@@ -5,7 +5,8 @@ struct BenchmarkPage {
 
     private let path: String
 
-    /// Throws: if the page lacks the marks, which should not show only after a run.
+    /// Checks the page at once, so that a mistake shows before the benchmarks run.
+    /// - Throws: If the page lacks the marks.
     init(_ path: String) throws(BenchError) {
         self.path = path
         _ = try text(with: "")

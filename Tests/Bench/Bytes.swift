@@ -22,7 +22,7 @@ extension [UInt8] {
         }
     }
 
-    /// The number of occurrences of a text.
+    /// The number of occurrences of a string.
     func occurrences(of text: StaticString) -> Int {
         let length = text.utf8CodeUnitCount
         let wanted = UnsafeBufferPointer(start: text.utf8Start, count: length)

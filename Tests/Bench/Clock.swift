@@ -2,29 +2,29 @@ import Glibc
 
 /// The clocks of the benchmarks.
 enum Clock {
-    /// The monotonic clock. Unit: nanoseconds.
+    /// The monotonic clock, in nanoseconds.
     static func now() -> UInt64 {
         read(CLOCK_MONOTONIC)
     }
 
-    /// Unit: nanoseconds since 1970.
+    /// The wall clock, in nanoseconds since 1970.
     static func wall() -> UInt64 {
         read(CLOCK_REALTIME)
     }
 
-    /// The processor time of all threads of a process, including ended ones.
-    /// Unit: nanoseconds. It equals utime + stime of /proc/PID/stat, without their 10 ms steps.
+    /// The CPU time of all threads of a process, including exited ones, in nanoseconds. It equals utime +
+    /// stime of /proc/PID/stat, without their 10 ms steps.
     static func processorTime(of process: pid_t) -> UInt64 {
         var id: clockid_t = 0
         return clock_getcpuclockid(process, &id) == 0 ? read(id) : 0
     }
 
-    /// A time in the format of the API. Unit: seconds since 1970.
+    /// Formats seconds since 1970 as the API does.
     static func timestamp(_ seconds: UInt64) -> String {
         stamp(seconds, "%Y-%m-%dT%H:%M:%S.000Z")
     }
 
-    /// A time in a format of strftime, in UTC. Unit: seconds since 1970.
+    /// Formats seconds since 1970 with strftime, in UTC.
     static func stamp(_ seconds: UInt64, _ format: String) -> String {
         var moment = time_t(seconds)
         var parts = tm()

@@ -100,7 +100,7 @@ enum ConfigurationText {
         """
     }
 
-    /// A route and an e-mail receiver with the default templates for each team.
+    /// A route and an email receiver with the default templates for each team.
     static func mail(receivers count: Int) -> String {
         var text = "global: {smtp_from: alerts@example.org, smtp_smarthost: '127.0.0.1:9'}\n"
         text += "route:\n  receiver: team-1\n  routes:\n"

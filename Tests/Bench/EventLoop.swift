@@ -40,16 +40,16 @@ final class EventLoop {
         _ = epoll_ctl(descriptor, EPOLL_CTL_DEL, socket, nil)
     }
 
-    /// Waits for events until a deadline at most, and calls the watchers. Unit: nanoseconds of `Clock.now`.
-    /// Throws: after SIGINT or SIGTERM.
+    /// Waits for events and calls the watchers. `deadline` is in nanoseconds of `Clock.now`.
+    /// - Throws: After SIGINT or SIGTERM.
     func turn(until deadline: UInt64) throws(BenchError) {
         let now = Clock.now()
         if now &- signalsCheckedAt > 50_000_000 {
             signalsCheckedAt = now
             try Interruption.check()
         }
-        // `epoll_wait` counts milliseconds, which would add up to one to the latency of a request that is
-        // due.
+        // `epoll_wait` has millisecond resolution, which would add up to 1 ms to the latency of a due
+        // request.
         var left = timespec(tv_sec: 0, tv_nsec: deadline > now ? Int(min(deadline - now, 100_000_000)) : 0)
         let count = epoll_pwait2(descriptor, &events, Int32(events.count), &left, nil)
         guard count > 0 else { return }
@@ -63,13 +63,13 @@ final class EventLoop {
         }
     }
 
-    /// Handles events until a time. Unit: nanoseconds of `Clock.now`.
+    /// Handles events until `deadline`, in nanoseconds of `Clock.now`.
     func run(until deadline: UInt64) throws(BenchError) {
         while Clock.now() < deadline { try turn(until: deadline) }
     }
 
     /// Handles events until a condition holds.
-    /// Throws: after a timeout.
+    /// - Throws: After a timeout.
     func turn(
         seconds: Double, for purpose: String, until condition: () -> Bool
     ) throws(BenchError) {

@@ -4,11 +4,11 @@ import Glibc
 /// The response to a request.
 struct Answer {
     var status = 0
-    /// Unit: bytes of the body.
+    /// The length of the body, in bytes.
     var length = 0
     /// Empty unless the request has `keepsBody`.
     var body: [UInt8] = []
-    /// The time from the first sent to the last received byte. Unit: nanoseconds.
+    /// The time from the first sent to the last received byte, in nanoseconds.
     var duration: UInt64 = 0
 }
 
@@ -32,7 +32,7 @@ final class HTTPConnection: Watcher {
     private var answer = Answer()
     private var began: UInt64 = 0
     private var finished: ((Answer) throws(BenchError) -> Void)?
-    /// Takes each chunk of a body that is kept, instead of the response.
+    /// If set, gets each chunk of a kept body, which is then not stored in the response.
     var takeChunk: (([UInt8]) throws(BenchError) -> Void)?
 
     init(loop: EventLoop, port: UInt16) throws(BenchError) {
@@ -122,7 +122,7 @@ final class HTTPConnection: Watcher {
         }
     }
 
-    /// Discards bytes of a body without copying them. Returns: their number.
+    /// Discards bytes of a body without copying them. Returns their number.
     private func discard() throws(BenchError) -> Int {
         guard !keepsBody, used == filled else { return 0 }
         let left: Int

@@ -9,7 +9,7 @@ enum Interruption {
         signal(SIGPIPE, SIG_IGN)
     }
 
-    /// Throws: once one of the two signals has come.
+    /// - Throws: Once one of the two signals has come.
     static func check() throws(BenchError) {
         var pending = sigset_t()
         sigpending(&pending)

@@ -23,7 +23,7 @@ enum Loopback {
         return found.port
     }
 
-    /// A connected, non-blocking socket; nil: the connection was refused.
+    /// A connected, non-blocking socket, or nil if the connection was refused.
     static func connect(port: UInt16) throws(BenchError) -> Int32? {
         let descriptor = try open()
         var address = self.address(port)

@@ -52,7 +52,7 @@ import Glibc
         try page?.write(figures)
     }
 
-    /// Runs the servers in turns, because the speed of a machine drifts. Returns: the runs of each server.
+    /// Runs the servers in turns, because the speed of a machine drifts. Returns the runs of each server.
     private static func measure(_ scenario: Scenario, _ settings: Settings) throws(BenchError) -> [[Figures]]
     {
         var runs: [[Figures]] = settings.servers.map { _ in [] }

@@ -1,4 +1,4 @@
-/// The memory of a process. Unit: bytes.
+/// The memory of a process, in bytes.
 struct Memory {
     /// All resident pages, including shared libraries.
     let resident: Int

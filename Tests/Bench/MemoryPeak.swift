@@ -21,7 +21,7 @@ final class MemoryPeak: Sendable {
         }
     }
 
-    /// The most that one of the processes has had since the last call. Unit: bytes.
+    /// Returns the peak of any one process since the last call, in bytes.
     func take() -> Int { state.withLock { exchange(&$0.peak, with: 0) } }
 
     func stop() { state.withLock { $0.isStopped = true } }

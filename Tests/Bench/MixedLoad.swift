@@ -16,9 +16,8 @@ final class MixedLoad {
         for _ in 0..<16 { freeConnections.append(try connection()) }
     }
 
-    /// Sends each request at its time, on a free connection.
-    /// Returns: the latencies, from the time at which each request was due. Unit: nanoseconds, also of
-    /// `interval`.
+    /// Sends one request every `interval` nanoseconds, each on a free connection.
+    /// - Returns: The latencies in nanoseconds, measured from the time at which each request was due.
     func post(_ requests: [[UInt8]], every interval: UInt64) throws(BenchError) -> [UInt64] {
         for reader in readers { try read(on: reader) }
         let began = Clock.now()

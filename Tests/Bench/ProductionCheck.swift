@@ -20,11 +20,11 @@ final class ProductionCheck {
                 : Set(load.replaced(in: evaluation).map(ProductionLoad.group))
         }
         replaced = Set((0..<evaluations).flatMap(load.replaced))
-        // Those of the last evaluation time out after its flush.
+        // The alerts replaced in the last evaluation time out only after its flush.
         unresolved = replaced.subtracting(load.replaced(in: evaluations - 1))
     }
 
-    /// What is wrong so far; nil: nothing.
+    /// The first error so far, or nil if there is none.
     var fault: String? {
         if !wronglyResolved.isEmpty {
             return "\(wronglyResolved.count) firing alerts were notified as resolved"
@@ -53,7 +53,7 @@ final class ProductionCheck {
         }
     }
 
-    /// Searches the text, because a parser would take the processor from the servers.
+    /// Finds the alerts by string search, because a JSON parser would take CPU time from the servers.
     private static func alerts(in body: ArraySlice<UInt8>) -> [(number: Int, isFiring: Bool, value: Int)] {
         String(decoding: body, as: UTF8.self).withCString { start in
             var rest = start

@@ -5,20 +5,21 @@ struct ProductionLoad {
     static let senders = 2
     private static let shape = AlertWriter.Shape(alertnames: 100, clusters: groups / 100)
 
-    /// The time between two evaluations, which is also `group_interval`. Unit: seconds.
+    /// The time between two evaluations, which is also `group_interval`, in seconds.
     let interval: UInt64
-    /// The time until an alert ends unless it is posted again. Unit: seconds.
+    /// The time until an alert ends unless it is posted again, in seconds.
     private var validity: UInt64 { 2 * interval - 2 }
     /// The number of firing alerts.
     let count: Int
-    /// When the first evaluation begins. Unit: seconds since 1970.
+    /// When the first evaluation begins, in seconds since 1970.
     private let start: UInt64
-    /// Each alert has a place, which its successor takes. In the order in which they are replaced.
+    /// The alerts' slots, in the order of replacement. A new alert inherits the slot of the one that it
+    /// replaces.
     private let places: [Int]
-    /// For each place the evaluation that replaces its alert.
+    /// For each slot, the evaluation that replaces its alert.
     private let replacedIn: [Int]
 
-    /// - Parameter scale: The share of the 20,000 alerts. Unit: percent.
+    /// - Parameter scale: The share of the 20,000 alerts, in percent.
     init(scale: Int, interval: UInt64 = 20, start: UInt64 = Clock.wall() / 1_000_000_000) {
         count = max(20_000 * scale / 100 / Self.groups, 1) * Self.groups
         self.interval = interval
@@ -47,7 +48,7 @@ struct ProductionLoad {
         replacedIn[place] <= evaluation ? place + count : place
     }
 
-    /// The value in the description, different for each evaluation and sender. Unit: hundredths.
+    /// The value in the description, different for each evaluation and sender, in hundredths.
     private static func value(of alert: Int, in evaluation: Int, from sender: Int) -> Int {
         (Int(AlertWriter.mix(UInt64(alert)) >> 40) + (evaluation * senders + sender) * 7919) % 99_991
     }

@@ -56,7 +56,7 @@ enum Machine {
         return "\(all.count) × \(model)"
     }
 
-    /// The median time of `fdatasync` for 4 KiB in the data folder. Unit: milliseconds.
+    /// The median time of `fdatasync` for 4 KiB in the data directory, in milliseconds.
     private static func synchronisation(below folder: String) -> Double {
         let path = folder + "/ambench-\(getpid()).sync"
         let file = open(path, O_RDWR | O_CREAT, 0o600)

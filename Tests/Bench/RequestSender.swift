@@ -3,7 +3,7 @@ struct RequestSender {
     struct Result {
         /// The time from the first byte to the last response.
         var seconds = 0.0
-        /// One for each request. Unit: nanoseconds.
+        /// One for each request, in nanoseconds.
         var latencies: [UInt64] = []
     }
 
@@ -11,7 +11,7 @@ struct RequestSender {
     var connections = 4
 
     /// Sends all requests and waits for the responses.
-    /// Throws: if a status is not 200.
+    /// - Throws: If a status is not 200.
     func send(_ requests: [[UInt8]]) throws(BenchError) -> Result {
         let queue = RequestQueue(requests)
         var clients: [HTTPConnection] = []
@@ -32,7 +32,7 @@ struct RequestSender {
 final class RequestQueue {
     private let requests: [[UInt8]]
     private var sent = 0
-    /// One for each response. Unit: nanoseconds.
+    /// One for each response, in nanoseconds.
     private(set) var latencies: [UInt64] = []
 
     init(_ requests: [[UInt8]]) {

@@ -6,7 +6,7 @@ struct Row {
     /// The text in the table.
     let text: String
     let unit: String
-    /// What stands in place of the ratio, where Alertmanager does not do the work at all.
+    /// The text shown instead of the ratio if Alertmanager does not do this work at all.
     var remark: String?
 
     init(_ scenario: String, _ figure: String, _ text: String, _ unit: String, remark: String? = nil) {

@@ -1,6 +1,6 @@
-/// A start with state, and the memory of a small server in use.
+/// Startup with stored state, and the memory of a small server in use.
 extension Scenario {
-    /// Starts with 5,000 notified groups and 3,000 silences, after an orderly stop.
+    /// Starts with 5,000 notified groups and 3,000 silences, after a graceful shutdown.
     static func restart(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
         var figures = Figures()
         try withReceiver(settings, command) { (session, receiver) throws(BenchError) in

@@ -1,6 +1,6 @@
 /// Start of the server, and receiving and reading alerts.
 extension Scenario {
-    /// Starts the server several times with new folders, then measures an idle one.
+    /// Starts the server several times with new directories, then measures an idle one.
     static func start(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
         var times: [Double] = []
         for _ in 0..<11 {
@@ -91,7 +91,7 @@ extension Scenario {
         return figures
     }
 
-    /// Posts `count` alerts and records rate, processor time and latency.
+    /// Posts `count` alerts and records rate, CPU time and latency.
     static func post(
         _ count: Int, in session: Session, as name: String, by writer: AlertWriter, to figures: inout Figures
     ) throws(BenchError) {

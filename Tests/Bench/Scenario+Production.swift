@@ -1,4 +1,4 @@
-/// The load of production: a pair of Prometheus servers posts alerts with changing texts to each node.
+/// The load of production: a pair of Prometheus servers posts alerts with changing annotations to each node.
 extension Scenario {
     /// The evaluations that are measured, after one that brings the alerts.
     private static let steadyEvaluations = 2
@@ -11,7 +11,7 @@ extension Scenario {
         try evaluations(settings, command, nodes: 3, every: 20)
     }
 
-    /// - Parameter interval: Long enough for Alertmanager to take all posts in its first half. Unit: seconds.
+    /// - Parameter interval: In seconds. Alertmanager must be able to accept all requests in half this time.
     private static func evaluations(
         _ settings: Settings, _ command: String, nodes count: Int, every interval: UInt64
     ) throws(BenchError) -> Figures {

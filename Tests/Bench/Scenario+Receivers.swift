@@ -1,6 +1,6 @@
-/// Receivers as teams configure them: Slack over TLS, and thousands of mail addresses.
+/// Receivers as teams configure them: Slack over TLS, and thousands of email addresses.
 extension Scenario {
-    /// The time after the server's start at which the storm is due. Unit: seconds.
+    /// The time after the server's start at which the storm is due, in seconds.
     private static let stormDelay: UInt64 = 5
 
     /// The 500 groups of the production load are due at the same time, for Slack's default template.
@@ -42,7 +42,7 @@ extension Scenario {
         return figures
     }
 
-    /// Reloads 2,000 e-mail receivers, each with a route.
+    /// Reloads 2,000 email receivers, each with a route.
     static func mail(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
         let count = settings.scaled(2000)
         return try reload(ConfigurationText.mail(receivers: count), integrations: count, settings, command)

@@ -4,8 +4,8 @@ extension Scenario {
         (name: "few", text: "group_by: [alertname]"), (name: "many", text: "group_by: [alertname, instance]"),
     ]
 
-    /// The longest wait of a post while a server with 100,000 alerts reloads. They are in few groups or each in
-    /// its own, before and after the reload, which flushes all of them.
+    /// Measures the maximum POST latency while a server with 100,000 alerts reloads. Before and after the
+    /// reload, which flushes all groups, the alerts are either in a few groups or in one group each.
     static func reloading(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
         var figures = Figures()
         for before in groupings {
@@ -17,7 +17,7 @@ extension Scenario {
         return figures
     }
 
-    /// Unit: milliseconds.
+    /// Returns the maximum POST latency, in milliseconds.
     private static func longestPost(
         from before: String, to after: String, _ settings: Settings, _ command: String
     ) throws(BenchError) -> Double {

@@ -4,9 +4,9 @@ import Glibc
 /// A server process: AMServer, Alertmanager, or another program with the same flags.
 final class ServerProcess {
     let port: UInt16
-    /// The time from the start of the program until it was ready. Unit: nanoseconds.
+    /// The time from the start of the program until it was ready, in nanoseconds.
     private(set) var startTime: UInt64 = 0
-    /// When the program was started. Unit: nanoseconds of `Clock.now`.
+    /// When the program was started, in nanoseconds of `Clock.now`.
     private(set) var startedAt: UInt64 = 0
     private(set) var id: pid_t = 0
     private let arguments: [String]
@@ -14,7 +14,7 @@ final class ServerProcess {
     private var isRunning = false
     private var isStopped = false
 
-    /// Starts a server with a new folder and waits until it is ready.
+    /// Starts a server with a new directory and waits until it is ready.
     /// - Parameters:
     ///   - command: The program, optionally with flags.
     ///   - isGuarded: Whether the server ends with this process, even if that is killed.
@@ -34,13 +34,13 @@ final class ServerProcess {
         try start()
     }
 
-    /// Stops the server in order, and starts it again with the same folder.
+    /// Shuts the server down gracefully, and starts it again with the same directory.
     func restart() throws(BenchError) {
         terminate()
         try start()
     }
 
-    /// The server reads it at its next reload.
+    /// Replaces the configuration file, which the server reads at its next reload.
     func replaceConfiguration(with text: String) throws(BenchError) {
         try Self.write(text, to: folder + "/alertmanager.yml")
     }
@@ -57,7 +57,7 @@ final class ServerProcess {
         }
     }
 
-    /// How the process ended by itself, with the end of its log; empty: it still runs.
+    /// Describes how the process exited, with the end of its log. Empty if it is still running.
     func exitReport() -> String {
         var status: Int32 = 0
         guard isRunning, waitpid(id, &status, WNOHANG) == id else { return "" }
@@ -66,7 +66,7 @@ final class ServerProcess {
         return "; it ended with \(cause): " + TextFile.read(folder + "/log").suffix(600)
     }
 
-    /// Stops the process and removes its folder.
+    /// Stops the process and removes its directory.
     func stop() {
         guard !isStopped else { return }
         isStopped = true
@@ -74,10 +74,10 @@ final class ServerProcess {
         Self.remove(folder)
     }
 
-    /// Removes a folder of `makeFolder`.
+    /// Removes a directory of `makeFolder`.
     static func remove(_ folder: String) {
         if let remover = try? spawn(["/bin/rm", "-rf", folder], log: "/dev/null") {
-            // The folder is a temporary one, so a failure does no harm.
+            // The directory is a temporary one, so a failure does no harm.
             waitpid(remover, nil, 0)
         }
     }
@@ -97,7 +97,7 @@ final class ServerProcess {
         stop()
     }
 
-    /// The start of a command whose program ends with this process.
+    /// The command prefix that makes a program exit when this process does.
     static let killWithParent = ["/usr/bin/setpriv", "--pdeathsig", "KILL", "--"]
 
     private func waitUntilReady(began: UInt64) throws(BenchError) {
@@ -135,7 +135,8 @@ final class ServerProcess {
         return false
     }
 
-    /// Returns: an absolute path, which a configuration in another folder can name.
+    /// Creates a temporary directory. Returns an absolute path, so that a configuration elsewhere can refer
+    /// to it.
     static func makeFolder(below parent: String) throws(BenchError) -> String {
         guard let absolute = realpath(parent, nil) else { throw BenchError("\(parent): \(LastError.text())") }
         defer { free(absolute) }

@@ -32,7 +32,7 @@ final class Session {
         do throws(BenchError) {
             try body(session)
         } catch {
-            // A connection closes shortly before its process ends.
+            // A connection closes shortly before its process exits.
             Clock.pause(milliseconds: 200)
             throw BenchError(error.text + session.server.exitReport())
         }
@@ -70,7 +70,7 @@ final class Session {
     }
 
     /// Sends a request and waits for the response.
-    /// Throws: if the status is not 200.
+    /// - Throws: If the status is not 200.
     func exchange(_ request: [UInt8], keepsBody: Bool = false) throws(BenchError) -> Answer {
         var result: Answer?
         if connection.isClosed { connection = try HTTPConnection(loop: loop, port: server.port) }
@@ -114,10 +114,10 @@ final class Session {
             bytes: first.length, found: found)
     }
 
-    /// The processor time of the server so far. Unit: seconds.
+    /// The CPU time of the server so far, in seconds.
     var processorTime: Double { Double(Clock.processorTime(of: server.id)) / 1e9 }
 
-    /// What the server has had written to the disk so far. Unit: bytes.
+    /// What the server has had written to the disk so far, in bytes.
     var writtenBytes: Double {
         Double(TextFile.number(of: "write_bytes:", in: TextFile.read("/proc/\(server.id)/io")))
     }

@@ -8,18 +8,17 @@ struct Settings {
     }
 
     var servers: [Server] = []
-    /// Names of the scenarios to run; empty: the usual ones.
+    /// The names of the scenarios to run. If empty, the default ones run.
     var only: [String] = []
     /// The number of runs of each scenario for each server.
     var repetitions = 3
-    /// The parent of the servers' folders.
+    /// The parent of the servers' directories.
     var folder = "/var/tmp"
-    /// The file for the comparison in Markdown; nil: none is written.
+    /// The file for the comparison in Markdown, if any.
     var table: String?
-    /// The page of the manual that gets the comparison; nil: none.
+    /// The page of the manual that gets the comparison, if any.
     var page: String?
-    /// The page that gets the rows of the production load; nil: none.
-    /// The size of the scenarios that have one. Unit: percent.
+    /// The size of the scalable scenarios, in percent.
     var scale = 100
     var wantsList = false
     var wantsHelp = false

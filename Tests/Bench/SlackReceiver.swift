@@ -4,7 +4,7 @@ import Glibc
 /// Slack's incoming webhook on loopback: runs slack_receiver.py, and reads what it prints.
 final class SlackReceiver {
     struct Message {
-        /// Unit: nanoseconds of `Clock.now`.
+        /// The arrival time, in nanoseconds of `Clock.now`.
         let arrivedAt: UInt64
         let title: String
     }
@@ -15,7 +15,7 @@ final class SlackReceiver {
     private let log: String
     private let id: pid_t
 
-    /// - Parameter folder: Gets its key, its certificate and its output.
+    /// - Parameter directory: Gets its key, its certificate and its output.
     init(in folder: String) throws(BenchError) {
         (certificate, log) = (folder + "/certificate.pem", folder + "/messages")
         let key = folder + "/key.pem"

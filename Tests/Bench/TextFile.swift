@@ -2,7 +2,7 @@ import Glibc
 
 /// Reads small files, also in /proc.
 enum TextFile {
-    /// The text of a file; empty: it cannot be read.
+    /// Returns the contents of a file, or an empty string if it cannot be read.
     static func read(_ path: String) -> String {
         guard let file = fopen(path, "r") else { return "" }
         defer { fclose(file) }
@@ -16,7 +16,7 @@ enum TextFile {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    /// The number after a name at the start of a line, as in /proc; 0: there is none.
+    /// Returns the number after a name at the start of a line, as in /proc, or 0 if there is none.
     static func number(of name: String, in text: String) -> Int {
         ("\n" + text).withCString { start in
             strstr(start, "\n" + name).map { strtol($0 + 1 + name.utf8.count, nil, 10) } ?? 0

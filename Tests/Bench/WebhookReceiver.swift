@@ -6,7 +6,7 @@ final class WebhookReceiver: Watcher {
     let port: UInt16
     /// The number of complete notifications.
     private(set) var count = 0
-    /// When the first and the last of them arrived. Unit: nanoseconds of `Clock.now`.
+    /// When the first and the last of them arrived, in nanoseconds of `Clock.now`.
     private(set) var firstAt: UInt64 = 0
     private(set) var lastAt: UInt64 = 0
     /// Gets the body of each notification, after the response to it.
@@ -90,7 +90,7 @@ final class WebhookReceiver: Watcher {
             }
         }
 
-        /// Nil: the request is incomplete.
+        /// Returns the range of the first request's body, or nil if the request is incomplete.
         private func bodyOfFirstRequest() -> Range<Int>? {
             guard bytes.count > 3 else { return nil }
             var at = 0

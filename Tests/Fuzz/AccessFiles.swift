@@ -6,7 +6,7 @@ import AMWeb
 
 /// The access file, and the requests that it decides about.
 enum AccessFiles {
-    /// Shape of the input: the file, a zero byte, and the header lines of a request.
+    /// - Parameter input: The file, a zero byte, and the header lines of a request.
     static func read(_ input: [UInt8]) {
         let parts = input.split(separator: 0, maxSplits: 1, omittingEmptySubsequences: false)
         let address: @Sendable (String) -> IPAddress? = { text in

@@ -4,7 +4,7 @@ import AMHTTPClient
 import AMNotify
 import AMText
 
-/// What Slack and Telegram send on the way of a press. Each line of the input is one message or answer.
+/// What Slack and Telegram send for a button press. Each line of the input is one message or response.
 enum Buttons {
     private static let connection = AckConnection(
         .slack, url: "https://far/api/x", client: HTTPClientOptions(), token: "1:secret")

@@ -11,7 +11,7 @@ struct FuzzServer: Sendable {
 
     private let app: WebApp
     private let value: Alertmanager
-    /// That of a notification about an alert that fires.
+    /// The acknowledgement link of a notification about a firing alert.
     private let link: AckLink
     private let now = Now(
         wall: Timestamp(seconds: 1_795_248_000), steady: SteadyTime(nanoseconds: 1_000_000_000))
@@ -53,9 +53,9 @@ struct FuzzServer: Sendable {
         return keys
     }
 
-    /// Posts alerts and a silence. Returns: the link of the notification that follows.
+    /// Posts alerts and a silence. Returns the link of the notification that follows.
     private static func fill(_ value: inout Alertmanager, _ app: WebApp, _ now: Now) -> AckLink {
-        // A is silenced, B is inhibited, and C is free.
+        // A is silenced, B is inhibited, and C is not muted.
         let alerts =
             #"[{"labels":{"alertname":"A","a":"b"}},{"labels":{"alertname":"B","c":"de","e":""}},"#
             + #"{"labels":{"alertname":"C"}}]"#
@@ -77,7 +77,7 @@ struct FuzzServer: Sendable {
             body: body)
     }
 
-    /// Performs an action and reads the whole response. Returns: the effects of the engine.
+    /// Performs an action and reads the whole response. Returns the effects of the engine.
     @discardableResult
     private static func perform(_ action: WebAction, _ value: inout Alertmanager, _ now: Now) -> [Effect] {
         let shown = ConfigurationStatus(original: "", hash: 0, isCurrent: true, loadedAt: now.wall)

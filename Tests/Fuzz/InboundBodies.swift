@@ -41,7 +41,7 @@ enum InboundBodies {
         return webhooks
     }()
 
-    /// What follows a zero byte at the start, up to the next one, is the query. A one at the start packs the rest.
+    /// If the first byte is 0, the bytes up to the next 0 are the query. If it is 1, the rest is gzipped.
     static func convert(_ input: [UInt8]) {
         let query = input.first == 0 ? input.dropFirst().prefix { $0 != 0 } : []
         let body =

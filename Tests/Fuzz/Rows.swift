@@ -65,7 +65,7 @@ enum Rows {
         }
     }
 
-    /// Reads a packed record, as a start does.
+    /// Reads a packed record, as the server does at startup.
     private static func records(_ packed: [UInt8]) {
         _ = packed.withUnsafeBytes { RowChange.read(packed: $0) { _ in } }
         var partition = Partition(0)

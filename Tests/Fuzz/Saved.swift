@@ -6,7 +6,7 @@ import AMText
 
 /// Files from editors, other programs and broken disks.
 enum Saved {
-    /// Reads a text in any encoding. Valid UTF-8 is also tested as UTF-16.
+    /// Reads text in any encoding. Valid UTF-8 is also tested as UTF-16.
     static func text(_ input: [UInt8]) {
         if let lines = try? FileText.lines(input) {
             must(String(validating: lines, as: UTF8.self) != nil, "the text of a file is UTF-8")

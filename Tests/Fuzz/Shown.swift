@@ -19,7 +19,7 @@ enum Shown {
         }
     }
 
-    /// - Parameter input: A line with a secret, then a text in which it must be hidden.
+    /// - Parameter input: A line with a secret, then a string in which it must be hidden.
     static func secret(_ input: [UInt8]) {
         let lines = input.split(separator: 0x0A, maxSplits: 1, omittingEmptySubsequences: false)
         let secret = String(decoding: lines[0], as: UTF8.self)
@@ -38,7 +38,7 @@ enum Shown {
         }
     }
 
-    /// Escapes a text for each markup language of the services.
+    /// Escapes a string for each markup language of the services.
     static func markup(_ input: [UInt8]) {
         let all: [TextMarkup] = [
             .slack, .markdown, .telegramMarkdown, .telegramMarkdownV2, .jira, .inert, .entities,
@@ -56,7 +56,7 @@ enum Shown {
         }
     }
 
-    /// Lists of mail addresses, and mails of a dry run.
+    /// Lists of email addresses, and mails of a dry run.
     static func mail(_ input: [UInt8]) {
         let text = String(decoding: input, as: UTF8.self)
         if let found = try? MailAddressList.addresses(in: text) {

@@ -3,7 +3,7 @@ struct BannedWord: Sendable {
     var name: String
     /// What to use instead.
     var instead: String
-    /// Files and folders that may use it.
+    /// Files and directories that may use it.
     var except: [String] = []
     /// Whether an occurrence of the word is the banned one.
     var isMeant: @Sendable (Word) -> Bool

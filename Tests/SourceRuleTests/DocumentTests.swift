@@ -31,7 +31,7 @@ import Testing
             try SourceTree.files(below: "Tests/Vectors").filter { !$0.hasSuffix(".md") }.map { path in
                 path.split(separator: "/").dropFirst(2).dropLast().joined(separator: "/")
             })
-        // A folder counts as read if a test names it, or if a vector in the parent folder does.
+        // A directory counts as read if a test names it, or if a vector in the parent directory does.
         let unread = try folders.sorted().filter { folder in
             let parts = folder.split(separator: "/").map(String.init)
             let name = parts.last ?? folder

@@ -10,7 +10,7 @@ import Testing
         #expect(named.filter { !tests.contains($0) } == [])
     }
 
-    /// The texts in backticks that follow a word. They may begin or go on in the next lines of a comment.
+    /// The names in backticks that follow a word. They may begin or go on in the next lines of a comment.
     private static func names(after word: String, in file: SourceFile) -> [String] {
         file.lines.indices.filter { file.lines[$0].contains(word) }.compactMap { number in
             let text = file.lines[number...].prefix(3).map { $0.drop { $0 == " " || $0 == "/" } }.joined(

@@ -13,7 +13,7 @@ struct SourceFile: Sendable {
         code = Self.split(blanking.run())
     }
 
-    /// The target of the file: the folder in `Sources` or `Tests`.
+    /// The target of the file: the directory in `Sources` or `Tests`.
     var target: String {
         let parts = path.split(separator: "/")
         return parts.count > 2 ? String(parts[1]) : ""

@@ -12,8 +12,8 @@ enum SourceTree {
         return parts.joined(separator: "/")
     }()
 
-    /// All files in a folder and its subfolders, without hidden ones and links.
-    /// Sorted, relative to the package.
+    /// All files in a directory and its subdirectories, without hidden ones and links. Sorted, relative to
+    /// the package.
     static func files(below folder: String) throws -> [String] {
         guard let stream = opendir(root + "/" + folder) else {
             throw Failure(description: "opendir \(folder): errno \(errno)")

@@ -6,7 +6,7 @@ struct Word {
     /// The rest of the line.
     var rest: Substring
 
-    /// Whether the rest starts with a text, ignoring spaces.
+    /// Whether the rest starts with a string, ignoring spaces.
     func isFollowed(by start: String) -> Bool { rest.drop { $0 == " " }.hasPrefix(start) }
 
     static func all(in line: String) -> [Word] {

@@ -33,7 +33,7 @@ package enum VectorFile {
         String(decoding: try read(relativePath), as: UTF8.self)
     }
 
-    /// The names of the files and folders in a folder. Sorted.
+    /// The names of the files and directories in a directory, sorted.
     /// - Parameter directory: Relative to `Tests/Vectors`.
     package static func list(_ directory: String) throws -> [String] {
         let path = folder() + "/" + directory

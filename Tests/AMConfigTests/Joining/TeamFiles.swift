@@ -3,14 +3,14 @@ import AMText
 
 @testable import AMConfig
 
-/// A main file `etc/main.yml` and the folder `teams`, in memory.
+/// A main file `etc/main.yml` and the directory `teams`, in memory.
 struct TeamFiles {
     static let plain = "route: {receiver: all}\nreceivers: [{name: all}]\n"
 
     var main = plain
     /// By name.
     var added: [String: String] = [:]
-    /// Nil: variables are not replaced.
+    /// The environment variables, or nil to leave variables unexpanded.
     var variables: [String: String]?
     var folder = "teams"
 
@@ -40,7 +40,7 @@ struct TeamFiles {
             .load(path: "etc/main.yml", adding: additions, files: files)
     }
 
-    /// The text of the error; nil: the files are accepted.
+    /// The text of the error, or nil if the files are accepted.
     var refusal: String? {
         do throws(ConfigError) {
             _ = try load()

@@ -3,7 +3,7 @@ import Testing
 
 @testable import AMConfig
 
-/// The place of an error, hidden characters there, and the advice.
+/// The location of an error, hidden characters there, and the advice.
 struct ErrorReviewTests {
     private static func findings(_ source: [UInt8]) -> [ReviewFinding] {
         guard let error = Loading.refusal(source) else { return [] }
@@ -12,7 +12,7 @@ struct ErrorReviewTests {
 
     private static let used = "route: {receiver: a}\n"
 
-    /// Each row has a file, the place of its error, a part of its text and a part of the advice.
+    /// Each row has a file, the location of its error, a part of its text and a part of the advice.
     private static let table: [(source: String, place: String, text: String, advice: String)] = [
         // Hidden characters.
         (used + "receivers:\n- name: a\n\twebhook_configs: []\n", "4:1", "a tab", "spaces"),

@@ -2,10 +2,10 @@ import Testing
 
 @testable import AMConfig
 
-/// Texts that a tool should have replaced, and texts that only look like them.
+/// Strings that a tool should have replaced, and strings that only look like them.
 struct PlaceholderTests {
-    /// Each row has the keys above a text, the text, and the placeholder as shown; empty: it has more than a
-    /// name.
+    /// Each row has the keys above a string, the string, and the placeholder as shown, which is empty if the
+    /// placeholder has more than a name.
     private static let placeholders: [(String, String, String)] = [
         ("slack_api_url", "${SLACK_WEBHOOK_URL}", "${SLACK_WEBHOOK_URL}"),
         ("api_url", "https://hooks.slack.com/services/${SLACK_TOKEN}", "${SLACK_TOKEN}"),
@@ -38,7 +38,7 @@ struct PlaceholderTests {
         ("matchers", "env=\"${ENVIRONMENT}\"", "${ENVIRONMENT}"),
     ]
 
-    /// Each row has the keys above a text, and the text.
+    /// Each row has the keys above a string, and the string.
     private static let plain: [(String, String)] = [
         ("api_url", "https://hooks.slack.com/services/T0/B0/x1"), ("to", "team@example.org"),
         ("url", "https://example.org/?q=%C3%A4%20b"), ("url", "https://example.org/a_b__c"),

@@ -233,7 +233,7 @@ struct ReviewFindingTests {
             Self.findings(Array(text.utf8)).contains { $0.hasSuffix("secret-in-configuration") } == isNamed)
     }
 
-    /// Each row has the elements of an interval, and the finding; nil: there is none.
+    /// Each row has the elements of an interval, and the finding, or nil if there is none.
     private static let intervalTable: [(String, String?)] = [
         ("[{}]", "interval-always"), ("[]", "interval-never"),
         ("[{weekdays: []}]", "interval-never"), ("[{months: ['13']}]", "interval-never"),
@@ -326,7 +326,7 @@ struct ReviewFindingTests {
     }
 
     /// Each row has a receiver that all routes use, what follows it, and the severity of the finding that it
-    /// notifies nobody; nil: there is none.
+    /// notifies nobody, or nil if there is none.
     private static let silentTable: [(String, String, ReviewFinding.Severity?)] = [
         ("name: team\n  webhook_configs: []", "", .warning), ("name: team\n  webhook_configs:", "", .warning),
         ("name: team", "#  slack_configs:\n#    - channel: x\n", .warning),
@@ -356,7 +356,7 @@ struct ReviewFindingTests {
         let names = try VectorFile.list("explain/sensible")
         let faults = try names.compactMap { name -> String? in
             let found = Self.findings(try VectorFile.read("explain/sensible/" + name), atLeast: .warning)
-                // Services that end are reported, however sensible it is to use them.
+                // Discontinued services are always reported, even if the configuration is otherwise fine.
                 .filter { !$0.hasSuffix(" service-ends") }
             return found.isEmpty ? nil : "\(name): \(found)"
         }

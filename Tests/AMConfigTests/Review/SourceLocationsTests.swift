@@ -2,7 +2,7 @@ import AMConfig
 import AMNotify
 import Testing
 
-/// The places of values in a file.
+/// The locations of values in a file.
 struct SourceLocationsTests {
     private static let source = """
         # first
@@ -49,7 +49,7 @@ struct SourceLocationsTests {
             ])
     }
 
-    /// Each row has an invalid file and the place of its error.
+    /// Each row has an invalid file and the location of its error.
     private static let refusals: [(String, String)] = [
         ("route: {receiver: ghost}\nreceivers: [{name: a}]", "1:19"),
         ("route: {receiver: a}\nreceivers: [{name: a}, {name: a}]", "2:31"),

@@ -41,7 +41,8 @@ import Testing
         #expect(network.summaries == ["+1 -0", "+0 -1"])
     }
 
-    /// Only bravo, which shares no alerts, hears of the end. Delta comes after alpha has read that in bravo's log.
+    /// Only bravo, which shares no alerts, gets the resolution. Delta joins after alpha has read it in
+    /// bravo's log.
     @Test(.tags(.long), arguments: [80.0, 120, 300])
     func `a node passes on no firing copy of an alert that a peer has reported as resolved`(backAt: Double) {
         var network = SharingNetwork(settings: .simple(wait: 5, interval: 20, repeatAfter: 36_000))
@@ -81,7 +82,7 @@ import Testing
         #expect(network.summaries == ["+1 -0"])
     }
 
-    /// The first node still has details to offer, and its own last post says that the alert fires.
+    /// The first node still has details to offer, and its own last update says that the alert fires.
     @Test(.tags(.long), arguments: [21.0, 140, 250])
     func `a new node takes no alert as firing that was resolved at another peer`(lastPost: Double) {
         var network = SharingNetwork(settings: .simple(wait: 5, interval: 20, repeatAfter: 36_000))
@@ -98,7 +99,7 @@ import Testing
         #expect(network.summaries == ["+1 -0", "+0 -1"])
     }
 
-    /// The repeat would be sent at about 160. The end that both nodes know is 260.
+    /// The repeat would be sent at about 160. The `endsAt` that both nodes know is 260.
     @Test(.tags(.long), arguments: [150.0, 170, 250, 270], [false, true])
     func `a repeat that waited while the only peer left reaches the next one`(back: Double, isNew: Bool) {
         var network = Self.nodes(2)
@@ -130,7 +131,7 @@ import Testing
         #expect((0..<3).map(network.listed) == [before, before, before])
     }
 
-    /// The posts wait in the sockets of the first node, whose copy runs out at 260.
+    /// The updates wait in the sockets of the first node, whose copy of the alert times out at 260.
     @Test(.tags(.long), arguments: [230.0, 300], [[0], [1], [0, 1]])
     func `a pause does not give an incident the start of the one before`(back: Double, first: [Int]) {
         var network = Self.nodes(2)
@@ -245,7 +246,7 @@ import Testing
         #expect(network.summaries.count { $0 == "+1 -0" } == 1)
     }
 
-    /// The alert fires anew while the second node waits for its position.
+    /// The alert fires again while the second node waits for its position.
     @Test(arguments: [false, true])
     func `a peer pages for the next incident if a node died with the answer to the resolved notification`(
         shares: Bool
@@ -393,7 +394,7 @@ import Testing
         #expect(network.sent.map(\.notification.names) == ["+A", "-A", "+B", "-B"])
     }
 
-    /// The first node may be back before the alert has run out, and the others after.
+    /// The first node may be back before the alert has timed out, and the others after.
     @Test(.tags(.long), arguments: [250.0, 600, 5000])
     func `an outage of all nodes neither resolves an alert nor pages for it again`(back: Double) {
         var network = Self.nodes()
@@ -487,8 +488,8 @@ import Testing
         #expect(starts.count == 2 && starts[0] == starts[1])
     }
 
-    /// The starts on two nodes after an alert has ended and begun anew at the second. The first has a post that it
-    /// had no need to send.
+    /// The start times on two nodes after an alert has resolved and fired again on the second. The first has
+    /// an update that it did not need to share.
     /// - Parameter isDisputed: Whether another sender then repeats the first start.
     private static func startsAfterUnsentPost(isDisputed: Bool) -> [Substring] {
         var network = nodes(2)
@@ -541,7 +542,7 @@ import Testing
 }
 
 extension SharingNetwork {
-    /// The second node is killed with the end of `A`, which fires anew at 300. It is 350 afterwards.
+    /// The second node is killed after `A` resolves, and `A` fires again at 300. Returns at second 350.
     fileprivate mutating func missNextIncident() {
         for node in 0..<2 { post("A", to: node, from: 20, until: 260) }
         run(to: 50)

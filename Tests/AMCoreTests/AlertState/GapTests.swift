@@ -2,7 +2,7 @@ import AMCore
 import AMText
 import Testing
 
-/// Which alerts a gap makes unconfirmed, and which of these are owed a page.
+/// Which alerts a gap makes unconfirmed, and which of these must still page.
 @Suite struct GapTests {
     /// A is posted as Prometheus does, and would page at 10.
     private func posted(_ settings: Settings = .onCall()) -> EngineScene {

@@ -11,7 +11,7 @@ import Testing
         case beforeGap = 30, inGap = 240, afterGap = 500, farAway = 1_000_000
     }
 
-    /// What the receiver was last told of `A`.
+    /// The last notification about `A` that the receiver got.
     enum Entry: CaseIterable { case nothing, firing, resolvedByPeer }
 
     /// What `B`, of the same group, does after the gap.

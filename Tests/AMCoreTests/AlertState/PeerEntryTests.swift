@@ -65,7 +65,7 @@ import Testing
         #expect(scene.pages(until: 900) == ["505 team -A+B some alerts resolved"])
     }
 
-    /// It begins at 300, and would last until 635 if the second standstill began it anew.
+    /// The grace period begins at 300, and would last until 635 if the second standstill restarted it.
     @Test func `standstills at most double the grace period`() {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 9000)]), firing: "A", "B")
         scene.resolve("A", at: 50)

@@ -35,7 +35,7 @@ struct ClusterScene {
         case stream(from: Int, process: Int, Dial)
     }
 
-    /// An accepted stream, and the node that waits for an answer on it.
+    /// An accepted stream, and the node that waits for a response on it.
     private struct Stream {
         var node: Int
         var process: Int
@@ -44,8 +44,7 @@ struct ClusterScene {
     }
 
     private(set) var nodes: [Node] = []
-    /// The time since the beginning of the scene.
-    /// Unit: nanoseconds.
+    /// The time since the beginning of the scene, in nanoseconds.
     private(set) var now: Int64 = 0
     private var queue: [(at: Int64, order: Int, event: Event)] = []
     private var order = 0
@@ -54,11 +53,11 @@ struct ClusterScene {
     private var nextRequest: UInt64 = 1
     /// What a process starts with.
     var settings: Settings
-    /// The result of sending a node's notification; nil: there is none.
+    /// The result of sending a node's notification, or nil if the attempt hangs.
     var answer: (Int, Notification, Double) -> DeliveryOutcome.Result? = { _, _, _ in .delivered(keep: nil) }
     /// What a shadow finds when it renders a notification.
     var templateFailure: String?
-    /// How long an attempt takes. Unit: seconds.
+    /// How long an attempt takes, in seconds.
     var deliveryTime = 0.01
     /// Notifications in the order in which they were sent.
     private(set) var notifications: [(at: Double, node: Int, notification: Notification)] = []
@@ -66,10 +65,9 @@ struct ClusterScene {
     var addresses: [String: Endpoint] = [:]
     /// Whether each lookup fails after 15 seconds.
     var lookupsTimeOut = false
-    /// One of this many packets is lost; 0: none.
+    /// One in this many packets is lost, or none if it is 0.
     var lossOneIn = 0
-    /// The longest delay of a packet or stream.
-    /// Unit: nanoseconds.
+    /// The longest delay of a packet or stream, in nanoseconds.
     var latency: Int64 = 1_000_000
     private var random = SeededRandom(seed: 7)
     /// The user messages on streams, with the sending node, the key and the size.
@@ -391,8 +389,7 @@ struct ClusterScene {
         }
     }
 
-    /// The comments of a node's silences.
-    /// Sorted.
+    /// The comments of a node's silences, sorted.
     func comments(at number: Int) -> [String] {
         var all: [String] = []
         nodes[number].value.view().silences.forEach { _, silence in

@@ -80,7 +80,7 @@ import Testing
         scene.run(to: 5.5)
         scene.turn(1, [.stop])
         let atOnce = scene.nodes[1].hasLeftAt
-        // A silence created during the goodbye still reaches the others.
+        // A silence created while the node leaves still reaches the others.
         scene.silence("B", until: 1000, at: 1)
         scene.run(to: 8)
         let left = scene.nodes[1].hasLeftAt

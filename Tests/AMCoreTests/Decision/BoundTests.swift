@@ -3,7 +3,7 @@ import AMGossip
 import AMText
 import Testing
 
-/// What is kept on purpose goes at last.
+/// State that is kept on purpose is eventually removed.
 @Suite struct BoundTests {
     private static var options: EngineOptions {
         var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)

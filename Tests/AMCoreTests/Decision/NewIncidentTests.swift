@@ -2,7 +2,7 @@ import AMCore
 import AMText
 import Testing
 
-/// An alert that fires anew pages, however its last incident ended.
+/// An alert that fires again pages, however its last incident ended.
 @Suite struct NewIncidentTests {
     enum Mute: CaseIterable { case silence, inhibition }
 

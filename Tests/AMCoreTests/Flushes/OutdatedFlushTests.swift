@@ -31,7 +31,7 @@ import Testing
         #expect(network.summaries == ["+2 -0", "+1 -1", "+2 -0"])
     }
 
-    /// Only the second node has an old end of `B` when it flushes at 130.
+    /// Only the second node has an old resolution of `B` when it flushes at 130.
     @Test func `an end that is over by the end of the wait is no reason to notify before the first node`() {
         var network = Self.nodes(.onCall())
         network.run(to: 20)

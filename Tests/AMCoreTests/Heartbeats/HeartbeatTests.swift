@@ -384,7 +384,7 @@ extension EngineScene {
         return replies[request]
     }
 
-    /// Takes the entries of a peer's heartbeats, through the format that members and the file `nflog` have.
+    /// Merges a peer's heartbeat entries, through the encoding of gossip and of the file `nflog`.
     fileprivate mutating func merge(_ peer: EngineScene) {
         let entries = peer.value.tables.notificationLog.all.filter { $0.key.heartbeat != nil }
         let bytes = ClusterSnapshot(silences: [], entries: entries).encoded()

@@ -3,7 +3,7 @@ import AMText
 
 extension InboundPost {
     /// One event of a monitor whose alerts last an hour. Without a severity it is a recovery.
-    /// - Parameter time: That of the event, in seconds.
+    /// - Parameter time: The time of the event, in seconds.
     init(
         _ id: String, _ severity: String?, time: Int64? = nil, isIdentified: Bool = true,
         webhook: String = "monitor",

@@ -1,7 +1,7 @@
 import AMCore
 import Testing
 
-/// Short texts are copied and compared as overlapping words.
+/// Short strings are copied and compared as overlapping words.
 struct ShortBytesTests {
     @Test func `a difference is found at each place of each length`() {
         func isSame(_ a: [UInt8], _ b: [UInt8]) -> Bool {

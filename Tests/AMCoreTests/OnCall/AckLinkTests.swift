@@ -9,7 +9,7 @@ extension EngineScene {
         return LinkedAlerts(try #require(AckLink(sent, sentAt: wall(at))), in: value.view(), at: now.wall)
     }
 
-    /// Presses the button of a link. Unit: seconds of the scene.
+    /// Presses the button of a link. Times are in seconds of the scene.
     @discardableResult
     fileprivate mutating func press(_ position: Int = 0, _ span: ClosedRange<Double>) throws -> String {
         advance(to: span.lowerBound)

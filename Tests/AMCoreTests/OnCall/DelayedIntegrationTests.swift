@@ -23,7 +23,7 @@ extension Notification {
 }
 
 extension EngineScene {
-    /// Runs on. Returns: the attempts to call, and broken invariants if there are any.
+    /// Advances the time. Returns the attempts to call, and broken invariants if there are any.
     fileprivate mutating func calls(until end: Double) -> [String] {
         advance(to: end)
         return notifications.filter(\.notification.isCall).map { "\(Int($0.at)) \($0.notification.page)" }

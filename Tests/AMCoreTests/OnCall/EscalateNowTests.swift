@@ -14,7 +14,7 @@ extension EscalationRequest {
 }
 
 extension EngineScene {
-    /// Returns: what the person is told.
+    /// Returns the response that the user gets.
     @discardableResult
     mutating func escalate(by author: String = "me", seenAt: Int64? = nil, at second: Double)
         -> String

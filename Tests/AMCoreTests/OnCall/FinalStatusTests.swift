@@ -73,7 +73,7 @@ struct FinalStatusTests {
         #expect(Self.fallbacks(&scene, until: 450) == ["420 \(Self.step)"])
     }
 
-    /// Both messages are under way when the first status comes.
+    /// Both messages are in flight when the first status comes.
     @Test(arguments: [
         (first: 0, failing: 0, steps: 0), (first: 1, failing: 0, steps: 0), (first: 0, failing: 1, steps: 1),
         (first: 1, failing: 1, steps: 1),

@@ -9,7 +9,7 @@ extension EngineScene {
         turn([.wake])
     }
 
-    /// Runs on. Returns: the attempts to send a notice, and broken invariants if there are any.
+    /// Advances the time. Returns the attempts to send a notice, and broken invariants if there are any.
     fileprivate mutating func notices(until end: Double) -> [String] {
         advance(to: end)
         return notifications.filter { $0.notification.reason == .handover }.map { at, sent in

@@ -47,7 +47,7 @@ struct MutingTests {
         first.id = scene.set(first, at: 20)
         scene.set(second, at: 40)
         if isRenewed {
-            // It takes in another alert, and so begins anew.
+            // The acknowledgement now covers another alert, and so starts again.
             scene.fire("B", at: 50)
             #expect(scene.set(first, at: 60) == first.id)
         }

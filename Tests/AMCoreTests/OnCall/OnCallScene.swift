@@ -36,7 +36,7 @@ extension EscalationStep {
 extension SilenceDraft {
     static let acknowledging: LabelSet = ["amserver_ack": "true"]
 
-    /// A silence for the alert names that match a pattern. Unit: seconds of the scene.
+    /// A silence for the alert names that match a pattern. Times are in seconds of the scene.
     init(_ pattern: String, _ span: ClosedRange<Int64>, _ annotations: LabelSet = [:], id: String = "") {
         self.init(
             id: id, matchers: [.init(name: "alertname", value: pattern, op: .regexp)],
@@ -47,7 +47,7 @@ extension SilenceDraft {
 }
 
 extension Notification {
-    /// The receiver, the alerts (`+` free, `~` held, `-` resolved) and the reason.
+    /// The receiver, the alerts (`+` unacknowledged, `~` acknowledged, `-` resolved) and the reason.
     var page: String {
         let names = alerts.map {
             ($0.isResolved ? "-" : $0.acknowledgedBy.isEmpty ? "+" : "~") + ($0.labels["alertname"] ?? "")
@@ -73,7 +73,7 @@ extension EngineScene {
         post(["alertname": name], until: second)
     }
 
-    /// Returns: the id, or the text of the refusal.
+    /// Returns the id, or the text of the rejection.
     @discardableResult
     mutating func set(_ draft: SilenceDraft, at second: Double) -> String {
         advance(to: second)
@@ -97,7 +97,7 @@ extension EngineScene {
         turn([.expireSilence(id: id, request())])
     }
 
-    /// Runs on. Returns: the attempts, and broken invariants if there are any.
+    /// Advances the time. Returns the attempts, and broken invariants if there are any.
     mutating func pages(until end: Double, after start: Double = 10) -> [String] {
         advance(to: end)
         return notifications.filter { $0.at > start }.map { "\(Int($0.at)) \($0.notification.page)" }

@@ -2,7 +2,7 @@ import AMCore
 import AMText
 import Testing
 
-/// Which overrides are taken, and what edits, peers and reloads do to them.
+/// Which overrides are accepted, and what edits, peers and reloads do to them.
 struct OverrideChangeTests {
     private static func changed(_ change: (inout SilenceDraft) -> Void) -> SilenceDraft {
         var draft = SilenceDraft.override(by: "two", 0...100)

@@ -17,7 +17,7 @@ extension Settings {
 }
 
 extension SilenceDraft {
-    /// Unit: seconds of the scene.
+    /// Times are in seconds of the scene.
     static func override(
         by standIn: String, of receiver: String? = "rota", for participant: String? = nil,
         _ span: ClosedRange<Int64>,
@@ -38,8 +38,8 @@ extension EngineScene {
         seconds.map { value.view().settings.schedule(named: receiver)?.participant(at: wall($0)) }
     }
 
-    /// Takes a silence as an Alertmanager of the cluster has stored it, without any check.
-    /// - Parameter delay: How long it has been on its way. Unit: seconds.
+    /// Merges a silence as an Alertmanager of the cluster has stored it, without any check.
+    /// - Parameter delay: How long it has been in transit, in seconds.
     mutating func merge(_ draft: SilenceDraft, at second: Double, delay: Double = 0) {
         advance(to: second)
         let silence = Silence(

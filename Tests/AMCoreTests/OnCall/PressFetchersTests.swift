@@ -15,7 +15,7 @@ struct PressFetchersTests {
 
     private func fetching(_ source: String = bot) -> [Int] { (0..<3).filter { fetchers($0).isOwn(source) } }
 
-    /// - Parameter seconds: For how long the requests of a node have failed; nil: one has succeeded.
+    /// - Parameter seconds: How long the node's requests have been failing, or nil if one has succeeded.
     private mutating func report(_ node: Int, brokenFor seconds: Int64?) {
         let news = fetchers(node).news(about: Self.bot, brokenFor: seconds.map { .seconds($0) })
         scene.turn(node, [news].compactMap(\.self))

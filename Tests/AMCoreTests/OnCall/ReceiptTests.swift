@@ -26,7 +26,7 @@ private struct Sirens {
         scene.fire("A", at: 0)
     }
 
-    /// Reviews at each even second. Returns: the requests since the last call.
+    /// Reviews at each even second. Returns the requests since the last call.
     @discardableResult
     mutating func run(to end: Int) -> [String] {
         requests = []

@@ -14,7 +14,7 @@ struct ReminderTests {
         return settings
     }
 
-    /// The time, the receiver and the start of the shift; nil: it is no reminder.
+    /// The time, the receiver and the start of the shift, or nil if it is no reminder.
     private static func reminder(at: Double, _ sent: Notification) -> String? {
         guard sent.groupLabels["alertname"] == "OnCallReminder" else { return nil }
         return

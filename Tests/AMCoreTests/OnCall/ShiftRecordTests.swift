@@ -2,7 +2,7 @@ import AMCore
 import AMText
 import Testing
 
-/// What the engine reports of shifts, and what a sheet makes of it. The shift of `two` begins at 300.
+/// The shifts that the engine reports, and the sheet built from them. The shift of `two` begins at 300.
 struct ShiftRecordTests {
     private var scene: EngineScene
 

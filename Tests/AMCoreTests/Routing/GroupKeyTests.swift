@@ -3,7 +3,7 @@ import AMTesting
 import AMText
 import Testing
 
-/// The texts that identify routes and groups.
+/// The strings that identify routes and groups.
 @Suite struct GroupKeyTests {
     private func matchers(_ texts: String...) throws -> [Matcher] {
         let parser = MatcherParser(dialect: .fallback)

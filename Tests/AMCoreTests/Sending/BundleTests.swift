@@ -17,7 +17,7 @@ extension Settings {
 extension Notification {
     fileprivate var groups: String { parts.map(\.names).joined() }
 
-    /// What the key of a call that was sent at a time submits; nil: nothing.
+    /// Returns what the key press in a call sent at `sentAt` submits, or nil if it submits nothing.
     fileprivate func press(sentAt: Timestamp, in view: AlertmanagerView, at now: Timestamp) -> SilenceDraft? {
         let token = AckLink(self, sentAt: sentAt).map(AckKeys.simulated.token) ?? ""
         guard case .submit(let draft) = ButtonPress(token: token, via: .call).decide(in: view, at: now)
@@ -36,7 +36,7 @@ extension EngineScene {
         return telephone.map { "\(Int($0.at)) \($0.notification.groups)" } + value.brokenInvariants()
     }
 
-    /// Presses 1 in the last call. Returns: whether there was something to acknowledge.
+    /// Presses 1 in the last call. Returns whether there was something to acknowledge.
     @discardableResult
     fileprivate mutating func pressKey(at second: Double) -> Bool {
         advance(to: second)
@@ -59,7 +59,7 @@ extension EngineScene {
     }
 }
 
-/// One call stands for all groups that wait for a telephone.
+/// One call covers all groups that wait for the same phone.
 struct BundleTests {
     @Test func `groups that are due together are one call, and those that wait are the next`() {
         var scene = EngineScene(.telephone(), firing: "A", "B")

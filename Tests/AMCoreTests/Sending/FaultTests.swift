@@ -2,7 +2,7 @@ import AMCore
 import AMText
 import Testing
 
-/// Whose failure a failed attempt is, and who passes whom in a queue.
+/// Which groups a failed attempt counts against, and which notifications overtake others in a queue.
 struct FaultTests {
     private static let refusal = DeliveryOutcome.Result.failed(text: "no", retry: false, reason: .authError)
 
@@ -17,7 +17,7 @@ struct FaultTests {
         scene.attempts(until: end, of: "backup/webhook[0]").sorted()
     }
 
-    /// The service takes every n-th request.
+    /// The service accepts every n-th request.
     private static func throttle(_ scene: inout EngineScene, takingOneIn period: Int) {
         var requests = 0
         scene.answer = {

@@ -32,7 +32,7 @@ extension Notification {
 }
 
 extension EngineScene {
-    /// Runs on. Returns: the attempts of an integration, and broken invariants if there are any.
+    /// Advances the time. Returns the attempts of an integration, and broken invariants if there are any.
     mutating func attempts(until end: Double, of integration: String = "team/webhook[0]") -> [String] {
         advance(to: end)
         return notifications.filter { IntegrationID($0.notification).name == integration }

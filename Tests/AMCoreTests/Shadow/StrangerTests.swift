@@ -3,7 +3,7 @@ import AMGossip
 import AMText
 import Testing
 
-/// A shadow makes no cluster of two.
+/// A shadow does not merge two clusters into one.
 @Suite struct StrangerTests {
     private static func peers(_ scene: ShadowScene, of node: Int) -> [String]? {
         scene.cluster.nodes[node].value.view().cluster?.peers.map(\.name)

@@ -23,7 +23,7 @@ import Testing
         return network
     }
 
-    /// Posts a new alert to each node. Returns: how many of them each node has a little later.
+    /// Posts a new alert to each node. Returns how many of them each node has a little later.
     private static func spread(_ network: inout SharingNetwork, within seconds: Double = 1) -> [Int] {
         let prefix = "at-\(network.seconds)-"
         for node in network.nodes.indices { network.post("\(prefix)\(node)", to: node) }
@@ -77,7 +77,8 @@ import Testing
         #expect(Self.spread(&network) == [3, 3, 3])
     }
 
-    /// All list all, a star, a star whose centre starts last, a chain, and a node that replaces two.
+    /// The peer lists: a full mesh, a star, a star whose centre starts last, a chain, and a node that
+    /// replaces two.
     @Test(
         arguments: [
             [:], [0: [], 1: [0], 2: [0]], [0: [2], 1: [2], 2: [0, 1]], [0: [], 1: [0], 2: [1]],

@@ -55,7 +55,7 @@ import Testing
         var faults: [String] = []
         var value = ""
         for _ in 0..<25 {
-            // Few values, so that they return; the posts of a burst never reach one node twice.
+            // Few values, so that they recur. The updates of a burst never reach one node twice.
             let bursts = [[[0, 1, 2]], [[0]], [[1]], [[2]], [[0, 1]], [[2], [0]], [[1], [2], [0]]]
             for nodes in bursts[network.random.below(bursts.count)] {
                 network.run(to: network.seconds + 0.05 + Double(network.random.below(30)) / 10)
@@ -248,7 +248,7 @@ extension SharingNetwork {
     fileprivate var sharedBytes: UInt64 { sentCounters.reduce(0) { $0 + $1.bytes } }
     fileprivate var sharedAlerts: UInt64 { sentCounters.reduce(0) { $0 + $1.alerts } }
 
-    /// What the digests of all nodes take in some time.
+    /// The bytes that the digests of all nodes use in the given time.
     fileprivate func digestBytes(seconds: Int) -> UInt64 {
         UInt64(nodes.count * (seconds / 10 + 1) * 8 * PeerMessage.buckets)
     }

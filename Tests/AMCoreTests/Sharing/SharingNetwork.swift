@@ -22,8 +22,7 @@ struct SharingNetwork {
         var wakes = 0
         var options: EngineOptions
         var logs: [LogLine] = []
-        /// How long a commit takes.
-        /// Unit: milliseconds.
+        /// How long a commit takes, in milliseconds.
         var commitDelay: Int64 = 2
         var durableUpTo: UInt64 = 0
     }
@@ -66,8 +65,7 @@ struct SharingNetwork {
     var peerLists: [Int: [Int]] = [:]
     /// How many of 1000 streams with user messages fail.
     var brokenStreams = 0
-    /// The time since the beginning.
-    /// Unit: nanoseconds.
+    /// The time since the beginning, in nanoseconds.
     private(set) var now: Int64 = 0
     /// The number of user messages on streams.
     private(set) var streams = 0
@@ -127,7 +125,7 @@ struct SharingNetwork {
         turn(number, [.wake])
     }
 
-    /// Ends the process without a goodbye.
+    /// Kills the process, which does not leave the cluster.
     mutating func kill(_ number: Int) { nodes[number].isUp = false }
 
     mutating func start(_ number: Int, settings new: Settings? = nil) {
@@ -141,7 +139,7 @@ struct SharingNetwork {
         turn(number, [.wake])
     }
 
-    /// Starts the node as a server does after starts that did not last.
+    /// Starts the node as a server does after repeated crashes soon after startup.
     mutating func start(_ number: Int, shortStarts: Int) {
         nodes[number].isUp = true
         nodes[number].process += 1
@@ -166,7 +164,7 @@ struct SharingNetwork {
         turn(number, [.setSilence(draft, RequestID(number: nextRequest))])
     }
 
-    /// Stops the node in order, with some time to say goodbye.
+    /// Shuts the node down gracefully, with some time to leave the cluster.
     mutating func stop(_ number: Int) {
         turn(number, [.stop])
         run(to: seconds + 5)
@@ -320,8 +318,7 @@ struct SharingNetwork {
 }
 
 extension SharingNetwork {
-    /// The firing alerts of a node: name, times and annotations.
-    /// Sorted by name.
+    /// The firing alerts of a node: name, times and annotations, sorted by name.
     func listed(_ node: Int) -> [String] {
         let view = nodes[node].value.view()
         var lines: [String] = []

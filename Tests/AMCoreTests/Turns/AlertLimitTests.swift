@@ -2,7 +2,7 @@ import AMCore
 import AMText
 import Testing
 
-/// Storms that are larger than the memory: the limit on all alerts, and the starts after one.
+/// Alert storms that exceed the memory: the limit on all alerts, and the restarts after such a storm.
 @Suite struct AlertLimitTests {
     private static func options(limit: Int = 0) -> EngineOptions {
         var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)

@@ -23,7 +23,7 @@ import Testing
         return AlertBatch(alerts: [alert], now: scene.now.wall)
     }
 
-    /// What leaves in a turn while the disk writes nothing.
+    /// The effects that a turn releases while the disk writes nothing.
     private static func leaving(_ scene: inout EngineScene, _ inputs: Input...) -> [String] {
         let turn = scene.value.turn(inputs, at: scene.now, durableUpTo: 0)
         for change in turn.changes { scene.disk.apply(change) }

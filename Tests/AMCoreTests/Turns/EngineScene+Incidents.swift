@@ -6,7 +6,7 @@ extension DeliveryOutcome.Result {
 }
 
 extension EngineScene {
-    /// Posts the end of an incident. Unit: seconds of the scene.
+    /// Posts the resolution of an incident. Times are in seconds of the scene.
     mutating func repeatEnd(of name: String, _ span: ClosedRange<Double>, at second: Double) {
         advance(to: second)
         post(["alertname": name], from: span.lowerBound, until: span.upperBound)

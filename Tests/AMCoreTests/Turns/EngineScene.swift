@@ -14,7 +14,7 @@ struct EngineScene {
     var events: [Event] = []
     var spans: [TraceSpan] = []
     var cancelled: [DeliveryID] = []
-    /// The result of sending a notification; nil: there is none.
+    /// The result of sending a notification, or nil if the attempt hangs.
     var answer: (Notification) -> DeliveryOutcome.Result? = { _ in .delivered(keep: nil) }
     private var nextRequest: UInt64 = 1
     private var wakeAt: SteadyTime?

@@ -2,7 +2,7 @@ import AMCore
 import AMText
 import Testing
 
-/// After a start or a reload, a group pages no later than the new group that Alertmanager would make.
+/// After a restart or a reload, a group pages no later than the new group that Alertmanager would make.
 @Suite struct FirstWaitTests {
     private static let settings = Settings.simple(
         wait: 30, interval: 300, repeatAfter: 14_400, groupBy: .names([]))
@@ -184,7 +184,7 @@ import Testing
         #expect(scene.disk.groups.count == 1)
     }
 
-    /// The request for B begins at 330, and gets no answer.
+    /// The request for B begins at 330, and gets no response.
     private mutating func hang() -> DeliveryID {
         scene.answer = { _ in nil }
         scene.fire("B", at: 50)

@@ -3,8 +3,7 @@ import AMText
 import Testing
 
 @Suite struct IntakeSceneTests {
-    /// What Alertmanager stores after two posts; nil: not given.
-    /// Unit: seconds from now.
+    /// What Alertmanager stores after two updates. Times are in seconds from now, or nil if not given.
     private struct Case {
         var first: (Double?, Double?)
         var second: (Double?, Double?)

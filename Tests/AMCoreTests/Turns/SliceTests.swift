@@ -57,7 +57,7 @@ import Testing
             let sent = scene.notifications[before...].map {
                 "\($0.notification.groupKey) \($0.notification.alerts.count)"
             }
-            // The reload also flushes the old group, which has the new alert. The start waits for a post.
+            // The reload also flushes the old group, which has the new alert. A restart waits for an update.
             #expect(sent == [#"{}/{alertname="A"}:{} 25"#] + (i == 0 ? ["{}:{} 26"] : []))
             #expect(scene.value.brokenInvariants() == [])
         }

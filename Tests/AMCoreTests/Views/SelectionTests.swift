@@ -8,7 +8,7 @@ private struct RandomView {
     let view: AlertmanagerView
     let now: Timestamp
 
-    /// - Parameter keptBits: Those of the fingerprints.
+    /// - Parameter keptBits: The bits of the fingerprints that are kept.
     init(seed: UInt64, count: Int, keptBits: UInt64 = .max) {
         var random = TestRandom(seed: seed)
         let start = Now(wall: Timestamp(seconds: 1_700_000_000), steady: SteadyTime(nanoseconds: 0))

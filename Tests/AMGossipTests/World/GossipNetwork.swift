@@ -7,17 +7,17 @@ import AMTesting
 struct GossipNetwork {
     /// The faults of the network.
     struct Faults {
-        /// Unit: per thousand packets.
+        /// The rates are per thousand packets.
         var loss = 0
         var duplication = 0
         var latency: ClosedRange<Int64> = 1...3
     }
 
-    /// A node and its layer above, which is a set of texts that only grows.
+    /// A node and its application state, which is a grow-only set of strings.
     struct Node {
         var membership: Membership
         let endpoint: Endpoint
-        /// The difference of its clock. Unit: nanoseconds.
+        /// The difference of its clock, in nanoseconds.
         var skew: Int64 = 0
         var driftPerMillion: Int64 = 0
         var isUp = true
@@ -59,7 +59,7 @@ struct GossipNetwork {
     var pairsWithoutPackets: Set<[Int]> = []
     /// Pairs of nodes that cannot reach each other.
     var disconnectedPairs: Set<[Int]> = []
-    /// Unit: nanoseconds since the start.
+    /// The time since the start, in nanoseconds.
     private(set) var now: Int64 = 0
     /// A hash of all packets and their times.
     private(set) var digest: UInt64 = 0xcbf2_9ce4_8422_2325
@@ -131,7 +131,7 @@ struct GossipNetwork {
         now = end
     }
 
-    /// Runs until a condition holds. Returns: how long that took; nil if it did not hold within the span.
+    /// Runs until a condition holds. Returns how long that took, or nil if it did not hold within the span.
     mutating func run(atMost span: Int64, until holds: (GossipNetwork) -> Bool) -> Int64? {
         let start = now
         while now - start <= span {
@@ -217,7 +217,7 @@ struct GossipNetwork {
         }
     }
 
-    /// Performs an action. Returns: the events that it causes at once.
+    /// Performs an action. Returns the events that it causes at once.
     private mutating func perform(_ action: GossipAction, _ number: Int) -> [GossipEvent] {
         switch action {
         case .send(let to, let bytes): send(bytes, from: number, to)
@@ -288,7 +288,7 @@ extension GossipNetwork {
         }
     }
 
-    /// How many lines of all logs contain a text.
+    /// How many lines of all logs contain a string.
     func logged(_ text: String) -> Int {
         nodes.reduce(0) { sum, node in sum + node.logs.count { $0.contains(text) } }
     }

@@ -89,7 +89,7 @@ import Testing
         let client = HTTPClient()
         let usual = Self.post(server.url(), of: "pager")
         var refused = usual
-        // libcurl takes no text of over 8 MB.
+        // libcurl rejects strings of over 8 MB.
         refused.options.unixSocket = String(repeating: "a", count: 8_000_001)
         let failure = await #expect(throws: TransportFailure.self) { try await client.send(refused) }
         #expect(failure?.cause.hasPrefix("\(CurlLibrary.name) refuses the option UNIX_SOCKET_PATH: ") == true)

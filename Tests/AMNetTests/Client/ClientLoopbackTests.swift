@@ -15,7 +15,7 @@ import Testing
             method: "POST", url: url, headers: agent, body: Array(body.utf8), timeoutMilliseconds: 20_000)
     }
 
-    /// The failure that a request ends with; nil when it succeeds.
+    /// The failure that a request ends with, or nil when it succeeds.
     private static func failure(_ client: HTTPClient, _ request: OutgoingRequest) async -> TransportFailure? {
         do {
             _ = try await client.send(request)

@@ -62,7 +62,7 @@ final class LoopbackServer: Sendable {
         state.withLock { for fd in $0.open { shutdown(fd, Int32(SHUT_RDWR)) } }
     }
 
-    /// Sends a text on each open connection and closes its output. Requests on it are still received.
+    /// Sends a string on each open connection and closes its output. Requests on it are still received.
     func endOutput(after text: String) {
         state.withLock {
             for fd in $0.open {
@@ -217,7 +217,7 @@ extension LoopbackServer {
         }
     }
 
-    /// One request with a body of Content-Length bytes; nil at the end of the connection.
+    /// One request with a body of Content-Length bytes, or nil at the end of the connection.
     private static func readRequest(_ fd: Int32, _ pending: inout [UInt8]) -> Received? {
         var request = Received()
         var chunk = [UInt8](repeating: 0, count: 16_384)

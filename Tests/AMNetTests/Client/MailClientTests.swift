@@ -7,7 +7,7 @@ import Testing
 
 /// Connections with mail servers: replies, TLS from the first byte, and failures.
 @Suite struct MailClientTests {
-    /// Reading those of the system has a time limit, which a debug build can exceed on a busy machine.
+    /// No CAs. Reading the system's CAs has a timeout, which a debug build can exceed on a busy machine.
     private static let withoutAuthorities = ["SSL_CERT_FILE": "/missing", "SSL_CERT_DIR": "/missing"]
 
     /// A server that sends the first text, then one more after each line it receives, then closes the

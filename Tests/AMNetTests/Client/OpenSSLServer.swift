@@ -3,7 +3,7 @@ import Glibc
 /// A TLS server for tests: `openssl s_server`, which answers GET requests with a page. Also makes
 /// certificates with `openssl`.
 final class OpenSSLServer: Sendable {
-    /// A certificate and its key in files of a temporary folder.
+    /// A certificate and its key in files of a temporary directory.
     struct Identity {
         var certificate: String
         var key: String
@@ -100,7 +100,7 @@ final class OpenSSLServer: Sendable {
     }
 }
 
-/// A new folder under /tmp, deleted with this object.
+/// A new directory under /tmp, deleted with this object.
 final class TestFolder {
     let path: String
 

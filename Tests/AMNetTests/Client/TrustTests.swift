@@ -5,9 +5,9 @@ import Testing
 @testable import AMHTTPClient
 @testable import AMNet
 
-/// Which authorities are trusted, for both ways of verifying certificates.
+/// Which CAs are trusted, for both ways of verifying certificates.
 @Suite struct TrustTests {
-    /// A root authority, an intermediate one, and a certificate for server and client that the latter issued.
+    /// A root CA, an intermediate CA, and a certificate for server and client that the latter issued.
     private struct Chain {
         let folder = TestFolder()
 
@@ -172,7 +172,7 @@ import Testing
         for text in [wrong + right, right + wrong, damaged + right, damaged + wrong, damaged] {
             var tls = HTTPClientOptions.TLS()
             tls.ca = .inline(text)
-            // The system's authorities do not count beside a receiver's own.
+            // The system's CAs are ignored if a receiver has its own.
             found.append(await Self.get(server.port, ["SSL_CERT_FILE": chain.path("lower.pem")], tls))
         }
         #expect(found == ["200", "200", "200", Self.unknown, "unable to use specified CA cert inline"])

@@ -7,7 +7,7 @@ import Testing
     private static let accepted =
         "HTTP/1.1 101 Switching Protocols\r\nsec-websocket-accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n"
 
-    /// Gives each answer byte by byte. Returns: the first hop, then the steps or the failure.
+    /// Gives each response byte by byte. Returns the first hop, then the steps or the failure.
     private static func play(_ url: String, proxy: String = "", _ answers: [String]) -> [String] {
         var options = HTTPClientOptions()
         options.proxy = .url(proxy, noProxy: "near")

@@ -232,7 +232,7 @@ import Testing
             if case .received(let id, _)? = received { b.transport.perform(.close(id)) }
             client.finish()
             _ = client.readToEnd()
-            // The memory of the refused stream is released only when its coder has finished.
+            // The memory of the rejected stream is released only when its coder has finished.
             if seen.isEmpty, words == refused { continue }
             seen.append(words)
         }

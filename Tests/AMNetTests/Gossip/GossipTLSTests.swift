@@ -8,7 +8,7 @@ import Synchronization
 import Testing
 
 @Suite struct GossipTLSTests {
-    /// Settings with certificates of one authority. `asks`: clients need a certificate of it too.
+    /// Settings with certificates from one CA. With `asks`, clients also need a certificate from it.
     private static func tls(
         _ authority: TestAuthority, own: String = "server", shown: String? = nil, asks: Bool = false
     ) -> GossipTLS {
@@ -334,7 +334,8 @@ import Testing
         let first = a.next()
         a.transport.perform(Sample.dial(2, Sample.ping(2), to: bad.endpoint))
         #expect(first == "out ack 1" && a.next()?.hasPrefix("out failed: ") == true)
-        // Nor is anything taken that comes together with the certificate. The next refusal comes after it.
+        // Data that arrives together with the certificate is not accepted either. The next rejection follows
+        // it.
         try #require(authority.sendWithHandshake(Self.packet(1) + GossipFrame.stream.encoded, to: bad.port))
         a.transport.perform(Sample.dial(3, Sample.ping(3), to: bad.endpoint))
         #expect(a.next()?.hasPrefix("out failed: ") == true)

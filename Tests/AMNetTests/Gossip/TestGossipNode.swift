@@ -44,7 +44,7 @@ final class TestGossipNode: Sendable {
         Endpoint(IPAddress([127, 0, 0, 1]) ?? transport.boundEndpoint.address, port)
     }
 
-    /// The next event as text; nil if there is none within ten seconds.
+    /// The next event as text, or nil if there is none within ten seconds.
     func next() -> String? { take().map(Self.words) }
 
     func take(within milliseconds: CInt = 10_000) -> GossipEvent? { events.take(within: milliseconds) }

@@ -59,7 +59,7 @@ import Testing
                 },
                 readFile: { _ in .success([]) }, externalURL: "http://am", userAgent: "AM/1",
                 millisecondsLeft: { _ in 9_000 })
-            // The service repeats the message in its refusal, which hides the token.
+            // The service repeats the message in its rejection, which hides the token.
             let result = "\(await loaded.deliver(notification, in: context).result)"
             buttons.append(result.contains("value:<secret>") || result.contains("callback_data:<secret>"))
         }

@@ -4,7 +4,7 @@ import AMNotify
 import AMText
 import Testing
 
-/// What is sent to Slack and Telegram for presses, and what is made of their answers.
+/// What is sent to Slack and Telegram for presses, and what is made of their responses.
 @Suite struct ButtonRequestTests {
     private static let held = PressResult(.acknowledged, .held(by: "<!here>", for: .hours(1)))
     private static let updates = Attempts.response(

@@ -35,7 +35,7 @@ import Testing
         handle(.message(socket: socket, Array(text.utf8)))
     }
 
-    /// Returns: the actions, each after its second.
+    /// Returns the actions, each after its second.
     @discardableResult
     private mutating func pass(_ count: Int64) -> [String] {
         var all: [String] = []
@@ -53,7 +53,7 @@ import Testing
         pass(2)
     }
 
-    /// Returns: the seconds until the next attempt.
+    /// Returns the seconds until the next attempt.
     private mutating func pause() -> Int64 {
         let begin = seconds
         while seconds < begin + 4_000, pass(1).isEmpty {}

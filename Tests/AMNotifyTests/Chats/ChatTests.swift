@@ -241,7 +241,7 @@ import Testing
         var outcome = "delivered"
         while outcome == "delivered", chat.sent.count <= 100 { outcome = await chat.attempt() }
         #expect(outcome.hasPrefix("retry rateLimited 30s"))
-        // So late, a signature of the first attempt would be refused.
+        // So late, a signature of the first attempt would be rejected.
         chat.wait(.hours(2))
         #expect(await chat.attempt() == "delivered")
     }

@@ -5,7 +5,7 @@ import AMNotify
 import AMText
 import Synchronization
 
-/// An entry of a chat or a webhook, and a service that refuses what the real one refuses.
+/// An entry of a chat or a webhook, and a service that rejects what the real one rejects.
 final class MockChat: Sendable {
     /// What each kind needs. A file contains its own name without the slash.
     static let entries = [
@@ -52,7 +52,7 @@ final class MockChat: Sendable {
 
     func wait(_ duration: GoDuration) { state.withLock { $0.now = $0.now + duration } }
 
-    /// Returns: `delivered`, `partial`, `failed REASON: TEXT` or `retry REASON WAIT: TEXT`.
+    /// Returns `delivered`, `partial`, `failed REASON: TEXT` or `retry REASON WAIT: TEXT`.
     @discardableResult
     func attempt(_ change: (inout Notification) -> Void = { _ in }) async -> String {
         let reference = IntegrationRef(kind: kind, index: 0, sendResolved: true)
@@ -101,7 +101,7 @@ final class MockChat: Sendable {
         return IncomingResponse(status: status, body: Array(body.utf8))
     }
 
-    /// For each refusal: whether it applies, the status and the code.
+    /// For each rejection: whether it applies, the status and the code.
     private func refusals(_ request: OutgoingRequest, _ state: State, recent: Int) -> [(Bool, Int, String)] {
         let json = StrictService.json(request)
         let query = Dictionary((try? GoURL(parsing: request.url))?.query ?? []) { $1 }

@@ -4,7 +4,7 @@ import AMNotify
 import AMText
 import Testing
 
-/// The findings about entries whose service ends, and about settings that a service does not accept.
+/// The findings about discontinued services, and about settings that a service does not accept.
 struct EndingServiceTests {
     private static let files = FileAccess(
         read: { (_) throws(FileAccess.Failure) in [] }, glob: { (_) throws(FileAccess.Failure) in [] })

@@ -112,7 +112,7 @@ struct TemplateCheckTests {
         #expect(Self.check("{{ .GroupLabels.cluster }}", groupBy: "['...']").findings == [])
     }
 
-    /// The findings about templates in the files of a folder of vectors, `FILE: CODE`.
+    /// The findings about templates in the files of a directory of vectors, `FILE: CODE`.
     private static func findings(in folder: String) throws -> [String] {
         let nothing = FileAccess(
             read: { (path) throws(FileAccess.Failure) in throw FileAccess.Failure("open \(path)") },

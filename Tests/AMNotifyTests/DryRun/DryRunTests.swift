@@ -21,7 +21,7 @@ import Testing
         "/address": "https://far/HUSH-file\n", "/key": " HUSH-key ", "/template": "HUSH-{{ .Status }}",
     ]
 
-    /// - Parameter holders: Who has acknowledged each alert, for the notice of that; empty: the page.
+    /// - Parameter holders: Who has acknowledged each alert, for an acknowledgement notice. Empty for a page.
     private static func run(_ kind: String, _ entry: String, holders: [String] = [], isHandover: Bool = false)
         async throws -> Shown
     {
@@ -216,7 +216,7 @@ import Testing
     @Test func `every integration's notice of a handover says who takes over, and looks like no page`()
         async throws
     {
-        // These send the alerts as data, or refuse the key.
+        // These send the alerts as data, or reject the key.
         let others = ["webhook", "incidentio", "jira", "opsgenie", "pagerduty", "victorops"]
         for (kind, entry, _, _) in Self.table where !others.contains(kind) {
             let entry = kind == "email" ? "{to: 'to@far', from: 'from@here', smarthost: 'mail:25'}" : entry

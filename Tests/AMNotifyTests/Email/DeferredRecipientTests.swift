@@ -4,7 +4,7 @@ import Testing
 
 @testable import AMNotify
 
-/// Mail servers that accept some recipients, and defer or refuse others.
+/// Mail servers that accept some recipients, and defer or reject others.
 @Suite struct DeferredRecipientTests {
     /// `a` has the mail, `b` is deferred.
     private static func deferred(_ alerts: [NotifiedAlert] = [Attempts.firing]) async throws -> MailRig {

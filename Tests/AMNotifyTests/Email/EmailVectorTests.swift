@@ -2,7 +2,7 @@ import Testing
 
 @Suite struct EmailVectorTests {
     /// Deliberate differences: sending starts only when the mail is complete, only the name of a sender is
-    /// encoded, and a refused recipient does not keep the mail from the others.
+    /// encoded, and a rejected recipient does not keep the mail from the others.
     private static let different = [
         "header-template-error", "html-template-error", "addresses", "rcpt-rejected",
     ]

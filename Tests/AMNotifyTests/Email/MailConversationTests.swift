@@ -5,13 +5,13 @@ import Testing
 
 @testable import AMNotify
 
-/// Sessions with mail servers that refuse recipients, and logins with a token.
+/// Sessions with mail servers that reject recipients, and logins with a token.
 @Suite struct MailConversationTests {
     private struct Session {
         var dialog: [String]
         var refused: [String]
         var deferred: [String]
-        /// Nil: the mail was accepted.
+        /// The error, or nil if the email was accepted.
         var failure: String?
     }
 

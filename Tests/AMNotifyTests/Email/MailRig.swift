@@ -6,7 +6,7 @@ import Synchronization
 
 @testable import AMNotify
 
-/// The first e-mail integration of a configuration, and a mail server whose replies the test sets.
+/// The first email integration of a configuration, and a mail server whose replies the test sets.
 final class MailRig: Sendable {
     struct State {
         /// The replies to RCPT, by the part of the address before `@`; others are accepted.
@@ -17,7 +17,7 @@ final class MailRig: Sendable {
         /// For each mail that the server took, its recipients without their domain.
         var mails: [String] = []
         var message = ""
-        /// What the client said, but for messages.
+        /// The lines that the client sent, except for message bodies.
         var lines: [String] = []
         var servers: [MailServer] = []
         var tokenRequests: [OAuth2Options] = []
@@ -65,7 +65,7 @@ final class MailRig: Sendable {
 
     func wait(_ duration: GoDuration) { change { $0.now = $0.now + duration } }
 
-    /// Returns: `delivered`, `partial` or `retry` or `failed` with the text.
+    /// Returns `delivered`, `partial` or `retry` or `failed` with the text.
     @discardableResult
     func attempt(
         _ alerts: [NotifiedAlert] = [Attempts.firing], adjust: (inout Notification) -> Void = { _ in }
@@ -87,7 +87,7 @@ final class MailRig: Sendable {
         }
     }
 
-    /// One session. Like real servers, it refuses commands of more than 512 bytes.
+    /// One session. Like real servers, it rejects commands of more than 512 bytes.
     private final class Connection: MailConnection {
         private struct Session {
             var reply = MailReply(code: 220, lines: ["ready"])

@@ -110,7 +110,8 @@ import Testing
         #expect(found[2].hasSuffix("/rest/api/3/search/jql"))
     }
 
-    /// A Jira that refuses these fields of new issues by name; empty: it refuses one without naming it.
+    /// A Jira that rejects these fields of new issues by name. If the list is empty, its error names no
+    /// field.
     private static func refusing(_ names: [String]) -> Attempts.Answer {
         { request in
             guard request.url.hasSuffix("/issue") else { return StrictService.answers(to: "jira")(request) }

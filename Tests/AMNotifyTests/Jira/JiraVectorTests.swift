@@ -2,7 +2,7 @@ import Testing
 
 /// Compares requests with those that Alertmanager sent, byte by byte.
 @Suite struct JiraVectorTests {
-    /// Deliberate differences: an issue is created without the field that Jira refuses, and with plain text
+    /// Deliberate differences: an issue is created without the field that Jira rejects, and with plain text
     /// as its description; one that the search does not find is requested by its key.
     private static let different = ["api-v3-bad-description", "create-400", "resolved-nothing-found"]
 

@@ -4,7 +4,7 @@ import AMNotify
 import AMText
 import Testing
 
-/// Messages to Microsoft Teams, which accepts 28 KB, and reports a refusal in a response with status 200.
+/// Messages to Microsoft Teams, which accepts 28 KB, and reports a rejection in a response with status 200.
 @Suite struct TeamsCardTests {
     private static let kinds = ["msteams", "msteamsv2"]
 

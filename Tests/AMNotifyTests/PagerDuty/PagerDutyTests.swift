@@ -3,7 +3,7 @@ import AMCore
 import AMNotify
 import Testing
 
-/// How refusals by PagerDuty are reported, and which of them are retried.
+/// How rejections by PagerDuty are reported, and which of them are retried.
 @Suite struct PagerDutyTests {
     private static let second = "{routing_key: k, url: 'https://h/v2'}"
     private static let first = "{service_key: k}"

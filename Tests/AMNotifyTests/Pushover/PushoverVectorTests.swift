@@ -2,7 +2,7 @@ import Testing
 
 /// Compares requests with those that Alertmanager sent, byte by byte.
 @Suite struct PushoverVectorTests {
-    /// Deliberate difference: white space around a key in its file is not sent.
+    /// Deliberate difference: whitespace around a key in its file is not sent.
     private static let different = ["key-files"]
 
     @Test func `each captured case of pushover sends the same and logs the same`() async throws {

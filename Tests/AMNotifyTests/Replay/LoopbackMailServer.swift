@@ -55,7 +55,7 @@ final class LoopbackMailServer: Sendable {
         state.withLock { change(&$0.sessions[index]) }
     }
 
-    /// The scripted reply to a verb at its next use; nil: the usual one.
+    /// The scripted reply to the next use of a verb, or nil for the default reply.
     func scripted(_ verb: String) -> String? {
         let number = state.withLock { state in
             defer { state.used[verb, default: 0] += 1 }
@@ -162,7 +162,7 @@ final class LoopbackMailConnection: MailConnection {
             MailReply(code: Int(text.prefix(3)) ?? 0, lines: lines.map { String($0.dropFirst(4)) }))
     }
 
-    /// Replies with the script's text for a verb, or with the usual one. Returns: the code.
+    /// Replies with the script's text for a verb, or with the usual one. Returns the code.
     @discardableResult
     private func answer(_ verb: String, _ usual: String, _ state: inout State) -> Int {
         let text = server.scripted(verb) ?? usual

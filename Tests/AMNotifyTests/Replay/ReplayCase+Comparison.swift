@@ -2,7 +2,8 @@ import AMCore
 import AMText
 
 extension ReplayCase {
-    /// The differences from the capture in requests, their pauses, log lines and counters; empty: none.
+    /// The differences from the capture in requests, their pauses, log lines and counters. Empty if there are
+    /// none.
     func differences() -> [String] {
         (requestFaults() + mailFaults() + gapFaults() + logFaults() + counterFaults()).map {
             "\(name): \($0)"
@@ -83,13 +84,13 @@ extension ReplayCase {
 
     // MARK: Log lines
 
-    /// A log line as keys and texts.
+    /// A log line as keys and strings.
     private typealias Line = [String: String]
 
     private func logFaults() -> [String] {
         var logged = logs.filter { $0.level >= .info }.map(Self.shown)
         if ["webhook/payload-map", "webhook/payload-scalars"].contains(name) {
-            // A deliberate difference: AMServer warns of the texts that these cases send as other values.
+            // A deliberate difference: AMServer warns of the strings that these cases send as other values.
             logged.removeAll { $0["msg"]?.hasSuffix("set payload_as_text") == true }
         }
         var expected = (json["outcome"]?["logs"]?.array ?? []).map { line in

@@ -22,8 +22,8 @@ struct ReplayCase {
 
     private static let start = Now(wall: ReplayTokens.start, steady: SteadyTime(nanoseconds: 1_000_000_000))
 
-    /// Takes the path of the case's file below `notify`.
-    /// Throws: `ConfigError` if this build cannot load the configuration.
+    /// Loads a case from its path below `notify`.
+    /// - Throws: `ConfigError` if this build cannot load the configuration.
     init(_ file: String) throws {
         name = String(file.dropLast(".json".count))
         json = try VectorFile.json("notify/" + file)
@@ -66,7 +66,7 @@ struct ReplayCase {
     ]
 
     /// Replays every captured case of an integration. It returns the differences, each with the name of its
-    /// case; empty: none.
+    /// case. Empty if there are none.
     static func faults(of integration: String, except different: [String] = []) async throws -> [String] {
         var faults: [String] = []
         for file in try VectorFile.list("notify/" + integration) where file.hasSuffix(".json") {

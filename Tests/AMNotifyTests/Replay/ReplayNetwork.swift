@@ -185,7 +185,7 @@ final class ReplayNetwork: Sendable {
         }
     }
 
-    /// Why a request cannot reach the server; nil: it can.
+    /// Why a request cannot reach the server, or nil if it can.
     private static func obstacle(_ request: OutgoingRequest) -> String? {
         let host = place(request.url).host
         if host == "127.0.0.1:1" { return "dial tcp 127.0.0.1:1: connect: connection refused" }

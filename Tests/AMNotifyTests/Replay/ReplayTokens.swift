@@ -1,9 +1,9 @@
 import AMCore
 import AMText
 
-/// The tokens in captured texts, which stand for values that differ from run to run.
+/// The tokens in captured strings, which stand for values that differ from run to run.
 enum ReplayTokens {
-    /// The folder with the files of a case.
+    /// The directory with the files of a case.
     static let folder = "/case"
     /// The addresses of the servers.
     static let http = "127.0.0.1:11111"
@@ -52,7 +52,7 @@ enum ReplayTokens {
         "@ORDER FREE, SEE form@",
     ]
 
-    /// Whether a text matches a captured one.
+    /// Whether a string matches a captured one.
     static func matches(_ text: String, _ captured: String) -> Bool {
         if text == captured { return true }
         var pieces = [captured[...]]

@@ -6,7 +6,7 @@ import AMText
 import Synchronization
 import Testing
 
-/// The texts of an attempt whose service repeats everything that it was sent: no secret may be in them.
+/// The output of an attempt whose service repeats everything that it was sent: no secret may be in it.
 @Suite struct SecretEchoTests {
     /// An entry for each kind of integration, with each of its secrets. A secret has `MARK` in it.
     static let entries: [(kind: String, settings: String)] = [
@@ -78,7 +78,7 @@ import Testing
             .load(Array(text.utf8), folder: "/")
     }
 
-    /// Everything in a request, as a careless service might repeat it in a refusal.
+    /// Everything in a request, as a careless service might repeat it in a rejection.
     private static func echo(_ request: OutgoingRequest) -> String {
         var words = "\(request.method) \(request.url)\n"
         for header in request.headers.all { words += "\(header.name): \(header.value)\n" }
@@ -191,13 +191,13 @@ import Testing
         #expect(texts.last?.contains("\"unexpected status code 404: \(shown)\"") == true, "\(texts)")
     }
 
-    /// Whether a text contains a secret, plainly or within base64.
+    /// Whether a string contains a secret, plainly or within base64.
     private static func containsSecret(_ text: String) -> Bool {
         if text.contains("MARK") { return true }
         return Base64.standard.certainParts(of: "MARK-password").contains { text.contains($0) }
     }
 
-    /// A mail server that repeats each line in its refusals.
+    /// A mail server that repeats each line in its rejections.
     private final class EchoingMail: MailConnection {
         private let replies = Mutex([MailReply(code: 220, lines: ["far"])])
         let isEncrypted = true

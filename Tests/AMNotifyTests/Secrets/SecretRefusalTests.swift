@@ -5,7 +5,7 @@ import AMNotify
 import AMText
 import Testing
 
-/// The error texts of refused configurations do not quote secrets.
+/// The error texts of rejected configurations do not quote secrets.
 @Suite struct SecretRefusalTests {
     /// Invalid URLs with a secret in the part that the error is about.
     private static let broken = [

@@ -54,7 +54,7 @@ final class Attempts: Sendable {
     var sent: [OutgoingRequest] { state.withLock { $0.sent } }
     /// What was logged so far.
     var lines: [LogLine] { state.withLock { $0.lines } }
-    /// The pauses so far. Unit: milliseconds.
+    /// The pauses so far, in milliseconds.
     var pauses: [Int] { state.withLock { $0.pauses } }
     /// The fields whose templates failed while the message was sent.
     var failures: [TemplateFailure] { state.withLock { $0.failures } }
@@ -65,7 +65,7 @@ final class Attempts: Sendable {
     func wait(_ duration: GoDuration) { state.withLock { $0.now = $0.now + duration } }
 
     /// Delivers a notification once.
-    /// Returns: `delivered`, `partial` with its text, or `retry` or `failed` with the reason and the error.
+    /// - Returns: `delivered`, `partial` with its text, or `retry` or `failed` with the reason and the error.
     /// - Parameter group: The labels of the group.
     func attempt(
         _ alerts: [NotifiedAlert] = [firing], kept: [LogEntry.ReceiverPair] = [],

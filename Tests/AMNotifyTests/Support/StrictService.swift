@@ -2,12 +2,12 @@ import AMBytes
 import AMNotify
 import AMText
 
-/// Services that refuse what the real ones refuse. A rule returns the reason why a request is refused; nil:
-/// it is accepted.
+/// Services that reject what the real ones reject. A rule returns the reason why a request is rejected, or
+/// nil if it is accepted.
 enum StrictService {
     typealias Rule = @Sendable (OutgoingRequest) -> String?
 
-    /// The responses of an integration's service: 400 with the reason if it refuses a request.
+    /// The responses of an integration's service: 400 with the reason if it rejects a request.
     static func answers(to kind: String) -> Attempts.Answer {
         let rule = rules[kind] ?? { _ in nil }
         let success = kind == "rocketchat" ? #"{"success":true}"# : kind == "telegram" ? #"{"ok":true}"# : ""

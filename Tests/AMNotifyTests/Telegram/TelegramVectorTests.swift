@@ -2,7 +2,7 @@ import Testing
 
 /// Compares requests with those that Alertmanager sent, byte by byte.
 @Suite struct TelegramVectorTests {
-    /// Deliberate differences: a text that is too long lists the alerts that fit, and markup that cannot be
+    /// Deliberate differences: a message that is too long lists the alerts that fit, and markup that cannot be
     /// read is left out.
     private static let different = ["too-long-html", "too-long-markdown", "status-400-unknown"]
 

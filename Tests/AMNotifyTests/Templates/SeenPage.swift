@@ -1,5 +1,5 @@
-/// What a reader sees of an HTML page: the words, and the targets of links. Markup, styles and
-/// the amount of white space do not count.
+/// What a reader sees of an HTML page: the words, and the targets of links. Markup, styles and the amount of
+/// whitespace do not count.
 struct SeenPage {
     private var words: [String] = []
     private var links: [String] = []

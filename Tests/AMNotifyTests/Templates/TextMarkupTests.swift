@@ -5,7 +5,7 @@ import AMNotify
 import AMText
 import Testing
 
-/// Texts of alerts reach services unchanged: they mention nobody, and do not become links or commands that
+/// Alert texts reach services unchanged: they mention nobody, and do not become links or commands that
 /// the author of the alert did not mean.
 @Suite struct TextMarkupTests {
     /// Renders a template for a service that reads this markup.
@@ -29,7 +29,7 @@ import Testing
         #expect(plain.map(TextMarkup.slack.escape) == plain)
     }
 
-    /// Each row has a text, and its escaped form for Markdown. `·` stands for a zero-width space.
+    /// Each row has a string, and its escaped form for Markdown. `·` stands for a zero-width space.
     private static let markdown = [
         ("**bold** `code`", #"\*\*bold\*\* \`code\`"#), ("_x_ a_b", #"\_x\_ a_b"#),
         ("~~gone~~ ||hidden||", #"\~\~gone\~\~ \|\|hidden\|\|"#), ("# a\n# b\n> c", "\\# a\n\\# b\n\\> c"),
@@ -67,7 +67,7 @@ import Testing
         #expect(same == [text, "*&lt;b&gt;* {x}", #"\*<b\>\* \{x\}"#])
     }
 
-    /// Each row has an integration, its entry, a text that it could take for markup, and the field of its
+    /// Each row has an integration, its entry, a string that it could take for markup, and the field of its
     /// text.
     private static let services = [
         ("slack", "api_url: 'http://h/'", "<!channel>", "text"),

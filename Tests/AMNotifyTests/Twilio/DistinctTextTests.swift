@@ -4,7 +4,7 @@ import Testing
 
 @testable import AMNotify
 
-/// Different trouble never reads the same, in a text message or in a call.
+/// Different problems never get the same text, in an SMS or in a call.
 struct DistinctTextTests {
     /// The alerts of a rule. In labels and annotations, `$` stands for what is broken.
     struct Rule: Sendable {
@@ -153,7 +153,7 @@ struct DistinctTextTests {
         }
     }
 
-    /// What a text says between the word for a change and the word for another state.
+    /// What a message says between the word for a change and the word for another state.
     private static func part(of text: String, about reason: NotifyReason) -> Substring {
         let words: [NotifyReason: String] = [
             .someAlertsResolved: "Resolved:", .silenced: "Silenced:", .acknowledged: "Acknowledged:",

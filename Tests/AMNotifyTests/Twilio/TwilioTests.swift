@@ -7,7 +7,7 @@ import Testing
 
 @testable import AMNotify
 
-/// One attempt of an entry, against a service that always gives the same answer.
+/// One attempt of an entry, against a service that always gives the same response.
 private struct Sent {
     static let account = "account_sid: AC1, auth_token: HUSH-token, from: '+12125550100'"
 
@@ -329,7 +329,7 @@ struct TwilioTests {
         }
     }
 
-    /// Returns: the seconds at which it asks, and its result.
+    /// Returns the seconds at which it asks, and its result.
     private static func inquire(taking seconds: Int64 = 0, _ answers: [MessageStatus]) -> (
         [Int64], MessageStatus
     ) {

@@ -7,7 +7,7 @@ import Testing
 @Suite struct WeChatTests {
     private static let entry = "{corp_id: '{{ \"c\" }}', api_secret: s, api_url: 'http://h/?x=1'}"
 
-    /// A service that issues a token, and responds to messages with a text.
+    /// A service that issues a token, and responds to messages with a string.
     private static func service(_ answer: String, token: String = "{\"access_token\":\"T\"}")
         -> Attempts.Answer
     {

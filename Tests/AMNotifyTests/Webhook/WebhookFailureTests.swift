@@ -22,7 +22,7 @@ import Testing
                 throw FileAccess.Failure("open \(path): no such file or directory")
             }, glob: { (_) throws(FileAccess.Failure) in [] }))
 
-    /// Returns: `delivered`, or `retry` or `failed` with the reason and the error text.
+    /// Returns `delivered`, or `retry` or `failed` with the reason and the error text.
     private static func attempt(
         _ address: Webhook.Address = .url(resources.text("http://h/secret")), timeout: GoDuration = .zero,
         file: Result<[UInt8], TextFailure> = .failure(TextFailure("open /u: no such file or directory")),

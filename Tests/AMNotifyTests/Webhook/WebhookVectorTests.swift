@@ -2,7 +2,7 @@ import Testing
 
 /// Compares requests with those that Alertmanager sent, byte by byte.
 @Suite struct WebhookVectorTests {
-    /// Deliberate differences: a reload does not repeat deliveries under way, and plain facts or a text
+    /// Deliberate differences: a reload does not repeat deliveries in flight, and plain facts or a string
     /// replace the part of a payload that cannot be rendered or written. The client fetches tokens, which is
     /// not replayed here.
     private static let different = [

@@ -103,7 +103,7 @@ struct AccessScene {
 
     var silences: [Silence] { server.value.view().silences(SilenceQuery(), at: server.now.wall) }
 
-    /// A member of the bootstrap response as JSON; nil: it has none.
+    /// A member of the bootstrap response as JSON, or nil if it has none.
     mutating func bootstrap(_ person: Person, _ member: String) throws -> String? {
         let response = ask(person, "GET", "/api/amserver/v1/bootstrap")
         guard let value = try JSONValue(parsing: bytes(response))[member] else { return nil }

@@ -12,7 +12,7 @@ struct RouteAccessTests {
     /// AMBytes has a type of this name too.
     private typealias Endpoint = AMWeb.Endpoint
 
-    /// Each kind of caller with its rights; nil: it is not signed in.
+    /// Each kind of caller with its rights, or nil if it is not signed in.
     private static var callers: [String: (person: Person, rights: Set<Access.Right>?)] {
         [
             "no credentials": (Person(), nil),

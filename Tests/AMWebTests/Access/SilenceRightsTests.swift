@@ -84,7 +84,7 @@ struct SilenceRightsTests {
             scene.ask(person, "POST", "/api/v2/alerts", "[\(alerts.joined(separator: ","))]").status == 200)
     }
 
-    /// The status, and the key that a refusal names.
+    /// The status, and the key that a rejection names.
     private func outcome(_ response: HTTPResponse) -> String {
         response.status == 200
             ? "200" : "\(response.status) \(text(response).dropFirst().prefix { $0 != ":" })"

@@ -35,7 +35,7 @@ extension TestServer {
         return try JSONValue(parsing: bytes(response))
     }
 
-    /// Posts an alert. Returns: its fingerprint.
+    /// Posts an alert. Returns its fingerprint.
     @discardableResult
     mutating func fire(_ name: String, team: String = "ops", for duration: GoDuration = .hours(1)) -> String {
         let body = """

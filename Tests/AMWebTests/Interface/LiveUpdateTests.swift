@@ -11,7 +11,7 @@ import Testing
         var revision = ""
         var alerts: [String: JSONValue] = [:]
 
-        /// Returns: the response.
+        /// Returns the response.
         @discardableResult
         mutating func update(_ server: inout TestServer, until: String = "") throws -> JSONValue {
             let changes = try server.json("alerts?since=\(revision)&until=\(until)&\(query)")

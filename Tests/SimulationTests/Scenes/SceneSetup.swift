@@ -4,7 +4,7 @@ import AMText
 
 /// Helpers for scenes.
 enum SceneSetup {
-    /// Groups by alert name. Unit: seconds.
+    /// Groups by alert name. Times are in seconds.
     static func settings(wait: Int64 = 5, interval: Int64 = 60, repeats: Int64 = 14_400) -> Settings {
         var route = Route(receiver: "team")
         route.groupBy = .names(["alertname"])
@@ -43,7 +43,7 @@ enum SceneSetup {
         return received
     }
 
-    /// A silence for one alert name. Unit: seconds of the run.
+    /// A silence for one alert name. Times are in seconds of the run.
     static func silence(
         of name: String, from start: Double, until end: Double, comment: String = "", id: String = ""
     ) -> SilenceDraft {
@@ -52,8 +52,7 @@ enum SceneSetup {
             startsAt: World.moment(start), endsAt: World.moment(end), createdBy: "scene", comment: comment)
     }
 
-    /// Runs until a condition holds. Returns: the time it took; nil: it took longer than `span`. Unit:
-    /// seconds.
+    /// Runs until a condition holds. Returns the time taken in seconds, or nil if it exceeds `span`.
     static func wait(_ world: inout World, atMost span: Double, until holds: (World) -> Bool) -> Double? {
         let start = world.second
         while world.second - start <= span {

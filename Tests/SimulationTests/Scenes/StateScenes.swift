@@ -78,7 +78,7 @@ import Testing
         #expect(world.notifications.count == count)
     }
 
-    /// The edits are closer together than the clocks of the nodes.
+    /// The time between the edits is smaller than the difference between the nodes' clocks.
     @Test func `edits of a silence stay in order on nodes whose clocks are wrong`() {
         var world = SceneSetup.world(nodes: 3, seconds: 2_000) { $0.strictFrom = nil }
         world.setClock(1, ahead: 3_600)
