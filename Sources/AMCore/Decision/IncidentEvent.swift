@@ -66,9 +66,8 @@ extension Flush {
     }
 
     /// Finds alerts that resolved and fired again between two flushes, so that no flush saw them resolved.
-    /// Ordinarily that
-    /// continues the incident, as in Alertmanager. But if somebody had silenced the alert, fixed the problem
-    /// and expired the silence, the new failure must page.
+    /// Ordinarily that continues the incident, as in Alertmanager. But if somebody had silenced the alert,
+    /// fixed the problem and expired the silence, the new failure must page.
     /// Scene: `an incident that begins between two flushes pages if a silence has ended meanwhile`
     fileprivate func endsHiddenBySilences(_ tables: Tables) -> [UInt64: IncidentEnd] {
         let now = startedAt.wall
