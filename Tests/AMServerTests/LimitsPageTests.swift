@@ -67,15 +67,15 @@ import Testing
             ("one scalar", [mebibytes(ConfigLimits.scalarBytes)]),
             ("nesting |", [count(ConfigLimits.depth)]),
             ("scalars, sequences", [count(ConfigLimits.nodes)]),
-            ("values that come out of aliases", [count(ConfigLimits.aliasedValues)]),
+            ("values that YAML aliases expand to", [count(ConfigLimits.aliasedValues)]),
             ("the access file", [mebibytes(AccessFile.mostBytes)]),
             ("entries of each list of the access file", [count(AccessFile.mostEntries)]),
             ("the name of a token", [count(AccessFile.longestName)]),
-            ("output, and each text", [mebibytes(templates.output)]),
+            ("output, and each intermediate string", [mebibytes(templates.output)]),
             ("steps of the evaluation", [count(templates.steps)]),
-            ("calls within each other", [count(templates.depth)]),
-            ("requests under way to one host", [count(client.perHost)]),
-            ("requests under way at all", [count(client.total)]),
+            ("nested template calls", [count(templates.depth)]),
+            ("concurrent requests to one host", [count(client.perHost)]),
+            ("concurrent requests in total", [count(client.total)]),
             ("requests that wait", [count(client.waiting)]),
             ("reading a secret", [seconds(client.fileMilliseconds), count(BlockingCalls<Int>.mostThreads)]),
             (
@@ -85,7 +85,7 @@ import Testing
             ("connecting, TLS included", ["\(client.connectSeconds) s"]),
             ("a TLS handshake", [seconds(client.handshakeMilliseconds)]),
             ("TLS handshakes at a time", [count(client.handshakesPerHost), count(client.handshakes)]),
-            ("header of an answer", ["\(client.headerBytes >> 10) KiB"]),
+            ("response headers", ["\(client.headerBytes >> 10) KiB"]),
             ("an attempt", ["\(engine.shortestFlush.nanoseconds / 1_000_000_000) s"]),
             ("pause between attempts", ["0.5 s", "\(engine.longestRetry.nanoseconds / 1_000_000_000) s"]),
             ("`--cluster.label`", [count(GossipLimits.label)]),
@@ -93,7 +93,7 @@ import Testing
             ("nodes that are known", [count(GossipLimits.knownNodes)]),
             ("a stream |", [mebibytes(GossipLimits.stream), mebibytes(GossipLimits.userState)]),
             ("packets that wait", [count(gossip.waitingPackets), mebibytes(gossip.waitingPacketBytes)]),
-            ("streams of others", [count(gossip.accepted)]),
+            ("incoming streams", [count(gossip.accepted)]),
             ("nodes that share alerts", [count(engine.sharing.peers)]),
             ("changes that wait for the disk", [count(journal.waitingChanges)]),
             ("write-ahead log", [count(journal.longestLog)]),
@@ -113,7 +113,7 @@ import Testing
 
     @Test func `the table of descriptors matches the program`() {
         let least = [false, true].map(DescriptorBudget.least)
-        let refusal = "Below \(least[0]), and \(least[1]) in a cluster, the start is refused."
+        let refusal = "Below \(least[0]), and \(least[1]) in a cluster, the server does not start."
         // The sentence may be wrapped.
         var failures = Self.lines.joined(separator: " ").contains(refusal) ? [] : [refusal]
         for descriptors in [64, 1_024, 4_096, 65_536] {
