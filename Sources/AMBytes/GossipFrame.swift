@@ -12,7 +12,7 @@ package enum GossipFrame: Sendable, Hashable {
     static let version = "v0.1.0"
     /// The maximum size of a frame in bytes, excluding the length prefix. The limit is specific to AMServer:
     /// a packet is never longer than a datagram.
-    package static let longest = 1 << 17
+    package static let maxLength = 1 << 17
 
     /// The encoded frame, including the length prefix.
     /// Fields with default values are left out, so a stream's frame is always the same 12 bytes.
@@ -66,11 +66,11 @@ package struct GossipFrameReader: Sendable {
     package var rest: ArraySlice<UInt8> { bytes[at...] }
 
     /// Returns the next frame, or nil if it is not complete yet.
-    /// - Throws: `GossipFrameError` if the frame is invalid or has more than `GossipFrame.longest` bytes.
+    /// - Throws: `GossipFrameError` if the frame is invalid or has more than `GossipFrame.maxLength` bytes.
     package mutating func next() throws(GossipFrameError) -> GossipFrame? {
         guard bytes.count - at >= 4 else { return nil }
         let count = (0..<4).reduce(0) { $0 | Int(bytes[at + $1]) << (8 * $1) }
-        guard count <= GossipFrame.longest else { throw .tooLong }
+        guard count <= GossipFrame.maxLength else { throw .tooLong }
         guard bytes.count - at >= 4 + count else { return nil }
         let body = bytes[at + 4..<at + 4 + count]
         at += 4 + count

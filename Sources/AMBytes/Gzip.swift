@@ -4,7 +4,7 @@ internal import CZlib
 /// is written once and read once.
 package struct GzipStream: ~Copyable {
     private let stream: UnsafeMutablePointer<z_stream>
-    private var isOver = false
+    private var isFinished = false
 
     package init() { self.init(level: 1) }
 
@@ -26,8 +26,8 @@ package struct GzipStream: ~Copyable {
     /// Ends the content.
     /// - Returns: The remaining compressed bytes.
     package mutating func finish() -> [UInt8] {
-        precondition(!isOver, "a gzip stream was ended twice")
-        isOver = true
+        precondition(!isFinished, "a gzip stream was ended twice")
+        isFinished = true
         return run([], Z_FINISH)
     }
 

@@ -4,7 +4,7 @@
 package enum LZW {
     static let clear = 256
     static let end = 257
-    static let widest: UInt32 = 12
+    static let maxCodeWidth: UInt32 = 12
     /// The encoder clears its table when its code counter reaches this value.
     static let lastCode = 4095
 
@@ -44,8 +44,8 @@ package enum LZW {
         var table = [UInt32](repeating: 0, count: size)
         // In the worst case each byte takes a code of 12 bits; a clear code of 12 bits follows every 3838
         // codes.
-        let most = bytes.count + bytes.count / 2 + bytes.count / 2048 + 16
-        return [UInt8](unsafeUninitializedCapacity: most) { buffer, count in
+        let maxOutputLength = bytes.count + bytes.count / 2 + bytes.count / 2048 + 16
+        return [UInt8](unsafeUninitializedCapacity: maxOutputLength) { buffer, count in
             count = table.withUnsafeMutableBufferPointer { table in
                 var encoder = LZWEncoder(output: buffer, table: table)
                 encoder.add(bytes)
@@ -168,7 +168,7 @@ private struct LZWDecoder {
 
     /// The number of bytes written.
     private(set) var count = 0
-    private let most: Int
+    private let maxOutputLength: Int
     private var at = 0
     private var bits: UInt32 = 0
     private var bitCount: UInt32 = 0
@@ -180,10 +180,10 @@ private struct LZWDecoder {
     private var last = -1
     /// Where the bytes of each code start in the output, and their number. An entry is always the output of
     /// the previous code plus one byte, and these bytes are contiguous there.
-    private var starts = [Int](repeating: 0, count: 1 << LZW.widest)
-    private var lengths = [Int](repeating: 0, count: 1 << LZW.widest)
+    private var starts = [Int](repeating: 0, count: 1 << LZW.maxCodeWidth)
+    private var lengths = [Int](repeating: 0, count: 1 << LZW.maxCodeWidth)
 
-    init(limit: Int) { most = limit }
+    init(limit: Int) { maxOutputLength = limit }
 
     mutating func run(
         _ input: UnsafeBufferPointer<UInt8>, into output: UnsafeMutableBufferPointer<UInt8>
@@ -209,7 +209,7 @@ private struct LZWDecoder {
             }
             guard code < filled else { return .failed(.badCode) }
             let length = code < LZW.clear ? 1 : lengths[code]
-            guard length <= most - count else { return .failed(.tooLong) }
+            guard length <= maxOutputLength - count else { return .failed(.tooLong) }
             guard length <= output.count - count else { return .needs(count + length) }
             consume()
             last = count
@@ -223,7 +223,7 @@ private struct LZWDecoder {
             count += length
             next += 1
             if next < 1 << width { continue }
-            if width == LZW.widest {
+            if width == LZW.maxCodeWidth {
                 last = -1
                 next -= 1
             } else {

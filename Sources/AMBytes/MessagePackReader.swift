@@ -42,22 +42,22 @@ package struct MessagePackReader: Sendable {
         default: throw unexpected(marker, start)
         }
         // The limit is checked first, so that an oversized value is rejected before all of its bytes arrive.
-        guard length <= UInt64(max(0, limit)) else { throw back(.tooLong, start) }
-        guard length <= UInt64(bytes.endIndex - offset) else { throw back(.truncated, start) }
+        guard length <= UInt64(max(0, limit)) else { throw rewindWithError(.tooLong, start) }
+        guard length <= UInt64(bytes.endIndex - offset) else { throw rewindWithError(.truncated, start) }
         let first = offset
         offset += Int(length)
         return bytes[first..<offset]
     }
 
-    /// Reads an integer from 0 to `most`; nil counts as 0.
-    package mutating func unsigned(_ most: UInt64) throws(MessagePackError) -> UInt64 {
+    /// Reads an integer from 0 to `maxValue`; nil counts as 0.
+    package mutating func unsigned(_ maxValue: UInt64) throws(MessagePackError) -> UInt64 {
         let start = offset
         let value: UInt64
         switch try integer() {
         case .unsigned(let number): value = number
-        case .negative: throw back(.outOfRange, start)
+        case .negative: throw rewindWithError(.outOfRange, start)
         }
-        guard value <= most else { throw back(.outOfRange, start) }
+        guard value <= maxValue else { throw rewindWithError(.outOfRange, start) }
         return value
     }
 
@@ -81,27 +81,27 @@ package struct MessagePackReader: Sendable {
         var left: UInt64 = 1
         while left > 0 {
             left -= 1
-            guard offset - start <= limit else { throw back(.tooLong, start) }
+            guard offset - start <= limit else { throw rewindWithError(.tooLong, start) }
             let marker = try byte(from: start)
             switch marker {
             case 0x00...0x7F, 0xE0...0xFF, 0xC0, 0xC2, 0xC3: break
             case 0x80...0x8F: left += 2 * UInt64(marker & 0x0F)
             case 0x90...0x9F: left += UInt64(marker & 0x0F)
-            case 0xA0...0xBF: try pass(UInt64(marker & 0x1F), start)
-            case 0xC4, 0xD9: try pass(number(1, from: start), start)
-            case 0xC5, 0xDA: try pass(number(2, from: start), start)
-            case 0xC6, 0xDB: try pass(number(4, from: start), start)
-            case 0xC7: try pass(number(1, from: start) + 1, start)
-            case 0xC8: try pass(number(2, from: start) + 1, start)
-            case 0xC9: try pass(number(4, from: start) + 1, start)
-            case 0xCC, 0xD0: try pass(1, start)
-            case 0xCD, 0xD1, 0xD4: try pass(2, start)
-            case 0xD5: try pass(3, start)
-            case 0xCA, 0xCE, 0xD2: try pass(4, start)
-            case 0xD6: try pass(5, start)
-            case 0xCB, 0xCF, 0xD3: try pass(8, start)
-            case 0xD7: try pass(9, start)
-            case 0xD8: try pass(17, start)
+            case 0xA0...0xBF: try skipBytes(UInt64(marker & 0x1F), start)
+            case 0xC4, 0xD9: try skipBytes(number(1, from: start), start)
+            case 0xC5, 0xDA: try skipBytes(number(2, from: start), start)
+            case 0xC6, 0xDB: try skipBytes(number(4, from: start), start)
+            case 0xC7: try skipBytes(number(1, from: start) + 1, start)
+            case 0xC8: try skipBytes(number(2, from: start) + 1, start)
+            case 0xC9: try skipBytes(number(4, from: start) + 1, start)
+            case 0xCC, 0xD0: try skipBytes(1, start)
+            case 0xCD, 0xD1, 0xD4: try skipBytes(2, start)
+            case 0xD5: try skipBytes(3, start)
+            case 0xCA, 0xCE, 0xD2: try skipBytes(4, start)
+            case 0xD6: try skipBytes(5, start)
+            case 0xCB, 0xCF, 0xD3: try skipBytes(8, start)
+            case 0xD7: try skipBytes(9, start)
+            case 0xD8: try skipBytes(17, start)
             case 0xDC: left += try number(2, from: start)
             case 0xDD: left += try number(4, from: start)
             case 0xDE: left += 2 * (try number(2, from: start))
@@ -109,7 +109,7 @@ package struct MessagePackReader: Sendable {
             default: throw unexpected(marker, start)
             }
         }
-        guard offset - start <= limit else { throw back(.tooLong, start) }
+        guard offset - start <= limit else { throw rewindWithError(.tooLong, start) }
     }
 
     private enum Integer {
@@ -140,14 +140,14 @@ package struct MessagePackReader: Sendable {
     }
 
     private mutating func byte(from start: Int? = nil) throws(MessagePackError) -> UInt8 {
-        guard offset < bytes.endIndex else { throw back(.truncated, start ?? offset) }
+        guard offset < bytes.endIndex else { throw rewindWithError(.truncated, start ?? offset) }
         defer { offset += 1 }
         return bytes[offset]
     }
 
     /// Reads a big-endian number of `count` bytes.
     private mutating func number(_ count: Int, from start: Int) throws(MessagePackError) -> UInt64 {
-        guard bytes.endIndex - offset >= count else { throw back(.truncated, start) }
+        guard bytes.endIndex - offset >= count else { throw rewindWithError(.truncated, start) }
         var value: UInt64 = 0
         for _ in 0..<count {
             value = value << 8 | UInt64(bytes[offset])
@@ -157,17 +157,18 @@ package struct MessagePackReader: Sendable {
     }
 
     /// Skips bytes of a value that began at `start`.
-    private mutating func pass(_ count: UInt64, _ start: Int) throws(MessagePackError) {
-        guard count <= UInt64(bytes.endIndex - offset) else { throw back(.truncated, start) }
+    private mutating func skipBytes(_ count: UInt64, _ start: Int) throws(MessagePackError) {
+        guard count <= UInt64(bytes.endIndex - offset) else { throw rewindWithError(.truncated, start) }
         offset += Int(count)
     }
 
     private mutating func unexpected(_ marker: UInt8, _ start: Int) -> MessagePackError {
-        back(.unexpected(marker: marker), start)
+        rewindWithError(.unexpected(marker: marker), start)
     }
 
     /// Returns an error and moves the reader back to the start of the invalid value.
-    private mutating func back(_ reason: MessagePackError.Reason, _ start: Int) -> MessagePackError {
+    private mutating func rewindWithError(_ reason: MessagePackError.Reason, _ start: Int) -> MessagePackError
+    {
         let error = MessagePackError(reason, at: offset)
         offset = start
         return error

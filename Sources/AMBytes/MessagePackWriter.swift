@@ -26,7 +26,7 @@ package struct MessagePackWriter: Sendable {
             bytes.append(0x80 | UInt8(count))
         } else {
             bytes.append(0xDE)
-            big(UInt64(count), 2)
+            appendBigEndian(UInt64(count), 2)
         }
     }
 
@@ -49,10 +49,10 @@ package struct MessagePackWriter: Sendable {
     package mutating func unsigned(_ value: UInt64) {
         switch value {
         case 0..<0x80: bytes.append(UInt8(value))
-        case 0x80...0xFF: marked(0xCC, value, 1)
-        case 0x100...0xFFFF: marked(0xCD, value, 2)
-        case 0x1_0000...0xFFFF_FFFF: marked(0xCE, value, 4)
-        default: marked(0xCF, value, 8)
+        case 0x80...0xFF: appendWithMarker(0xCC, value, 1)
+        case 0x100...0xFFFF: appendWithMarker(0xCD, value, 2)
+        case 0x1_0000...0xFFFF_FFFF: appendWithMarker(0xCE, value, 4)
+        default: appendWithMarker(0xCF, value, 8)
         }
     }
 
@@ -63,31 +63,31 @@ package struct MessagePackWriter: Sendable {
         if value >= -32 && value < 0 {
             bytes.append(UInt8(truncatingIfNeeded: value))
         } else if value >= Int(Int8.min) && value < 0 {
-            marked(0xD0, pattern, 1)
+            appendWithMarker(0xD0, pattern, 1)
         } else if value >= Int(Int16.min) && value <= Int(Int16.max) {
-            marked(0xD1, pattern, 2)
+            appendWithMarker(0xD1, pattern, 2)
         } else if value >= Int(Int32.min) && value <= Int(Int32.max) {
-            marked(0xD2, pattern, 4)
+            appendWithMarker(0xD2, pattern, 4)
         } else {
-            marked(0xD3, pattern, 8)
+            appendWithMarker(0xD3, pattern, 8)
         }
     }
 
     private mutating func rawHead(_ count: Int) {
         switch count {
         case 0..<32: bytes.append(0xA0 | UInt8(count))
-        case 32...0xFFFF: marked(0xDA, UInt64(count), 2)
-        default: marked(0xDB, UInt64(count), 4)
+        case 32...0xFFFF: appendWithMarker(0xDA, UInt64(count), 2)
+        default: appendWithMarker(0xDB, UInt64(count), 4)
         }
     }
 
-    private mutating func marked(_ marker: UInt8, _ value: UInt64, _ count: Int) {
+    private mutating func appendWithMarker(_ marker: UInt8, _ value: UInt64, _ count: Int) {
         bytes.append(marker)
-        big(value, count)
+        appendBigEndian(value, count)
     }
 
     /// Appends the lowest `count` bytes of a number, big-endian.
-    private mutating func big(_ value: UInt64, _ count: Int) {
+    private mutating func appendBigEndian(_ value: UInt64, _ count: Int) {
         for i in (0..<count).reversed() { bytes.append(UInt8(truncatingIfNeeded: value >> UInt64(8 * i))) }
     }
 }

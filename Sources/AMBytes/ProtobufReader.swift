@@ -44,7 +44,7 @@ package struct ProtobufReader: Sendable {
     }
 
     /// The maximum depth of nested groups.
-    package static let deepest = 64
+    package static let maxGroupDepth = 64
 
     private let bytes: ArraySlice<UInt8>
     private var at: Int
@@ -173,7 +173,7 @@ package struct ProtobufReader: Sendable {
             case 2: _ = try delimitedRange()
             case 3:
                 open.append(number)
-                if open.count > Self.deepest { throw ProtobufError(.tooDeep, at: start) }
+                if open.count > Self.maxGroupDepth { throw ProtobufError(.tooDeep, at: start) }
             case 4:
                 guard open.removeLast() == number else { throw ProtobufError(.badWireType, at: start) }
                 if open.isEmpty { return first..<start }

@@ -91,17 +91,17 @@ public struct AlertmanagerClient: Sendable {
         let request = OutgoingRequest(
             method: operation.method, url: url, headers: headers, body: body ?? [], options: options,
             timeoutMilliseconds: left, keptBodyLimit: Self.bodyLimit)
-        let answer: IncomingResponse
+        let incoming: IncomingResponse
         switch await carry(request) {
-        case .success(let response): answer = response
+        case .success(let response): incoming = response
         case .failure(let failure):
             throw ClientError(failure.kind == .timeout ? .timeout : .unreachable, failure.text)
         }
-        guard (200...299).contains(answer.status) else {
-            throw operation.refusal(status: answer.status, body: answer.body)
+        guard (200...299).contains(incoming.status) else {
+            throw operation.responseError(status: incoming.status, body: incoming.body)
         }
-        if let failure = answer.bodyFailure { throw ClientError(.unreachable, failure.text) }
-        return answer
+        if let failure = incoming.bodyFailure { throw ClientError(.unreachable, failure.text) }
+        return incoming
     }
 
     /// Sends the request of an operation and parses its JSON response.

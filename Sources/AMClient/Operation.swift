@@ -43,7 +43,7 @@ struct Operation {
         method: "GET", path: "/api/amserver/v1/explain", name: "explain", documented: [400], isOwn: true)
 
     /// Converts an error response into an error in the format of Alertmanager's client.
-    func refusal(status: Int, body: [UInt8]) -> ClientError {
+    func responseError(status: Int, body: [UInt8]) -> ClientError {
         // A body that is not a JSON string is used as it is.
         let reason = (try? JSONValue(parsing: body))?.string
         let message = reason ?? GoUTF8.string(body)

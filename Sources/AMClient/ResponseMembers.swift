@@ -7,7 +7,7 @@ struct ResponseMembers {
 
     /// `place` is the object's path in the response, for error messages. It is empty at the top level.
     init(_ value: JSONValue, place: String) throws(ClientError) {
-        guard value.object != nil else { throw Self.refusal(place, "object") }
+        guard value.object != nil else { throw Self.typeError(place, "object") }
         self.value = value
         self.place = place
     }
@@ -15,14 +15,14 @@ struct ResponseMembers {
     /// The elements of a response that is a list.
     static func list(_ value: JSONValue) throws(ClientError) -> [ResponseMembers] {
         if value.isNull { return [] }
-        guard let elements = value.array else { throw refusal("", "list") }
+        guard let elements = value.array else { throw typeError("", "list") }
         var found: [ResponseMembers] = []
         found.reserveCapacity(elements.count)
         for element in elements { found.append(try ResponseMembers(element, place: "")) }
         return found
     }
 
-    private static func refusal(_ place: String, _ wanted: String) -> ClientError {
+    private static func typeError(_ place: String, _ wanted: String) -> ClientError {
         let what = place.isEmpty ? "the answer" : "\(place) in the answer"
         return ClientError(.notUnderstood, "\(what) is no \(wanted)")
     }
@@ -38,19 +38,19 @@ struct ResponseMembers {
 
     func count(_ key: String) throws(ClientError) -> Int {
         guard let found = member(key) else { return 0 }
-        guard let number = found.integer else { throw Self.refusal(name(key), "whole number") }
+        guard let number = found.integer else { throw Self.typeError(name(key), "whole number") }
         return number
     }
 
     func text(_ key: String) throws(ClientError) -> String {
         guard let found = member(key) else { return "" }
-        guard let text = found.string else { throw Self.refusal(name(key), "text") }
+        guard let text = found.string else { throw Self.typeError(name(key), "text") }
         return text
     }
 
     func bool(_ key: String, absent: Bool) throws(ClientError) -> Bool {
         guard let found = member(key) else { return absent }
-        guard let bool = found.bool else { throw Self.refusal(name(key), "truth value") }
+        guard let bool = found.bool else { throw Self.typeError(name(key), "truth value") }
         return bool
     }
 
@@ -70,7 +70,7 @@ struct ResponseMembers {
 
     func objects(_ key: String) throws(ClientError) -> [ResponseMembers] {
         guard let found = member(key) else { return [] }
-        guard let elements = found.array else { throw Self.refusal(name(key), "list") }
+        guard let elements = found.array else { throw Self.typeError(name(key), "list") }
         var objects: [ResponseMembers] = []
         for element in elements { objects.append(try ResponseMembers(element, place: name(key))) }
         return objects
@@ -80,17 +80,17 @@ struct ResponseMembers {
         guard let found = member(key) else { return [] }
         let texts = found.array?.compactMap(\.string)
         guard let texts, texts.count == found.array?.count else {
-            throw Self.refusal(name(key), "list of texts")
+            throw Self.typeError(name(key), "list of texts")
         }
         return texts
     }
 
     func labels(_ key: String) throws(ClientError) -> APILabels {
         guard let found = member(key) else { return APILabels() }
-        guard let members = found.object else { throw Self.refusal(name(key), "object") }
+        guard let members = found.object else { throw Self.typeError(name(key), "object") }
         var pairs: [(String, String)] = []
         for (label, value) in members {
-            guard let text = value.string else { throw Self.refusal(name(key), "object of texts") }
+            guard let text = value.string else { throw Self.typeError(name(key), "object of texts") }
             pairs.append((label, text))
         }
         return APILabels(pairs)

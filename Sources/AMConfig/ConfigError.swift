@@ -31,7 +31,7 @@ package struct ConfigError: Error, Sendable, Equatable {
     /// Returns the error with these secrets redacted. Plain words are kept: `password` may be a secret, but
     /// it is also the name of a key.
     func hiding(_ secrets: [Secret]) -> ConfigError {
-        let long = secrets.filter(\.canBeHidden).map(\.revealed).filter(text.contains)
+        let long = secrets.filter(\.canBeRedacted).map(\.revealed).filter(text.contains)
         if long.isEmpty { return self }
         let redactor = SecretRedactor(hiding: long)
         var hidden = with(text: redactor.hide(text))

@@ -7,7 +7,7 @@ package struct Secret: Sendable, Hashable {
 
     /// The minimum length of a secret that is redacted in messages, in bytes. A shorter one, such as `key`,
     /// may occur as a plain word.
-    package static let shortestHidden = 6
+    package static let minRedactedLength = 6
 
     /// The secret itself, for the code that sends it.
     package let revealed: String
@@ -29,8 +29,8 @@ package struct Secret: Sendable, Hashable {
 
     /// Whether the secret can be redacted in messages: it is long enough, and does not look like a plain
     /// word.
-    var canBeHidden: Bool {
-        revealed.utf8.count >= Self.shortestHidden
+    var canBeRedacted: Bool {
+        revealed.utf8.count >= Self.minRedactedLength
             && !revealed.utf8.allSatisfy { (0x61...0x7A).contains($0) || $0 == 0x5F }
     }
 

@@ -4,7 +4,7 @@ package enum TelephoneNumber {
     package static let mask = "***"
     private static let shownDigits = 4
     /// Shorter numbers are short codes, or not telephone numbers at all.
-    private static let fewestDigits = 7
+    private static let minDigits = 7
 
     /// Masks all but the last digits of each telephone number in a string.
     /// - Parameter isPlusNeeded: Whether only numbers that start with `+` are masked.
@@ -14,7 +14,7 @@ package enum TelephoneNumber {
             let hasPlus = first == "+"
             let digits = rest.dropFirst(hasPlus ? 1 : 0).prefix { $0.isASCII && $0.isNumber }
             let piece = rest.prefix(max(1, digits.count + (hasPlus ? 1 : 0)))
-            let isNumber = digits.count >= fewestDigits && (hasPlus || !isPlusNeeded)
+            let isNumber = digits.count >= minDigits && (hasPlus || !isPlusNeeded)
             out += isNumber ? mask + digits.suffix(shownDigits) : piece
             rest = rest[piece.endIndex...]
         }

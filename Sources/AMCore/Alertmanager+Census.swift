@@ -36,7 +36,7 @@ extension Alertmanager {
     package var tableSizes: TableSizes {
         TableSizes(
             alerts: tables.alerts.count, groups: tables.groups.count, flushes: tables.flushes.count,
-            deliveries: attempts.underWay.count,
+            deliveries: attempts.inFlight.count,
             timers: timers.count, silences: tables.silences.count,
             expiredSilenceIDs: tables.silences.expiredIDs.count, logEntries: tables.notificationLog.count,
             labels: tables.labels.live)
@@ -83,7 +83,7 @@ extension Alertmanager {
             faults.append("flush \(flush.number) belongs to no group")
         }
         // any order, the faults are sorted at the end
-        for (id, attempt) in attempts.underWay {
+        for (id, attempt) in attempts.inFlight {
             guard case .flush(let number, _) = attempt.owner, tables.flushes[number] == nil else { continue }
             faults.append("delivery \(id.number) belongs to no flush")
         }
@@ -126,7 +126,9 @@ extension Alertmanager {
         // any order, the faults are sorted at the end
         for (_, flush) in tables.flushes {
             for delivery in flush.deliveries
-            where !delivery.isOutdated && (delivery.seen ?? flush.snapshot).count != flush.snapshot.count {
+            where !delivery.isOutdated
+                && (delivery.currentSnapshot ?? flush.snapshot).count != flush.snapshot.count
+            {
                 faults.append("a delivery of flush \(flush.number) lost alerts")
             }
         }

@@ -36,7 +36,7 @@ extension Alertmanager {
             }
             if silence.isBroken { counters.silenceCompileErrors += 1 }
             _ = tables.silences.insert(silence, &tables.labels)
-            tellOnCall(.silenceChanged(silence))
+            sendToOnCall(.silenceChanged(silence))
         }
         collectExpiredSilenceIDs()
         tables.silences.markEnded(before: now.wall)
@@ -45,7 +45,7 @@ extension Alertmanager {
 
     /// Call after all alerts are restored: drops the groups that contain none.
     mutating func endRestoring() {
-        tellOnCall(.regrouped)
+        sendToOnCall(.regrouped)
         configureQueues()
         resolvedAlerts.restore(tables)
         restoreShadow()
@@ -69,7 +69,7 @@ extension Alertmanager {
         guard row.number >= tables.groups.nextNumber else { return }
         tables.groups.nextNumber = row.number + 1
         guard let route = positions[ByteKey(row.route)] else {
-            if let watch = row.watch { tellOnCall(.routeRemoved(row.route, row.labels, watch)) }
+            if let watch = row.watch { sendToOnCall(.routeRemoved(row.route, row.labels, watch)) }
             return out.changes.append(.dropGroup(number: row.number))
         }
         let options = tables.routes.entries[route].route
@@ -81,8 +81,8 @@ extension Alertmanager {
                 timer: 0))
         // A flush that was in progress restarts at once. The wall clock may have jumped while the node was
         // down, so no group waits longer than its route allows.
-        let longest = max(options.groupWait, options.groupInterval)
-        let left = row.isFlushing ? .zero : min(max(row.dueAt - now.wall, .zero), longest)
+        let maxWait = max(options.groupWait, options.groupInterval)
+        let left = row.isFlushing ? .zero : min(max(row.dueAt - now.wall, .zero), maxWait)
         tables.groups[group].missed = row.missed.map { missed in
             guard missed.receiver.isEmpty else { return missed }
             let own = tables.ownRecipient(of: tables.routes.entries[route], at: now.wall)
@@ -93,7 +93,7 @@ extension Alertmanager {
         tables.groups[group].lastNotifications = tables.notificationLog.lastNotifications(
             of: key, to: tables.routes.entries[route].recipients)
         schedule(group, in: left)
-        if let watch = row.watch { tellOnCall(.groupRestored(group, watch)) }
+        if let watch = row.watch { sendToOnCall(.groupRestored(group, watch)) }
     }
 
     /// Restores an alert.

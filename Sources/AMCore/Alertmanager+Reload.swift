@@ -27,7 +27,7 @@ extension Alertmanager {
         tables.routes = RouteTable(tables.settings)
         counters.forgetReceivers(except: tables.routes.receiverNames)
         events?.reviewSoon(at: now)
-        tellOnCall(.reloaded)
+        sendToOnCall(.reloaded)
         handovers.reviewSoon(at: now)
         defer { configureQueues() }
         if !keepsInhibition { replaceInhibition(new) }
@@ -46,7 +46,7 @@ extension Alertmanager {
             guard moved[group.route] == nil else { continue }
             if let watch = onCall.watches[index] {
                 let identity = old.entries[group.route].identity
-                tellOnCall(.routeRemoved(identity, tables.groupLabels(of: index), watch))
+                sendToOnCall(.routeRemoved(identity, tables.groupLabels(of: index), watch))
             }
             abandon(index)
         }

@@ -8,14 +8,14 @@ extension Alertmanager {
         let next = now.steady + options.limits.aliveInterval
         timers.add(.alive, at: next)
         endUnconfirmedPages()
-        guard tables.alerts.count > 0, next > signOfLifeDue || hasRecentTimeout else { return }
+        guard tables.alerts.count > 0, next > aliveRecordDue || hasRecentTimeout else { return }
         if out.changes.allSatisfy(\.isSilence) { out.changes.append(.alive(now.wall)) }
     }
 
     /// Whether an alert has expired since the node last recorded that it is alive. After a restart, that
     /// alert would be mistaken for unconfirmed.
     private var hasRecentTimeout: Bool {
-        let (end, age) = (now.wall, now.steady - signOfLifeDue + options.limits.signOfLifeAge)
+        let (end, age) = (now.wall, now.steady - aliveRecordDue + options.limits.maxAliveRecordAge)
         guard age >= options.limits.refreshLag else { return false }
         let begin = end - age
         for slot in tables.alerts.slots.indices {

@@ -65,7 +65,7 @@ package struct Alertmanager: Sendable {
     /// The slot at which the search for alerts to drop continues.
     var collectFrom = AlertSlot.lowest
     /// When the next `Change.alive` must be written to the journal.
-    var signOfLifeDue = SteadyTime(nanoseconds: 0)
+    var aliveRecordDue = SteadyTime(nanoseconds: 0)
     var isStopping = false
     /// The time of this turn, as the cluster agrees on it.
     var now: Now
@@ -215,7 +215,7 @@ package struct Alertmanager: Sendable {
         // After a restart, this time shows which alerts expired while the node ran. Silences do not need it.
         guard !out.changes.allSatisfy(\.isSilence) else { return }
         out.changes.append(.alive(now.wall))
-        signOfLifeDue = now.steady + options.limits.signOfLifeAge
+        aliveRecordDue = now.steady + options.limits.maxAliveRecordAge
     }
 
     /// Emits the effects that no longer wait for the disk, and returns whether there were any.
@@ -318,8 +318,8 @@ package struct Alertmanager: Sendable {
         case .retry(let flush, let delivery, let attempt): retry(flush, delivery, attempt: attempt)
         case .renewal(let flush): renewFlush(flush)
         case .deadline(let flush): deadlinePassed(flush)
-        case .reviewGroup(let index): tellOnCall(.groupIsDue(index, isRegrouping: regrouping != nil))
-        case .reviewSilence(let number): tellOnCall(.silenceIsDue(number, nodeCondition))
+        case .reviewGroup(let index): sendToOnCall(.groupIsDue(index, isRegrouping: regrouping != nil))
+        case .reviewSilence(let number): sendToOnCall(.silenceIsDue(number, nodeCondition))
         case .queue(let index): queueIsDue(index)
         case .throttled(let number, let i, let attempt):
             if let flush = tables.flushes[number], flush.awaits(attempt, of: i, at: now.steady) {

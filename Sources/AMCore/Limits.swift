@@ -10,16 +10,16 @@ package struct Limits: Sendable {
     /// The maximum time between turns, so that a standstill (a suspended process) is noticed.
     package var aliveInterval: GoDuration = .seconds(10)
     /// The maximum age of the last `Change.alive`, from which a restarted node computes its downtime.
-    package var signOfLifeAge: GoDuration = .minutes(1)
+    package var maxAliveRecordAge: GoDuration = .minutes(1)
     /// The minimum timeout of a flush.
     /// Source: dispatch.go, the minimum of the notify timeout.
-    package var shortestFlush: GoDuration = .seconds(10)
+    package var minFlushTimeout: GoDuration = .seconds(10)
     /// The initial and the maximum delay between two attempts.
     /// Source: notify.go RetryStage.
     package var firstRetry: GoDuration = .milliseconds(500)
-    package var longestRetry: GoDuration = .seconds(60)
+    package var maxRetryDelay: GoDuration = .seconds(60)
     /// The maximum `Retry-After` that is obeyed, unless the service has reported a rate limit.
-    package var longestAskedWait: GoDuration = .seconds(3)
+    package var maxRetryAfter: GoDuration = .seconds(3)
     /// Label ids are reused only when this many are free, because reuse discards all match results cached by
     /// id.
     package var labelsBeforeReuse = 4096
@@ -81,9 +81,9 @@ package struct Limits: Sendable {
     /// A node that is late by more than this was suspended, not only busy.
     package var standstill: GoDuration = .seconds(2)
     /// After a standstill, a node asks its peers for their state for at most `catchUp` before it notifies
-    /// again. After they have responded, it waits for another `catchUpRest`.
+    /// again. After they have responded, it waits for another `catchUpSettleTime`.
     package var catchUp: GoDuration = .seconds(5)
-    package var catchUpRest: GoDuration = .seconds(1)
+    package var catchUpSettleTime: GoDuration = .seconds(1)
     /// How many times in a row catching up may restart because of another standstill.
     package var catchUpRounds = 8
     /// How many failed peers are asked too.
@@ -97,13 +97,13 @@ package struct Limits: Sendable {
     package var senderCheckInterval: GoDuration = .seconds(5)
     /// The maximum wait for the sender of an unconfirmed alert, and how long after its last update it may
     /// still be owed a page.
-    package var longestUnconfirmed: GoDuration = .hours(1)
+    package var maxUnconfirmedTime: GoDuration = .hours(1)
     /// How long a resolved alert is kept after it was last posted as resolved. This is enough for rules that
     /// are evaluated every five minutes.
     package var resolvedResendWait: GoDuration = .minutes(6)
     /// A shorter standstill does not count as a gap: Prometheus waits this long for a response, and its
     /// requests stay in the socket buffer.
-    package var shortestGap: GoDuration = .seconds(10)
+    package var minGap: GoDuration = .seconds(10)
     /// How long timers wait after such a short standstill, so that the buffered requests are read first.
     package var readingPause: GoDuration = .milliseconds(500)
     /// The maximum number of gaps that are remembered.
@@ -113,7 +113,7 @@ package struct Limits: Sendable {
     package var expiredSilenceIDLife: GoDuration = .hours(30 * 24)
     /// If a notification could not be sent within this time after the decision, the decision is made again,
     /// because other nodes may have sent it meanwhile.
-    package var latestDeparture: GoDuration = .seconds(5)
+    package var sendDeadline: GoDuration = .seconds(5)
     /// If two nodes sent the same notification within this time, neither knew of the other. Each node then
     /// delays the group's timer by this time, multiplied by the number of nodes before it.
     package var crossing: GoDuration = .seconds(3)
@@ -125,7 +125,7 @@ package struct Limits: Sendable {
     /// share one review.
     package var reviewDelay: GoDuration = .seconds(1)
     /// Anything that waits for a wall clock time is checked at least this often, because that clock may jump.
-    package var longestReviewPause: GoDuration = .minutes(1)
+    package var maxReviewInterval: GoDuration = .minutes(1)
     /// How often inhibited alerts of routes with `notify_when_unmuted` are looked at.
     package var inhibitionReview: GoDuration = .seconds(5)
     /// An attempt that has not ended after this time counts as failed for the steps with `if: failed`. It
@@ -153,12 +153,12 @@ package struct Limits: Sendable {
     /// adds the same amount, and each priority level three times as much.
     package var queuePrecedence: GoDuration = .minutes(15)
     /// The maximum backoff of a queue after a failed attempt, unless the service asks for more.
-    package var longestQueueRetry: GoDuration = .seconds(15)
+    package var maxQueueRetryDelay: GoDuration = .seconds(15)
     /// How long a queue waits after its service reports a rate limit without a retry time.
     package var rateLimitWait: GoDuration = .seconds(30)
     /// A notification counts as failed when it has waited this long, and its service has only rejected
     /// messages or reported rate limits meanwhile.
-    package var refusalPatience: GoDuration = .minutes(2)
+    package var rejectionTimeout: GoDuration = .minutes(2)
     /// The maximum number of groups that one call or SMS covers.
     package var bundle = 200
     package var heartbeats = HeartbeatLimits()

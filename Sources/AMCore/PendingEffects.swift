@@ -43,13 +43,13 @@ enum PendingEffect: Sendable {
 /// added.
 struct PendingEffects: Sendable {
     var lag = DiskLag.nothing {
-        didSet { sifted = 0 }
+        didSet { filteredCount = 0 }
     }
     /// Effects of earlier turns, with the last turn that had changes when they were added.
     /// Sorted by turn.
     private var waiting: [(turn: UInt64, effects: [PendingEffect])] = []
     /// How many leading elements of `waiting` contain only effects that wait despite the lag.
-    private var sifted = 0
+    private var filteredCount = 0
     /// Effects of the current turn.
     private var latest: [PendingEffect] = []
     private var lastWithChanges: UInt64 = 0
@@ -89,11 +89,11 @@ struct PendingEffects: Sendable {
         var ready = count == 1 ? waiting[0].effects : waiting.prefix(count).flatMap { $0.effects }
         waiting.removeFirst(count)
         if lag != .nothing {
-            for i in max(0, sifted - count)..<waiting.count {
+            for i in max(0, filteredCount - count)..<waiting.count {
                 ready += waiting[i].effects.filter { !$0.waits(despite: lag) }
                 waiting[i].effects.removeAll { [lag] in !$0.waits(despite: lag) }
             }
-            sifted = waiting.count
+            filteredCount = waiting.count
         }
         for case .replyToRepeatingSender in ready { waitingSenders -= 1 }
         return ready
@@ -101,7 +101,7 @@ struct PendingEffects: Sendable {
 
     /// Removes and returns all effects, those of the current turn included.
     mutating func releaseAll() -> [PendingEffect] {
-        defer { (waiting, latest, sifted, waitingSenders) = ([], [], 0, 0) }
+        defer { (waiting, latest, filteredCount, waitingSenders) = ([], [], 0, 0) }
         return waiting.flatMap(\.effects) + latest
     }
 }

@@ -30,7 +30,7 @@ package struct ClientLimits: Sendable {
     /// The timeout for connecting, including the TLS handshake.
     package var connectSeconds = 30
     /// The timeout for reading a file with a secret or a certificate.
-    package var fileMilliseconds = SecretFiles.longestWait
+    package var fileMilliseconds = SecretFiles.maxWait
     /// The maximum size of a response header.
     package var headerBytes = 262_144
     /// How much of a body is read and discarded beyond the part that is kept, before the connection is

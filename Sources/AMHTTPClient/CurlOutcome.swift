@@ -29,7 +29,7 @@ struct CurlOutcome {
     var isConnected = false
     var isTLS = false
     /// Where the CA certificate comes from: `inline` or `file PATH`.
-    var caPlace = ""
+    var caSource = ""
 
     var kind: TransportFailure.Kind {
         switch code {
@@ -59,9 +59,9 @@ struct CurlOutcome {
             "tls: failed to verify certificate: x509: " + verificationFailure
         case CURLE_SSL_CONNECT_ERROR: systemError == 0 ? TLSAlert.cause(detail) : ioFailure("read")
         case CURLE_SSL_CACERT_BADFILE:
-            caPlace.isEmpty
+            caSource.isEmpty
                 ? "x509: failed to load system roots and no roots provided"
-                : "unable to use specified CA cert \(caPlace)"
+                : "unable to use specified CA cert \(caSource)"
         case CURLE_SSL_CERTPROBLEM: "unable to use specified client cert: tls: \(detail.lowercased())"
         case CURLE_WEIRD_SERVER_REPLY, CURLE_UNSUPPORTED_PROTOCOL:
             "net/http: HTTP/1.x transport connection broken: malformed HTTP response"

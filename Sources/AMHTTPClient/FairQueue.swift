@@ -12,7 +12,7 @@ package import AMText
 ///   starts even if the share is used up, as long as less than half of `total` is in flight.
 /// - With more in flight, a lane still starts its newest request as a probe, when its last probe has finished
 ///   or is a second old. So a host that has recovered is noticed even if older requests never get a response.
-/// - The rest of `total` is reserved for lanes with few requests in flight; see `hasRoom`.
+/// - The rest of `total` is reserved for lanes with few requests in flight; see `hasCapacity`.
 /// - If there is no capacity even for a probe, the probe evicts a request that hangs; see `displace`.
 ///
 /// Not safe for concurrent use.
@@ -69,7 +69,7 @@ package final class FairQueue<Item> {
 
     private let total: Int
     private let perHost: Int
-    private let mostWaiting: Int
+    private let maxWaiting: Int
     private let patience: GoDuration
     private let hungAfter: GoDuration
     package let probeInterval = GoDuration.seconds(1)
@@ -85,17 +85,17 @@ package final class FairQueue<Item> {
     private var beyondShare = 0
     private(set) var waiting = 0
 
-    /// Creates a queue. Once `mostWaiting` requests are queued, only owners with fewer than `perHost` queued
+    /// Creates a queue. Once `maxWaiting` requests are queued, only owners with fewer than `perHost` queued
     /// requests may add more.
     package init(
-        total: Int, perHost: Int, mostWaiting: Int = .max, patience: GoDuration = ClientLimits().patience,
+        total: Int, perHost: Int, maxWaiting: Int = .max, patience: GoDuration = ClientLimits().patience,
         hungAfter: GoDuration = ClientLimits().hungAfter
     ) {
         self.hungAfter = hungAfter
         self.patience = patience
         self.total = max(total, 1)
         self.perHost = max(perHost, 1)
-        self.mostWaiting = mostWaiting
+        self.maxWaiting = maxWaiting
     }
 
     /// Adds a request; `next` or `overdue` returns it when it may start.
@@ -103,13 +103,13 @@ package final class FairQueue<Item> {
     package func add(_ item: Item, owner: String, host: String, at now: SteadyTime = SystemClock.steady())
         -> Ticket?
     {
-        guard waiting < mostWaiting || (owners[owner]?.waiting ?? 0) < perHost else { return nil }
+        guard waiting < maxWaiting || (owners[owner]?.waiting ?? 0) < perHost else { return nil }
         let lane = lane(Key(owner: owner, host: host))
         let ticket = Ticket(item, in: lane, overdueAt: now + patience)
         if !lane.hasNext { waitingLanes.append(lane) }
         lane.tickets.append(ticket)
         count(lane, waiting: 1)
-        lineUp(lane)
+        enqueueIfReady(lane)
         return ticket
     }
 
@@ -167,7 +167,7 @@ package final class FairQueue<Item> {
         if ticket.isBeyondShare { beyondShare -= 1 }
         if lane.probe?.ticket == ObjectIdentifier(ticket) { lane.probe = nil }
         dropRemoved(of: lane)
-        if lane.running == 0, !lane.hasNext { close(lane) } else { lineUp(lane) }
+        if lane.running == 0, !lane.hasNext { close(lane) } else { enqueueIfReady(lane) }
     }
 
     // MARK: The next request
@@ -177,7 +177,7 @@ package final class FairQueue<Item> {
         ticket.lane.started.append(ticket)
         dropRemoved(of: ticket.lane)
         count(ticket.lane, waiting: -1, running: 1)
-        lineUp(ticket.lane)
+        enqueueIfReady(ticket.lane)
         return ticket.item
     }
 
@@ -194,7 +194,7 @@ package final class FairQueue<Item> {
     /// The next eviction. A lane evicts one of its own requests. A lane with none in flight evicts the
     /// request of another lane that became evictable first.
     private var nextDisplacement: Displacement? {
-        guard !hasRoomForProbes, waiting > 0 else { return nil }
+        guard !hasCapacityForProbes, waiting > 0 else { return nil }
         let ofAnyLane =
             idleLanes.isEmpty ? nil : lanes.values.compactMap(displaceable).min { $0.from < $1.from }
         return waitingLanes.compactMap { lane -> Displacement? in
@@ -217,17 +217,17 @@ package final class FairQueue<Item> {
     /// Whether the total load allows a lane to start a request within its share. The threshold is higher if
     /// the lane, its owner or its host has nothing in flight. So neither one host with many owners nor one
     /// owner with many hosts can use up the last slots.
-    private func hasRoom(_ lane: Lane) -> Bool {
+    private func hasCapacity(_ lane: Lane) -> Bool {
         if lane.running > 0, running - beyondShare >= total - total / 2 { return false }
         if lane.owner.running > 0 { return running < total - total / 4 }
         return running < (lane.host.running > 0 ? total - total / 8 : total)
     }
 
     private var isCrowded: Bool { running >= total / 2 }
-    private var hasRoomForProbes: Bool { running < total * 2 / 3 }
+    private var hasCapacityForProbes: Bool { running < total * 2 / 3 }
 
     private func overdueAt(_ lane: Lane) -> SteadyTime? {
-        guard lane.running > 0, hasRoomForProbes, let due = lane.tickets.first?.overdueAt else {
+        guard lane.running > 0, hasCapacityForProbes, let due = lane.tickets.first?.overdueAt else {
             return nil
         }
         return isCrowded ? max(due, lane.probe?.until ?? due) : due
@@ -235,7 +235,7 @@ package final class FairQueue<Item> {
 
     private func isWithinShare(_ lane: Lane) -> Bool { lane.running < max(perHost / lane.host.lanes, 1) }
 
-    private func lineUp(_ lane: Lane) {
+    private func enqueueIfReady(_ lane: Lane) {
         guard lane.hasNext, isWithinShare(lane) else { return }
         if lane.running == 0 {
             if !exchange(&lane.isAmongIdle, with: true) { idleLanes.append(lane) }
@@ -245,7 +245,7 @@ package final class FairQueue<Item> {
     }
 
     private func nextIdleLane() -> Lane? {
-        guard running < total, let index = idleLanes.firstIndex(where: { hasRoom($0) }) else {
+        guard running < total, let index = idleLanes.firstIndex(where: { hasCapacity($0) }) else {
             return nil
         }
         idleLanes[index].isAmongIdle = false
@@ -256,7 +256,7 @@ package final class FairQueue<Item> {
         while let lane = busyLanes.first {
             // The lane may have changed since it was queued.
             let isReady = lane.hasNext && lane.running > 0 && isWithinShare(lane)
-            if isReady, !hasRoom(lane) { return nil }
+            if isReady, !hasCapacity(lane) { return nil }
             _ = busyLanes.popFirst()
             lane.isAmongBusy = false
             if isReady { return lane }

@@ -31,7 +31,7 @@ final class QueuedRequest {
     /// The resolved addresses of the current hop as `HOST:PORT:ADDRESS,ADDRESS`, or nil before the lookup.
     var addresses: String?
     /// Whether the current hop has lost a connection, so that it needs a new one.
-    var isRepeat: Bool = false
+    var isRetry: Bool = false
     /// The transfer that sends it, or nil while it waits.
     var transfer: Transfer?
 

@@ -22,18 +22,18 @@ package final class SecretFiles: Sendable {
     package typealias Content = Result<[UInt8], Unreadable>
 
     /// The maximum number of bytes of one file.
-    static let largest = 4 << 20
+    static let maxFileBytes = 4 << 20
     /// The maximum time that a caller waits, in milliseconds. It is half of the shortest flush timeout, so
     /// that the error, which names the file, is reported before the flush times out.
-    package static let longestWait = 5_000
+    package static let maxWait = 5_000
 
     private let reads = BlockingCalls<Content> { SecretFiles.readNow($0) }
 
     package init() {}
 
-    /// Reads a file. The wait ends after `milliseconds` or `longestWait`, or when the task is cancelled.
-    package func read(_ path: String, within milliseconds: Int = SecretFiles.longestWait) async -> Content {
-        let end = SystemClock.steady() + .milliseconds(Int64(min(milliseconds, Self.longestWait)))
+    /// Reads a file. The wait ends after `milliseconds` or `maxWait`, or when the task is cancelled.
+    package func read(_ path: String, within milliseconds: Int = SecretFiles.maxWait) async -> Content {
+        let end = SystemClock.steady() + .milliseconds(Int64(min(milliseconds, Self.maxWait)))
         return await reads.result(for: path).value(until: end) ?? .failure(.late(path))
     }
 
@@ -53,7 +53,7 @@ package final class SecretFiles: Sendable {
         var chunk = [UInt8](repeating: 0, count: 16_384)
         while true {
             var wanted = pollfd(fd: file, events: Int16(POLLIN), revents: 0)
-            let ready = poll(&wanted, 1, Int32(longestWait))
+            let ready = poll(&wanted, 1, Int32(maxWait))
             if ready == 0 { return .failure(.late(path)) }
             let count = ready < 0 ? -1 : Glibc.read(file, &chunk, 16_384)
             if count == 0 { return .success(FileText.unmarked(content)) }
@@ -61,7 +61,7 @@ package final class SecretFiles: Sendable {
                 if errno == EINTR || errno == EAGAIN { continue }
                 return failure("read", path)
             }
-            guard content.count + count <= largest else {
+            guard content.count + count <= maxFileBytes else {
                 return .failure(Unreadable(text: "read \(path): file too large"))
             }
             content += chunk[..<count]

@@ -32,10 +32,10 @@ extension Transfer {
 
     /// Records the first rejected option, which makes `prepare` fail.
     func require(_ code: CURLcode, of option: CURLoption, for setting: String? = nil) {
-        guard code != CURLE_OK, refusal == nil else { return }
+        guard code != CURLE_OK, setupError == nil else { return }
         let name = am_curl_option_name(option).map { String(cString: $0) } ?? "\(option.rawValue)"
         let reason = String(cString: curl_easy_strerror(code))
         let subject = setting.map { "unable to use \($0): " } ?? ""
-        refusal = "\(subject)\(CurlLibrary.name) refuses the option \(name): \(reason)"
+        setupError = "\(subject)\(CurlLibrary.name) refuses the option \(name): \(reason)"
     }
 }

@@ -7,21 +7,22 @@ extension Transfer {
     /// - Parameter store: Nil if neither the server nor the proxy speaks TLS.
     /// - Throws: If a header is invalid, or libcurl rejects an option.
     func prepare(
-        _ job: QueuedRequest, through route: ProxyChoice.Route, isAlone: Bool, trusting store: TrustStore?
+        _ job: QueuedRequest, through route: ProxyChoice.Route, needsFreshConnection: Bool,
+        trusting store: TrustStore?
     ) throws(RequestLines.Invalid) {
         self.job = job
         beginReceiving()
         let hop = job.hop
         let mayHaveBody = hop.carriesBody && !(job.request.body.isEmpty && !Self.sendsLength(hop.method))
         if let store { setTLS(trusting: store) }
-        setAlone(isAlone)
+        setFreshConnection(needsFreshConnection)
         setProxy(route, to: hop.url)
         try setLines(for: hop, hasBody: mayHaveBody)
         setURL(of: job.place)
         setAddresses(job.addresses)
         setForm(mayHaveBody ? .withBody(hop.method) : .withoutBody(hop.method))
         if mayHaveBody { setBody(job.request.body) }
-        if let refusal { throw RequestLines.Invalid(text: refusal) }
+        if let setupError { throw RequestLines.Invalid(text: setupError) }
     }
 
     /// Methods that send `Content-Length: 0` for an empty body. Source: Go net/http shouldSendContentLength.
@@ -71,9 +72,9 @@ extension Transfer {
         curl_slist_free_all(old)
     }
 
-    func setAlone(_ wanted: Bool) {
-        guard isAlone != wanted else { return }
-        isAlone = wanted
+    func setFreshConnection(_ wanted: Bool) {
+        guard needsFreshConnection != wanted else { return }
+        needsFreshConnection = wanted
         set(CURLOPT_FRESH_CONNECT, wanted ? 1 : 0)
     }
 

@@ -11,8 +11,8 @@ extension Transfer {
     /// In most cases libcurl retries the request itself, but on up to five more idle connections. They may
     /// all be closed, or the server may process each copy. So this sets CURLOPT_FRESH_CONNECT, which libcurl
     /// reads whenever it needs a connection.
-    func prepareRepeat() {
-        setAlone(true)
+    func prepareRetry() {
+        setFreshConnection(true)
         // The addresses may have expired from libcurl's cache by the retry, and libcurl must not resolve the
         // name itself.
         job?.addresses = nil
@@ -20,7 +20,7 @@ extension Transfer {
 
     /// Whether the request has lost a reused connection, and libcurl has not retried it. That happens if the
     /// connection breaks while a large body is written.
-    var needsRepeat: Bool {
+    var needsRetry: Bool {
         dial == nil && header.isEmpty
             && [CURLE_SEND_ERROR, CURLE_RECV_ERROR, CURLE_GOT_NOTHING, CURLE_HTTP2].contains(result)
     }

@@ -15,7 +15,7 @@ final class Transfer {
     /// The request in progress, or nil while idle.
     var job: QueuedRequest?
     /// The error message for the first option that libcurl has rejected. Such a handle sends nothing.
-    var refusal: String?
+    var setupError: String?
 
     // The last values, so that only changes are passed to libcurl.
     var form: Form?
@@ -52,7 +52,7 @@ final class Transfer {
     var sendings = 0
     /// The last CURLINFO_PRETRANSFER_TIME_T from libcurl, which increases each time the request is sent.
     var timeUntilSending: curl_off_t = 0
-    var isAlone = false
+    var needsFreshConnection = false
 
     /// The first address that was dialled for this request. The bytes are those of a `sockaddr`.
     var dialled: [UInt8] = []

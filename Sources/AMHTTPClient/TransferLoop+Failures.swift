@@ -31,8 +31,8 @@ extension TransferLoop {
         outcome.isTLS = job.hop.url.scheme == "https"
         switch options.tls.ca {
         case nil: break
-        case .inline: outcome.caPlace = "inline"
-        case .file(let path): outcome.caPlace = "file \(path)"
+        case .inline: outcome.caSource = "inline"
+        case .file(let path): outcome.caSource = "file \(path)"
         }
         if code == CURLE_PEER_FAILED_VERIFICATION { outcome.certificateNames = certificateNames(easy) }
         return job.failure(outcome.kind, outcome.cause)

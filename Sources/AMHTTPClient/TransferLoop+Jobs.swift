@@ -73,8 +73,8 @@ extension TransferLoop {
         profile.refresh(&job.files)
         if let problem = profile.problem { return finish(job, .failure(job.failure(.setup, problem))) }
         let proxyRoute = profile.proxy.route(to: job.hop.url)
-        if let refusal = Self.refusal(of: proxyRoute) {
-            return finish(job, .failure(job.failure(.setup, refusal)))
+        if let setupError = Self.setupError(of: proxyRoute) {
+            return finish(job, .failure(job.failure(.setup, setupError)))
         }
         if proxyRoute.usesTLS(to: job.hop.url), job.handshake == nil {
             if profile.needsRoots, rootsText == nil { return wait(job, for: .authorities) }
@@ -93,8 +93,9 @@ extension TransferLoop {
         }
         do {
             let store = proxyRoute.usesTLS(to: job.hop.url) ? try trustStore(of: profile) : nil
-            let isAlone: Bool = job.isRepeat || !host.distrusted.isEmpty
-            try transfer.prepare(job, through: proxyRoute, isAlone: isAlone, trusting: store)
+            let needsFreshConnection: Bool = job.isRetry || !host.distrusted.isEmpty
+            try transfer.prepare(
+                job, through: proxyRoute, needsFreshConnection: needsFreshConnection, trusting: store)
         } catch {
             release(transfer)
             finish(job, .failure(job.failure(.setup, error.text)))
@@ -108,7 +109,7 @@ extension TransferLoop {
         if code != CURLM_OK { finish(job, .failure(job.failure(.connection, "cannot allocate memory"))) }
     }
 
-    private static func refusal(of proxyRoute: ProxyChoice.Route) -> String? {
+    private static func setupError(of proxyRoute: ProxyChoice.Route) -> String? {
         switch proxyRoute {
         case .direct: nil
         case .refused(let words): words
@@ -197,12 +198,12 @@ extension TransferLoop {
         transfer.result = code
         guard transfer.status != 0 else {
             if transfer.lacksAddresses, let name = transfer.unresolvedName {
-                if transfer.sendings > 0 { job.isRepeat = true }
+                if transfer.sendings > 0 { job.isRetry = true }
                 endTransfer(of: job)
                 return wait(job, for: .name(name))
             }
-            if transfer.needsRepeat, !job.isRepeat {
-                job.isRepeat = true
+            if transfer.needsRetry, !job.isRetry {
+                job.isRetry = true
                 endTransfer(of: job)
                 return launch(job)
             }
@@ -237,7 +238,7 @@ extension TransferLoop {
             detach(job)
             job.hop = next
             job.addresses = nil
-            job.isRepeat = false
+            job.isRetry = false
             route(job)
         }
         return true

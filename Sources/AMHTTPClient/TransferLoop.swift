@@ -55,7 +55,7 @@ final class TransferLoop {
         self.dials = dials
         self.files = files
         queue = FairQueue(
-            total: limits.total, perHost: limits.perHost, mostWaiting: limits.waiting,
+            total: limits.total, perHost: limits.perHost, maxWaiting: limits.waiting,
             patience: limits.patience, hungAfter: limits.hungAfter)
         handshakes = HandshakeQueue(limits)
         require(am_curlm_set_long(multi, CURLMOPT_PIPELINING, Int(CURLPIPE_MULTIPLEX)))

@@ -33,7 +33,7 @@ package struct DescriptorBudget: Sendable, Equatable {
     }
 
     /// The minimum number of descriptors that a server needs to run.
-    package static func least(hasPeers: Bool) -> Int { hasPeers ? 48 : 32 }
+    package static func minDescriptors(hasPeers: Bool) -> Int { hasPeers ? 48 : 32 }
 
     /// The limit that the manual and the systemd units ask for. Each part then has its maximum share.
     package static let recommended = 65_536

@@ -97,7 +97,7 @@ final class StreamDialer: Sendable {
     /// the event loop and block all connections.
     func awaitRoots(of context: ClientTLSContext) async throws(TransportFailure) {
         guard context.needsSystemRoots else { return }
-        let end = SystemClock.steady() + .milliseconds(Int64(SecretFiles.longestWait))
+        let end = SystemClock.steady() + .milliseconds(Int64(SecretFiles.maxWait))
         if await readRoots().value(until: end) == nil { throw TransportFailure(.connection, roots.lateText) }
     }
 

@@ -22,7 +22,7 @@ package struct Receipt: Sendable {
     /// The recipients that the notification did not reach, and why. Nil if it reached all of them.
     package var unreached: String?
     /// How to query the delivery status, or nil if the service does not report one.
-    var question: StatusQuestion?
+    var question: StatusRequest?
 
     package init(keep: [LogEntry.ReceiverPair]? = nil, unreached: String? = nil) {
         self.keep = keep
@@ -40,7 +40,7 @@ package struct DeliveryFailure: Error, Sendable, Equatable {
     /// The delay before the next attempt, unless a response header sets one. Zero means the usual backoff.
     var retryAfter = GoDuration.zero
     /// The length, in Unicode scalars, to which `text` is truncated after redaction. Nil means no limit.
-    var longestText: Int?
+    var maxTextLength: Int?
 
     package init(_ text: String, mayRetry: Bool, reason: FailureReason = .other) {
         self.text = text

@@ -142,7 +142,7 @@ enum Program {
         for line in features.lines { sink.write(line) }
         if options.namesUIPath { sink.write(DebianFlags.uiPathWarning) }
         if options.namesConnectAPI { sink.write(ConnectFlags.warning) }
-        if features.checksMemoryRatio || options.limitsGoMemory, let fault = options.goMemoryFault {
+        if features.checksMemoryRatio || options.limitsGoMemory, let fault = options.goMemoryError {
             sink.write(LogLine(.error, fault))
             return 1
         }

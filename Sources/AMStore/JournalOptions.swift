@@ -8,7 +8,7 @@ package struct JournalOptions: Sendable {
     package var checkpointFrames = 1000
     /// A log with more pages is checkpointed completely between two commits, so that it restarts. Commits
     /// then overwrite the log file, which is much cheaper than extending it.
-    package var longestLog = 1024
+    package var maxLogPages = 1024
     /// When the log restarts, its file is truncated to at most this many pages.
     package var keptLog = 8192
     /// A file of up to this many bytes is checked completely after an unclean shutdown.

@@ -108,11 +108,11 @@ extension JournalScan {
             let hasGaps = recent.hasGaps || scan.lost > lostBefore
             if var partition = current.take() {
                 if waiting.first == partition.number { waiting.removeFirst() }
-                scan.handOut(&partition, recent.records[partition.number], hasGaps: hasGaps, each)
+                scan.emitAlerts(&partition, recent.records[partition.number], hasGaps: hasGaps, each)
             }
             while let number = waiting.first, number < next {
                 var partition = Partition(waiting.removeFirst())
-                scan.handOut(&partition, recent.records[number], hasGaps: hasGaps, each)
+                scan.emitAlerts(&partition, recent.records[number], hasGaps: hasGaps, each)
             }
         }
         var lastKey: Int64 = -1
@@ -137,7 +137,7 @@ extension JournalScan {
     }
 
     /// Applies the recent entries of a partition, and passes its alerts to `each`.
-    private mutating func handOut(
+    private mutating func emitAlerts(
         _ partition: inout Partition, _ recent: AlertRecord?, hasGaps: Bool, _ each: (Change) -> Void
     ) {
         partition.hasGapsAhead = hasGaps

@@ -30,13 +30,13 @@ extension SQLiteJournal {
             throw failure
         }
         if let failure = scan.failedRead {
-            noteReading(scan, isLate: false)
+            logScanResult(scan, isLate: false)
             return beginOutage(failure.withRemedy(path))
         }
         if let reason = scan.damage { defect = Defect(.damaged, reason, path: path) }
         if defect?.kind == .damaged {
             do throws(JournalFailure) { try replace(source, version: version, kept: scan) } catch {
-                noteReading(scan, isLate: false)
+                logScanResult(scan, isLate: false)
                 beginOutage(error)
                 outage?.readFiles = JournalFiles(folder)
             }

@@ -10,7 +10,7 @@ extension SQLiteJournal {
     }
 
     /// Records that a file was set aside. `name` is its new name, or nil if the file was missing.
-    func noteSetAside(_ name: String?, _ defect: Defect, kept scan: JournalScan? = nil) {
+    func logSetAside(_ name: String?, _ defect: Defect, kept scan: JournalScan? = nil) {
         let reason = [LogField("err", defect.reason)]
         guard let name else { return note(.error, "The journal was gone and has been made anew", reason) }
         if defect.kind == .unread {
@@ -22,12 +22,12 @@ extension SQLiteJournal {
     }
 
     /// Records that a file was set aside whose replacement was complete when the previous process ended.
-    func noteReplacedBefore(_ name: String) {
-        noteSetAside(name, Defect(.damaged, "a new file was written before this start", path: path))
+    func logEarlierReplacement(_ name: String) {
+        logSetAside(name, Defect(.damaged, "a new file was written before this start", path: path))
     }
 
     /// Records a log line if the volume lacks shared memory or locks.
-    func noteMode(_ mode: LockingMode) {
+    func logLockingMode(_ mode: LockingMode) {
         switch mode {
         case .shared: break
         case .exclusive:

@@ -42,7 +42,7 @@ extension SQLiteJournal {
         } catch {
             if case .refused(let failure) = error { throw failure }
             let journal = try withoutFile(folder, options, clock)
-            do throws(OpeningFailure) { try journal.goOn(after: error) } catch {
+            do throws(OpeningFailure) { try journal.recover(after: error) } catch {
                 throw error.asJournalFailure(folder)
             }
             return journal
@@ -52,14 +52,14 @@ extension SQLiteJournal {
     /// Rescues a file that could not be opened if it is damaged. Otherwise, or if that fails, an outage
     /// begins.
     /// - Throws: Only `OpeningFailure.refused`.
-    private func goOn(after failure: OpeningFailure) throws(OpeningFailure) {
+    private func recover(after failure: OpeningFailure) throws(OpeningFailure) {
         do throws(OpeningFailure) {
             guard case .damaged(let damage) = failure else { throw failure }
             try rescue(from: damage)
         } catch {
             if case .refused = error { throw error }
             beginOutage(error.asJournalFailure(folder))
-            try refuseNewerFile()
+            try rejectNewerFile()
         }
     }
 
@@ -86,8 +86,8 @@ extension SQLiteJournal {
             let words = "The volume has no locks: nothing keeps a second server from using the folder"
             journal.note(.warn, words, file: StorageFolder.lockName, [LogField("err", failure.text)])
         }
-        journal.noteMode(mode)
-        if let aside { journal.noteReplacedBefore(aside) }
+        journal.logLockingMode(mode)
+        if let aside { journal.logEarlierReplacement(aside) }
         return journal
     }
 

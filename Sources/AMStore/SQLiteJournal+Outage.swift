@@ -7,7 +7,7 @@ import Glibc
 struct Outage {
     /// The file counts as damaged after this many consecutive probes in which writes to the volume succeed,
     /// but reading the file fails as on a bad sector. That takes about a minute.
-    static let mostBadReads = 12
+    static let maxBadReads = 12
 
     /// The error of opening, reading or replacing the file.
     let failure: JournalFailure
@@ -16,7 +16,7 @@ struct Outage {
     /// The marks of the files at the time when all their readable content was loaded, or nil if some was not
     /// loaded.
     var readFiles: JournalFiles?
-    /// The number of consecutive probes that count toward `mostBadReads`.
+    /// The number of consecutive probes that count toward `maxBadReads`.
     var badReads = 0
     /// Whether the volume did not respond at startup, so that only the writer's thread may touch it.
     var hangs = false
@@ -55,7 +55,7 @@ extension SQLiteJournal {
     }
 
     /// Rejects a file of a newer version, even if it cannot be written.
-    func refuseNewerFile() throws(OpeningFailure) {
+    func rejectNewerFile() throws(OpeningFailure) {
         do throws(OpeningFailure) { _ = try openForReading() } catch {
             // `load` reports all other errors.
             if case .refused = error { throw error }
@@ -86,7 +86,7 @@ extension SQLiteJournal {
         if outage?.hangs == true { return }
         let files = JournalFiles(folder)
         do throws(OpeningFailure) {
-            if let scan = try readOnly(each) { noteReading(scan, isLate: false) }
+            if let scan = try readOnly(each) { logScanResult(scan, isLate: false) }
             outage?.readFiles = files
         } catch {
             if case .damaged = error { outage?.readFiles = files }
@@ -114,7 +114,7 @@ extension SQLiteJournal {
     }
 
     /// Records how much was read of a file that stays as it is.
-    func noteReading(_ scan: JournalScan, isLate: Bool) {
+    func logScanResult(_ scan: JournalScan, isLate: Bool) {
         var fields = [LogField("file", path)]
         if let damage = scan.damage { fields.append(LogField("err", damage)) }
         fields += Self.counts(scan)
@@ -132,13 +132,13 @@ extension SQLiteJournal {
         guard let outage else { return }
         var found: [Change] = []
         do throws(OpeningFailure) {
-            if isUnread, let scan = try readOnly({ found.append($0) }) { noteReading(scan, isLate: true) }
+            if isUnread, let scan = try readOnly({ found.append($0) }) { logScanResult(scan, isLate: true) }
         } catch {
             switch error {
             case .damaged: break
             case .unreadable(let failure) where failure.mayBeBadSector:
                 self.outage?.badReads += 1
-                guard outage.badReads + 1 >= Outage.mostBadReads else { throw error }
+                guard outage.badReads + 1 >= Outage.maxBadReads else { throw error }
                 self.outage?.damage = failure.text
             case .unreadable, .failed, .refused: throw error
             }
@@ -151,11 +151,11 @@ extension SQLiteJournal {
     func end(_ outage: Outage) throws(JournalFailure) {
         do throws(OpeningFailure) {
             try folder.take()
-            folder.nameHolder()
+            folder.writeProcessID()
             let isRead = !isUnread
-            if !isRead { try refuseNewerFile() }
+            if !isRead { try rejectNewerFile() }
             let aside = try Self.finishReplacement(folder, at: clock.now)
-            if let aside { noteReplacedBefore(aside) }
+            if let aside { logEarlierReplacement(aside) }
             if let damage = outage.damage, aside == nil {
                 defect = Defect(.damaged, damage, path: path)
             } else {

@@ -6,16 +6,16 @@ import CSQLite
 /// tables.
 extension SQLiteJournal {
     /// The maximum unpacked size of the recent records, in bytes. Startup holds them all in memory.
-    private static let mostUnpackedBytes = 2 << 20
+    private static let maxUnpackedBytes = 2 << 20
     /// The maximum number of alert deletions in the recent pages.
-    private static let mostDrops = Partition.slots / 2
+    private static let maxDrops = Partition.slots / 2
 
     /// Call after each change that was added to `pending`.
     func closeFullRecord() throws(SQLiteFailure) {
         if let failure = pending.filer?.failure { throw failure }
         guard pending.hasFullRecord else { return }
         pending.close()
-        if !fitsRecentPages { try passRecentPages() }
+        if !fitsRecentPages { try drainRecentPages() }
     }
 
     /// Whether the commit goes into the recent pages. A large commit bypasses them, to avoid being written
@@ -23,14 +23,14 @@ extension SQLiteJournal {
     private var fitsRecentPages: Bool {
         pending.pages <= max(options.recentPages / 4, 1)
             && state.recent.index + pending.pages < options.recentPages
-            && state.recent.unpackedBytes + pending.unpackedBytes <= Self.mostUnpackedBytes
-            && state.recent.drops + pending.drops < Self.mostDrops
+            && state.recent.unpackedBytes + pending.unpackedBytes <= Self.maxUnpackedBytes
+            && state.recent.drops + pending.drops < Self.maxDrops
     }
 
     /// Writes what the commit held back. Must be the last step of a transaction.
     func flush() throws(SQLiteFailure) {
         pending.close()
-        if !pending.records.isEmpty, !fitsRecentPages { try passRecentPages() }
+        if !pending.records.isEmpty, !fitsRecentPages { try drainRecentPages() }
         if let filed = try pending.filer?.finish() {
             for record in filed { ledger.note(record) }
             mayHaveFreedPages = true
@@ -51,7 +51,7 @@ extension SQLiteJournal {
     }
 
     /// Moves the content of the recent pages to the other tables, followed by the changes of this commit.
-    private func passRecentPages() throws(SQLiteFailure) {
+    private func drainRecentPages() throws(SQLiteFailure) {
         var filer = RecordFiler(statements)
         if !state.recent.isEmpty {
             var sorted = (state.recent.sorted ?? [])[...]

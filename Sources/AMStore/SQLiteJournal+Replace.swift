@@ -22,7 +22,7 @@ extension SQLiteJournal {
             try replaceFile { put in put(lasting) }
         }
         try replaceFile(write)
-        room.caution = 1
+        room.safetyFactor = 1
     }
 
     /// Writes a whole state into a new file, which then replaces the current one. After a kill or a loss of
@@ -46,7 +46,7 @@ extension SQLiteJournal {
             if let change = new.files.change(to: new.database, isAfterCommit: true) {
                 throw OpeningFailure.damaged(change)
             }
-            if mode != lockingMode { noteMode(mode) }
+            if mode != lockingMode { logLockingMode(mode) }
             (file, defect, room.reservedFor) = (new, nil, nil)
             room.reserve = 0
         } catch {
@@ -85,7 +85,7 @@ extension SQLiteJournal {
             try statements.commit.run()
             try new.run("PRAGMA journal_mode = WAL")
         } catch {
-            if error.isFull { room.caution = min(room.caution * 1.5, 4) }
+            if error.isFull { room.safetyFactor = min(room.safetyFactor * 1.5, 4) }
             throw error.asJournalFailure(self.path)
         }
         try folder.rename(Self.partName, to: Self.newName)
@@ -100,7 +100,7 @@ extension SQLiteJournal {
         salvage?.database.close()
         if let defect, defect.kind != .outdated {
             let name = try folder.setAside(Self.fileName, with: Database.endings, at: clock.now)
-            noteSetAside(name, defect, kept: scan)
+            logSetAside(name, defect, kept: scan)
             if let name, defect.kind == .changed { room.spareCopies = room.spareCopies.suffix(2) + [name] }
             self.defect?.kind = .outdated
         } else {

@@ -10,7 +10,7 @@ struct Room {
     /// Whether the last probe found space for the alerts only once the old file is gone.
     var isCramped = false
     /// The safety factor for estimates of the state's size. It grows when a state unexpectedly did not fit.
-    var caution = 1.0
+    var safetyFactor = 1.0
     /// Files that were set aside while all their content was in memory. They are deleted if the journal needs
     /// the space.
     var spareCopies: [String] = []
@@ -51,19 +51,19 @@ extension SQLiteJournal {
     }
 
     private func hasRoom(for size: StateSize) throws(JournalFailure) -> Bool {
-        let lasting = Int(Double(size.lasting) * room.caution)
-        let whole = lasting + Int(Double(size.alerts) * room.caution)
+        let lasting = Int(Double(size.lasting) * room.safetyFactor)
+        let whole = lasting + Int(Double(size.alerts) * room.safetyFactor)
         if options.pageLimit > 0, size.lasting + size.alerts > options.pageLimit * 4096 { return false }
         let isDeleted = outage == nil ? defect?.kind == .outdated : !isUnread && outage?.damage == nil
         let old = Database.endings.reduce(0) { $0 + (folder.size(of: Self.fileName + $1) ?? 0) }
         // The log and the reserve need space too. Without it the journal would fail again at once.
         let working = whole + whole / 4 + min(whole, 8 << 20) + size.growth(options)
-        let least = max(lasting, working - (isDeleted ? old : 0))
-        let most = folder.calls.freeBytes(folder.path).map { $0 + reserve.size } ?? .max
+        let needed = max(lasting, working - (isDeleted ? old : 0))
+        let available = folder.calls.freeBytes(folder.path).map { $0 + reserve.size } ?? .max
         // A read-only volume may also report no free space. Always open the file, to get the right error.
-        let found = try reserve.fill(upTo: most < least ? 0 : min(most, max(least, whole)))
-        room.isCramped = found >= least && found < whole
-        return found >= least
+        let found = try reserve.fill(upTo: available < needed ? 0 : min(available, max(needed, whole)))
+        room.isCramped = found >= needed && found < whole
+        return found >= needed
     }
 
     private func removeSpareCopies() {

@@ -52,18 +52,18 @@ extension SQLiteJournal {
             throw changed.failure
         }
         defer {
-            files.noteContent(of: database)
+            files.recordFirstPages(of: database)
             _ = files.change(to: database, isAfterCommit: true)
         }
         do throws(SQLiteFailure) { _ = try database.checkpoint() } catch {
-            throw error.isBusy ? error.asJournalFailure(path) : distrust(afterCheckpoint: error)
+            throw error.isBusy ? error.asJournalFailure(path) : markUnusable(afterCheckpoint: error)
         }
     }
 
     /// Marks the file as unusable after a checkpoint on any connection has failed. SQLite treats pages as
     /// copied before they are fsynced, and would overwrite the log, which has their only good copy.
     /// - Returns: The error with which commits fail from now on.
-    func distrust(afterCheckpoint error: SQLiteFailure) -> JournalFailure {
+    func markUnusable(afterCheckpoint error: SQLiteFailure) -> JournalFailure {
         let found = defect ?? Defect(outdatedBy: error.asJournalFailure(path))
         defect = found
         return found.failure

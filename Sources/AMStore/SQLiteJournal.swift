@@ -177,10 +177,10 @@ package final class SQLiteJournal {
     func transact(_ body: () throws(SQLiteFailure) -> Void) throws(JournalFailure) {
         if let failure { throw failure }
         do throws(SQLiteFailure) {
-            try lookAtFiles(isAfterCommit: false)
+            try verifyFiles(isAfterCommit: false)
             try prepareCommit(body)
             try statements.commit.run()
-            try lookAtFiles(isAfterCommit: true)
+            try verifyFiles(isAfterCommit: true)
         } catch {
             pending.clear()
             database.rollBack()
@@ -212,7 +212,7 @@ package final class SQLiteJournal {
 
     /// Checks that no other process has moved or changed the files. Runs before a commit, which could hide
     /// such a change, and after it, before success is reported.
-    private func lookAtFiles(isAfterCommit: Bool) throws(SQLiteFailure) {
+    private func verifyFiles(isAfterCommit: Bool) throws(SQLiteFailure) {
         if let change = files.change(to: database, isAfterCommit: isAfterCommit) {
             throw SQLiteFailure(code: SQLITE_CORRUPT, text: change)
         }

@@ -47,7 +47,7 @@ package struct StateSize: Sendable {
     /// the recent pages, and the records that wait for a fold.
     func growth(_ options: JournalOptions) -> Int {
         guard partitions > 0 else { return 0 }
-        let pages = options.longestLog + options.recentPages
+        let pages = options.maxLogPages + options.recentPages
         return pages * 4096 + 4 * alerts + 2 * partitions * options.foldBytes
     }
 
@@ -55,7 +55,7 @@ package struct StateSize: Sendable {
     /// would.
     /// - Parameter alerts: Calls its argument with each slot and a closure that builds the slot's row.
     static func ofRecords(count: Int, _ alerts: (_ take: (UInt32, () -> AlertRow) -> Void) -> Void) -> Int {
-        let run = AlertRecord.mostAlerts
+        let run = AlertRecord.maxAlerts
         let distance = count / samples + 1
         var (record, packer, packed, groups) = (AlertRecord(), RecordPacker(), RowWriter(), RowWriter())
         var (seen, measured, bytes) = (0, 0, 0)

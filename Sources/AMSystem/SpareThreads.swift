@@ -21,7 +21,7 @@ package enum SpareThreads {
     private static let count = 4
     /// The maximum number of spare threads with long-running work. The others stay free for brief work, such
     /// as notifications and requests.
-    private static let mostLasting = 2
+    private static let maxLongRunning = 2
     private static let state = ConditionLock(State())
 
     /// Starts the spare threads and the threads of `Tasks`. Without this call, the process exits when a
@@ -60,7 +60,7 @@ package enum SpareThreads {
     }
 
     private static func takeNext(_ state: inout State) -> ThreadWork? {
-        let takesAny = state.lasting < mostLasting
+        let takesAny = state.lasting < maxLongRunning
         guard let index = state.waiting.firstIndex(where: { takesAny || $0.isBrief }) else { return nil }
         let work = state.waiting.remove(at: index)
         if !work.isBrief { state.lasting += 1 }

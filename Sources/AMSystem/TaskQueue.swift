@@ -9,21 +9,21 @@ package final class TaskQueue: TaskExecutor {
 
     private let state = ConditionLock(State())
     private let threads: ThreadPool
-    private let mostThreads: Int
+    private let maxThreads: Int
 
-    package convenience init() { self.init(threads: Tasks.threads, mostThreads: Tasks.threadCount) }
+    package convenience init() { self.init(threads: Tasks.threads, maxThreads: Tasks.threadCount) }
 
-    /// A queue that uses up to `mostThreads` of these threads at a time.
-    package init(threads: ThreadPool, mostThreads: Int) {
+    /// A queue that uses up to `maxThreads` of these threads at a time.
+    package init(threads: ThreadPool, maxThreads: Int) {
         self.threads = threads
-        self.mostThreads = mostThreads
+        self.maxThreads = maxThreads
     }
 
     package func enqueue(_ job: consuming ExecutorJob) {
         let job = UnownedJob(job)
         let needsThread = state.withLock { state in
             state.jobs.append(job)
-            guard state.threads < mostThreads else { return false }
+            guard state.threads < maxThreads else { return false }
             state.threads += 1
             return true
         }

@@ -23,10 +23,10 @@ package enum ZoneFiles {
     }
 
     /// The maximum file size in bytes. A zone has a few kilobytes, and tzdata.zi about a hundred.
-    private static let largestFile = 1 << 20
+    private static let maxFileBytes = 1 << 20
 
     private static func content(_ path: String) -> [UInt8]? {
         // A zone that cannot be read counts as one that does not exist.
-        try? SystemFile.read(path, limit: largestFile)
+        try? SystemFile.read(path, limit: maxFileBytes)
     }
 }

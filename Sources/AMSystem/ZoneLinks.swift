@@ -10,7 +10,7 @@ final class ZoneLinks: Sendable {
         "PST8PDT": "America/Los_Angeles", "WET": "Europe/Lisbon",
     ]
     /// The maximum number of links that lead to links.
-    private static let longestChain = 8
+    private static let maxChainLength = 8
 
     private let source: @Sendable () -> [UInt8]?
     /// Targets by name, or nil if not read yet.
@@ -23,7 +23,7 @@ final class ZoneLinks: Sendable {
     func target(of name: String) -> String? {
         let links = known.withLock { $0 } ?? load()
         guard var target = links[name] else { return nil }
-        for _ in 1..<Self.longestChain { target = links[target] ?? target }
+        for _ in 1..<Self.maxChainLength { target = links[target] ?? target }
         return target
     }
 

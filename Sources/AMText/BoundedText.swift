@@ -10,12 +10,12 @@ extension [UInt8] {
     package mutating func append(
         _ bytes: some RandomAccessCollection<UInt8>, limit: Int
     ) -> Bool {
-        let room = limit - count
-        if bytes.count <= room {
+        let remaining = limit - count
+        if bytes.count <= remaining {
             append(contentsOf: bytes)
             return true
         }
-        append(contentsOf: bytes.prefix(Swift.max(room, 0) + 1))
+        append(contentsOf: bytes.prefix(Swift.max(remaining, 0) + 1))
         return false
     }
 

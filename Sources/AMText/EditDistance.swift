@@ -1,12 +1,12 @@
 /// The number of typing errors between two words (restricted Damerau-Levenshtein distance).
 package enum EditDistance {
     /// Words that are longer than this are not compared.
-    private static let longest = 200
+    private static let maxLength = 200
 
     /// The number of bytes that are added, removed, replaced, or swapped with the next one.
     package static func between(_ a: String, _ b: String) -> Int {
         let (x, y) = (Array(a.utf8), Array(b.utf8))
-        guard x.count <= longest, y.count <= longest else { return Int.max }
+        guard x.count <= maxLength, y.count <= maxLength else { return Int.max }
         var (above, row) = ([Int](), Array(0...y.count))
         for (i, letter) in x.enumerated() {
             var next = [i + 1]

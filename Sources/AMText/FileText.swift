@@ -75,7 +75,7 @@ package enum FileText {
         do throws(InvalidEncoding) {
             return (try lines(bytes), nil)
         } catch {
-            return (error.line == nil ? bytes : western(withLineFeeds(bytes)), error)
+            return (error.line == nil ? bytes : decodedAsWindows1252(withLineFeeds(bytes)), error)
         }
     }
 
@@ -147,7 +147,7 @@ package enum FileText {
     }
 
     /// Keeps valid UTF-8 and converts every other byte from Windows-1252.
-    private static func western(_ text: [UInt8]) -> [UInt8] {
+    private static func decodedAsWindows1252(_ text: [UInt8]) -> [UInt8] {
         var out: [UInt8] = []
         out.reserveCapacity(text.count + 16)
         text.withUnsafeBufferPointer { buffer in
@@ -155,7 +155,7 @@ package enum FileText {
             while at < buffer.count {
                 let length = GoUTF8.sequenceLength(buffer, at: at)
                 if length == 0 {
-                    GoUTF8.append(westernLetter(buffer[at]), to: &out)
+                    GoUTF8.append(windows1252Scalar(buffer[at]), to: &out)
                 } else {
                     out.append(contentsOf: buffer[at..<at + length])
                 }
@@ -167,7 +167,7 @@ package enum FileText {
 
     /// Source: unicode.org VENDORS/MICSFT/WINDOWS/CP1252.TXT; bytes without a character are control
     /// characters there.
-    private static func westernLetter(_ byte: UInt8) -> UInt32 {
+    private static func windows1252Scalar(_ byte: UInt8) -> UInt32 {
         let special: [UInt32] = [
             0x20AC, 0x81, 0x201A, 0x0192, 0x201E, 0x2026, 0x2020, 0x2021, 0x02C6, 0x2030, 0x0160, 0x2039,
             0x0152, 0x8D, 0x017D, 0x8F, 0x90, 0x2018, 0x2019, 0x201C, 0x201D, 0x2022, 0x2013, 0x2014,

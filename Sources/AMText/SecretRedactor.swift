@@ -6,7 +6,7 @@ package struct SecretRedactor: Sendable {
     /// An index of strings by their first bytes.
     private struct Forms: Sendable {
         /// The maximum length of a key in the index, in bytes.
-        private static let longestStart = 8
+        private static let maxKeyLength = 8
 
         /// The strings by their prefix, longest first.
         private var byStart: [ArraySlice<UInt8>: [[UInt8]]] = [:]
@@ -17,7 +17,7 @@ package struct SecretRedactor: Sendable {
 
         init(_ forms: Set<[UInt8]>) {
             for form in forms {
-                let start = form.prefix(Self.longestStart)
+                let start = form.prefix(Self.maxKeyLength)
                 byStart[start, default: []].append(form)
                 lengths.insert(start.count)
                 if let first = form.first { isFirst[Int(first)] = true }

@@ -14,7 +14,7 @@ struct FittedTable {
 
     private static let padding = 2
     /// The minimum width to which a column is narrowed, in terminal cells.
-    private static let narrowest = 10
+    private static let minColumnWidth = 10
 
     /// The header comes first.
     let rows: [[Cell]]
@@ -31,9 +31,9 @@ struct FittedTable {
         let widths = widths(lines, width)
         var out = ""
         for (row, cells) in lines.enumerated() {
-            let broken = cells.enumerated().map { Self.broken($1, width: widths[$0]) }
-            for line in 0..<(broken.map(\.count).max() ?? 0) {
-                out += shown(row, broken.map { line < $0.count ? $0[line] : "" }, widths, paint) + "\n"
+            let wrapped = cells.enumerated().map { Self.wrapped($1, width: widths[$0]) }
+            for line in 0..<(wrapped.map(\.count).max() ?? 0) {
+                out += shown(row, wrapped.map { line < $0.count ? $0[line] : "" }, widths, paint) + "\n"
             }
         }
         return out
@@ -63,7 +63,7 @@ struct FittedTable {
         for columns in [breakable.filter { !rigid.contains($0) }, breakable] {
             var excess = widths.reduce(0, +) + Self.padding * max(0, count - 1) - width
             while excess > 0, let widest = columns.max(by: { widths[$0] < widths[$1] }),
-                widths[widest] > Self.narrowest
+                widths[widest] > Self.minColumnWidth
             {
                 widths[widest] -= 1
                 excess -= 1
@@ -88,7 +88,7 @@ struct FittedTable {
     }
 
     /// Wraps lines to a width, at spaces where possible.
-    static func broken(_ lines: [String], width: Int) -> [String] {
+    static func wrapped(_ lines: [String], width: Int) -> [String] {
         lines.flatMap { line -> [String] in
             var rest = line.unicodeScalars[...]
             var out: [String] = []

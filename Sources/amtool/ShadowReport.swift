@@ -4,7 +4,7 @@ import AMText
 /// The output of `amtool shadow`: the totals, and then the differences by cause.
 struct ShadowReport {
     /// The maximum number of differences per cause in the simple output.
-    private static let mostListed = 3
+    private static let maxListed = 3
     private static let kinds = [
         "only-theirs": "only they sent", "only-ours": "only we would have sent",
         "other-alerts": "other alerts",
@@ -72,7 +72,7 @@ struct ShadowReport {
 
     private func section(_ cause: APIShadow.Cause) -> [String] {
         let all = (shadow.differences + shadow.apart).filter { $0.cause == cause.name }
-        let listed = all.suffix(formats.output == .simple ? Self.mostListed : .max)
+        let listed = all.suffix(formats.output == .simple ? Self.maxListed : .max)
         let count = CountTable.grouped(cause.count) + (cause.standsApart ? ", not counted" : "")
         let title = VisibleText.line("\(cause.heading) (\(count)):")
         var lines = [formats.paint(title, ShadowVerdict(shadow: shadow).failsTrial(cause) ? .red : nil)]

@@ -29,7 +29,7 @@ extension Tool {
             refusal = error
         }
         guard refusal.kind == .refused(status: 403) else { throw ToolError(posting: refusal) }
-        for pins in try await pinsOfOwnAlerts(matching: matchers, client, refusal: refusal) {
+        for pins in try await scopeLabelsOfOwnAlerts(matching: matchers, client, refusal: refusal) {
             silence.matchers =
                 matchers.map(APIMatcher.init) + pins.labels.map { APIMatcher(name: $0.name, value: $0.value) }
             do throws(ClientError) { try await post(silence, to: client) } catch {
@@ -41,7 +41,7 @@ extension Tool {
     /// For a user whose right is restricted to some labels, returns the values of those labels in the
     /// matching alerts that the user may acknowledge. Each set needs a separate acknowledgement.
     /// - Throws: `refusal` if the right is not confined, or why there is nothing to acknowledge.
-    private func pinsOfOwnAlerts(
+    private func scopeLabelsOfOwnAlerts(
         matching matchers: [Matcher], _ client: AlertmanagerClient, refusal: ClientError
     )
         async throws(ToolError) -> [LabelSet]

@@ -12,8 +12,8 @@ extension Tool {
         let alerts = try await ask { [query] () async throws(ClientError) in try await client.alerts(query) }
         guard !alerts.isEmpty else { throw ToolError("no firing alert matches", hasBlankLine: false) }
         var (resolved, repeated, mayRepeat) = (Set<String>(), 0, 0)
-        for start in stride(from: 0, to: alerts.count, by: Resolution.mostAlerts) {
-            let batch = alerts[start...].prefix(Resolution.mostAlerts).map(\.fingerprint)
+        for start in stride(from: 0, to: alerts.count, by: Resolution.maxAlerts) {
+            let batch = alerts[start...].prefix(Resolution.maxAlerts).map(\.fingerprint)
             do throws(ClientError) {
                 let result = try await client.resolve(fingerprints: batch, by: author)
                 resolved.formUnion(result.resolved)

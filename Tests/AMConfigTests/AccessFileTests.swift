@@ -115,9 +115,9 @@ struct AccessFileTests {
         func origins(_ count: Int) -> String {
             Self.grants + "\norigins: [" + (0..<count).map { "http://h\($0)" }.joined(separator: ",") + "]"
         }
-        #expect(Self.problem(origins(AccessFile.mostEntries)) == "none")
-        #expect(Self.problem(origins(AccessFile.mostEntries + 1)) == "2 origins: 1001 entries (limit: 1000)")
-        let large = Self.grants + String(repeating: "\n", count: AccessFile.mostBytes)
+        #expect(Self.problem(origins(AccessFile.maxEntries)) == "none")
+        #expect(Self.problem(origins(AccessFile.maxEntries + 1)) == "2 origins: 1001 entries (limit: 1000)")
+        let large = Self.grants + String(repeating: "\n", count: AccessFile.maxBytes)
         #expect(Self.problem(large) == "0 the file is larger than 1 MiB")
     }
 

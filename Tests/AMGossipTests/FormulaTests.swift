@@ -65,8 +65,8 @@ import Testing
             queue.add([UInt8](repeating: UInt8(number), count: length))
         }
         var picks: [[UInt8]] = []
-        for room in [86, 86, 40, 86] {
-            picks.append(queue.pick(room: room, overhead: 2, limit: 2).messages.map { $0[0] })
+        for capacity in [86, 86, 40, 86] {
+            picks.append(queue.pick(capacity: capacity, overhead: 2, limit: 2).messages.map { $0[0] })
             queue.checkInvariants()
         }
         // First the two longest, then what fits of the others and then of these, and so on until each was
@@ -82,7 +82,7 @@ import Testing
         queue.add([3], about: NodeName("a"))
         queue.add([4])
         queue.add([5])
-        let picked = queue.pick(room: 100, overhead: 2, limit: 1)
+        let picked = queue.pick(capacity: 100, overhead: 2, limit: 1)
         queue.checkInvariants()
         #expect(!queue.contains(first) && picked.messages == [[5], [4], [3], [2]] && queue.isEmpty)
     }
@@ -90,10 +90,10 @@ import Testing
     @Test func `pruning drops the messages sent most often`() {
         var queue = BroadcastQueue()
         for number in 0..<10 { queue.add([UInt8(number)]) }
-        _ = queue.pick(room: 12, overhead: 2, limit: 9)
+        _ = queue.pick(capacity: 12, overhead: 2, limit: 9)
         let dropped = queue.prune(to: 4)
         queue.checkInvariants()
-        let left = queue.pick(room: 100, overhead: 2, limit: 9).messages
+        let left = queue.pick(capacity: 100, overhead: 2, limit: 9).messages
         #expect(dropped == 6 && left == [[5], [4], [3], [2]])
     }
 
@@ -109,10 +109,10 @@ import Testing
                 queue.add(bytes, about: name)
             case 2: _ = queue.prune(to: random.below(60))
             default:
-                let room = random.below(300)
-                let picked = queue.pick(room: room, overhead: 2, limit: 1 + random.below(6))
+                let capacity = random.below(300)
+                let picked = queue.pick(capacity: capacity, overhead: 2, limit: 1 + random.below(6))
                 let size = picked.messages.reduce(0) { $0 + $1.count + 2 }
-                precondition(size <= room, "the picked messages fit into the packet")
+                precondition(size <= capacity, "the picked messages fit into the packet")
                 sent += picked.messages.count
             }
             queue.checkInvariants()

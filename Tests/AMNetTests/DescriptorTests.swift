@@ -36,7 +36,7 @@ import Testing
         let begin = ContinuousClock.now
         var reported: [Int] = []
         for millisecond in 0..<150_000 {
-            if let times = notice.happened(at: begin + .milliseconds(millisecond)) {
+            if let times = notice.recordEvent(at: begin + .milliseconds(millisecond)) {
                 reported.append(times)
             }
         }

@@ -149,7 +149,7 @@ import Testing
     }
 
     @Test func `an owner that fills the queue does not keep others out`() {
-        let queue = FairQueue<String>(total: 16, perHost: 2, mostWaiting: 10)
+        let queue = FairQueue<String>(total: 16, perHost: 2, maxWaiting: 10)
         hang(10, "tickets", at: "gateway", in: queue)
         hang(10, "tickets", at: "gateway", in: queue)
         #expect(queue.waiting == 10)

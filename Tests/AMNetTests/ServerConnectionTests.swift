@@ -21,15 +21,15 @@ import Testing
     @Test func `further requests wait while too many are in progress`() {
         var client = SimulatedConnection { $0.limits.pipelined = 2 }
         client.send("GET /0")
-        #expect(client.connection.takesInput)
+        #expect(client.connection.acceptsInput)
         client.send("GET /1")
         #expect(client.send("GET /2") == [] && client.send("GET /3") == [])
-        #expect(!client.connection.takesInput)
+        #expect(!client.connection.acceptsInput)
         #expect(client.respond(0) == ["send HTTP/1.1 200 OK", "handle 2 GET /2"])
         #expect(client.respond(1) == ["send HTTP/1.1 200 OK", "handle 3 GET /3"])
-        #expect(!client.connection.takesInput)
+        #expect(!client.connection.acceptsInput)
         client.respond(2)
-        #expect(client.connection.takesInput)
+        #expect(client.connection.acceptsInput)
     }
 
     @Test func `malformed input is refused after the earlier responses, and ends the connection`() {

@@ -34,7 +34,7 @@ import Testing
         let start = now
         for _ in 0..<157 { _ = wait(for: commit, as: .posts) }
         _ = wait(for: commit, as: .notifications)
-        let isSlow = patience.takeFinding()
+        let isSlow = patience.takeWasSlow()
         #expect(now - start < .seconds(5) && isSlow == (commit >= 30))
     }
 
@@ -51,7 +51,7 @@ import Testing
             if wait(for: commit, as: .posts) { written += 1 }
             now = now + .milliseconds(pause)
         }
-        let finding = patience.takeFinding()
+        let finding = patience.takeWasSlow()
         #expect(written == 5_000 && finding == isSlow)
     }
 

@@ -71,8 +71,8 @@ enum SampleEvents {
     @Test func `a burst may use all the room, an outage only a part`() {
         var queue = EventQueue()
         #expect(queue.add(SampleEvents.queued(largeFrequent, count: megabytes), at: start).isEmpty)
-        let lost = queue.add(SampleEvents.queued(frequent), at: start + EventQueue.longestBurst)
-        #expect(queue.bytes <= EventQueue.lastingRoom)
+        let lost = queue.add(SampleEvents.queued(frequent), at: start + EventQueue.maxBurstDuration)
+        #expect(queue.bytes <= EventQueue.sustainedCapacity)
         #expect(lost == [.inhibitionMutedAlert: megabytes + 1 - queue.count])
     }
 

@@ -139,8 +139,8 @@ enum CollectorResponse {
             faults += results.filter { result in
                 switch result {
                 case .taken(let rejected, let text):
-                    rejected < 0 || text.unicodeScalars.count > ExportResult.longestMessage
-                case .deferred(_, let pause): pause < .zero || pause > ExportResult.longestPause
+                    rejected < 0 || text.unicodeScalars.count > ExportResult.maxMessageLength
+                case .deferred(_, let pause): pause < .zero || pause > ExportResult.maxPause
                 case .refused(let text): text != "gRPC status 8"
                 }
             }

@@ -68,16 +68,16 @@ import Testing
             ("nesting |", [count(ConfigLimits.depth)]),
             ("scalars, sequences", [count(ConfigLimits.nodes)]),
             ("values that YAML aliases expand to", [count(ConfigLimits.aliasedValues)]),
-            ("the access file", [mebibytes(AccessFile.mostBytes)]),
-            ("entries of each list of the access file", [count(AccessFile.mostEntries)]),
-            ("the name of a token", [count(AccessFile.longestName)]),
+            ("the access file", [mebibytes(AccessFile.maxBytes)]),
+            ("entries of each list of the access file", [count(AccessFile.maxEntries)]),
+            ("the name of a token", [count(AccessFile.maxNameLength)]),
             ("output, and each intermediate string", [mebibytes(templates.output)]),
             ("steps of the evaluation", [count(templates.steps)]),
             ("nested template calls", [count(templates.depth)]),
             ("concurrent requests to one host", [count(client.perHost)]),
             ("concurrent requests in total", [count(client.total)]),
             ("requests that wait", [count(client.waiting)]),
-            ("reading a secret", [seconds(client.fileMilliseconds), count(BlockingCalls<Int>.mostThreads)]),
+            ("reading a secret", [seconds(client.fileMilliseconds), count(BlockingCalls<Int>.maxThreads)]),
             (
                 "downloads at a time",
                 [count(Downloads.places), "\(Downloads.patience.nanoseconds / 1_000_000_000) s"]
@@ -86,8 +86,8 @@ import Testing
             ("a TLS handshake", [seconds(client.handshakeMilliseconds)]),
             ("TLS handshakes at a time", [count(client.handshakesPerHost), count(client.handshakes)]),
             ("response headers", ["\(client.headerBytes >> 10) KiB"]),
-            ("an attempt", ["\(engine.shortestFlush.nanoseconds / 1_000_000_000) s"]),
-            ("pause between attempts", ["0.5 s", "\(engine.longestRetry.nanoseconds / 1_000_000_000) s"]),
+            ("an attempt", ["\(engine.minFlushTimeout.nanoseconds / 1_000_000_000) s"]),
+            ("pause between attempts", ["0.5 s", "\(engine.maxRetryDelay.nanoseconds / 1_000_000_000) s"]),
             ("`--cluster.label`", [count(GossipLimits.label)]),
             ("`--cluster.peer-name`", [count(GossipLimits.name)]),
             ("nodes that are known", [count(GossipLimits.knownNodes)]),
@@ -96,7 +96,7 @@ import Testing
             ("incoming streams", [count(gossip.accepted)]),
             ("nodes that share alerts", [count(engine.sharing.peers)]),
             ("changes that wait for the disk", [count(journal.waitingChanges)]),
-            ("write-ahead log", [count(journal.longestLog)]),
+            ("write-ahead log", [count(journal.maxLogPages)]),
         ]
     }
 
@@ -112,8 +112,9 @@ import Testing
     }
 
     @Test func `the table of descriptors matches the program`() {
-        let least = [false, true].map(DescriptorBudget.least)
-        let refusal = "Below \(least[0]), and \(least[1]) in a cluster, the server does not start."
+        let minDescriptors = [false, true].map(DescriptorBudget.minDescriptors)
+        let refusal =
+            "Below \(minDescriptors[0]), and \(minDescriptors[1]) in a cluster, the server does not start."
         // The sentence may be wrapped.
         var failures = Self.lines.joined(separator: " ").contains(refusal) ? [] : [refusal]
         for descriptors in [64, 1_024, 4_096, 65_536] {

@@ -35,7 +35,7 @@ import Testing
     {
         var folder = TestFolder()
         for start in 1...5 {
-            let node = try TestNode(Self.plain, in: folder) { $0.overload.harmlessState = 40 }
+            let node = try TestNode(Self.plain, in: folder) { $0.overload.harmlessStateSize = 40 }
             if start == 1 { _ = try await (Self.storm(node), node.silence("Kept")) }
             _ = try await node.post("Start\(start)")
             #expect(try await node.metric("amserver_safe_start") == (start == 4 ? 1 : 0))

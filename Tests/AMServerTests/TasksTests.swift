@@ -53,7 +53,7 @@ import Testing
         let (gate, order) = (Latch(), ConditionLock<[String]>([]))
         threads.run { gate.wait() }
         let (busy, other) = (
-            TaskQueue(threads: threads, mostThreads: 1), TaskQueue(threads: threads, mostThreads: 1)
+            TaskQueue(threads: threads, maxThreads: 1), TaskQueue(threads: threads, maxThreads: 1)
         )
         var tasks = (0..<100).map { _ in Tasks.start(in: busy) { order.withLock { $0.append("busy") } } }
         tasks.append(Tasks.start(in: other) { order.withLock { $0.append("other") } })

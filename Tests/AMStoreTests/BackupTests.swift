@@ -106,7 +106,7 @@ import Testing
 
     @Test func `the writer starts no checkpoint during a hold, and one after it`() throws {
         var options = JournalOptions()
-        (options.checkpointFrames, options.longestLog) = (10, 10)
+        (options.checkpointFrames, options.maxLogPages) = (10, 10)
         for isHeld in [true, false] {
             let hold = BackupHold(in: storage.path)
             if isHeld { #expect(hold.renew() == nil) } else { hold.release() }

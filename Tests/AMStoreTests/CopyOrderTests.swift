@@ -21,7 +21,7 @@ import Testing
         var options = JournalOptions()
         options.fileLayer = layer.name
         options.checkpointFrames = 1
-        options.longestLog = 50
+        options.maxLogPages = 50
         return try JournalWriter(folder.open(options)) { number, _ in
             reported.change { $0.number = number }
             _ = reported.wait { $0.isHeld ? nil : true }

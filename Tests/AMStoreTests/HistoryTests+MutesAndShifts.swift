@@ -48,7 +48,7 @@ extension HistoryTests {
 
     @Test func `shifts outlast the retention and a full file`() throws {
         var options = HistoryOptions()
-        options.maxBytes = HistoryOptions.leastBytes
+        options.maxBytes = HistoryOptions.minBytes
         let file = try file(options)
         for days in [402, 399, 40] as [Int64] {
             let time = now - .hours(24 * days)

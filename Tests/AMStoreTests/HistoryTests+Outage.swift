@@ -14,7 +14,7 @@ extension HistoryTests {
 
     private var smallest: HistoryOptions {
         var options = HistoryOptions()
-        options.maxBytes = HistoryOptions.leastBytes
+        options.maxBytes = HistoryOptions.minBytes
         return options
     }
 

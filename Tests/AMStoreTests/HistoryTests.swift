@@ -198,7 +198,7 @@ import Testing
 
     @Test func `the file keeps its size, and alerts do not displace notifications`() throws {
         var options = HistoryOptions()
-        options.maxBytes = HistoryOptions.leastBytes
+        options.maxBytes = HistoryOptions.minBytes
         let padding = String.noise(10_000, seed: 1)
         do {
             let file = try file(options)

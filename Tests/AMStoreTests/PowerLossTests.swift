@@ -87,7 +87,7 @@ import Testing
         let (layer, quick) = (FaultLayer("power-\(seed)"), FaultLayer("power-start-\(seed)"))
         quick.intercept { call, _ in if case .synchronize = call { SQLITE_OK } else { nil } }
         var options = layer.options
-        (options.checkpointFrames, options.longestLog, options.keptLog) = (7, 9, 4)
+        (options.checkpointFrames, options.maxLogPages, options.keptLog) = (7, 9, 4)
         var failedCalls: Set<String> = []
         for call in 0... {
             let (folder, disk) = (

@@ -167,7 +167,7 @@ import Testing
         let folder = TestFolder()
         var options = JournalOptions()
         options.checkpointFrames = 3
-        options.longestLog = 12
+        options.maxLogPages = 12
         let failures = ConditionLock(0)
         let writer = try JournalWriter(folder.open(options)) { _, result in
             if case .failure = result { failures.change { $0 += 1 } }

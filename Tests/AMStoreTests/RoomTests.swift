@@ -79,7 +79,7 @@ import Testing
     {
         let (layer, folder) = (FaultLayer("room-log-\(pages)"), TestFolder())
         var options = Self.options(layer, folder)
-        options.longestLog = pages
+        options.maxLogPages = pages
         let journal = try folder.start(options)
         var size = StateSize()
         (size.alerts, size.partitions) = (100_000, 1)

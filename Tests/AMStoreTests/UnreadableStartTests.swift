@@ -119,7 +119,7 @@ import Testing
         let (disk, folder) = (Disk("\(error)-at-\(failsOpening)"), try Self.filled(killed: true))
         disk.set(Disk.Fault(error: error, failsOpening: failsOpening))
         let (journal, memory) = try Self.start(folder, disk)
-        for _ in 0...Outage.mostBadReads {
+        for _ in 0...Outage.maxBadReads {
             let failure = #expect(throws: JournalFailure.self) { try journal.probe() }
             #expect(failure?.text.contains(SystemError.text(error)) == true)
         }
@@ -133,7 +133,7 @@ import Testing
         let (disk, folder) = (Disk("dead"), try Self.filled(killed: false))
         disk.set(Disk.Fault(error: EIO, failsWrites: true))
         let (journal, memory) = try Self.start(folder, disk)
-        for _ in 0...Outage.mostBadReads { #expect(throws: JournalFailure.self) { try journal.probe() } }
+        for _ in 0...Outage.maxBadReads { #expect(throws: JournalFailure.self) { try journal.probe() } }
         disk.set(Disk.Fault(error: EIO))
         #expect(throws: JournalFailure.self) { try journal.probe() }
         disk.set(nil)
@@ -147,7 +147,7 @@ import Testing
         let before = folder.read("amserver.db")
         disk.set(Disk.Fault(error: EIO))
         let (journal, _) = try Self.start(folder, disk)
-        for _ in 1..<Outage.mostBadReads { #expect(throws: JournalFailure.self) { try journal.probe() } }
+        for _ in 1..<Outage.maxBadReads { #expect(throws: JournalFailure.self) { try journal.probe() } }
         try journal.probe()
         disk.set(nil)
         try journal.rewrite { put in put([.alive(.epoch)]) }

@@ -35,7 +35,7 @@ import Testing
             }
         }
         var options = layer.options
-        (options.checkpointFrames, options.longestLog) = (10, 20)
+        (options.checkpointFrames, options.maxLogPages) = (10, 20)
         let journal = try SQLiteJournal.start(directory: folder.path, options: options, at: .epoch)
         let (found, foundMode) = (try journal.load(), journal.lockingMode)
         #expect(found == JournalContents(Self.state))

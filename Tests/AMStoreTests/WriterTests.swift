@@ -150,7 +150,7 @@ import Testing
         let folder = TestFolder()
         var options = JournalOptions()
         options.checkpointFrames = 20
-        options.longestLog = 100
+        options.maxLogPages = 100
         options.foldBytes = 500
         let reported = Reported()
         let writer = try JournalWriter(folder.open(options)) { reported.note($0, $1) }

@@ -16,7 +16,7 @@ struct TokenTests {
         let token = try #require(json["token"]?.string)
         #expect(json["hash"]?.string == AccessFile.hash(of: token))
         #expect(token != lines[0])
-        #expect(token.utf8.count > AccessFile.longestName, "errors of the file repeat shorter texts")
+        #expect(token.utf8.count > AccessFile.maxNameLength, "errors of the file repeat shorter texts")
     }
 
     @Test func `a name that the file would refuse is refused`() async {

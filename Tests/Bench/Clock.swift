@@ -14,7 +14,7 @@ enum Clock {
 
     /// The CPU time of all threads of a process, including exited ones, in nanoseconds. It equals utime +
     /// stime of /proc/PID/stat, without their 10 ms steps.
-    static func processorTime(of process: pid_t) -> UInt64 {
+    static func cpuTime(of process: pid_t) -> UInt64 {
         var id: clockid_t = 0
         return clock_getcpuclockid(process, &id) == 0 ? read(id) : 0
     }

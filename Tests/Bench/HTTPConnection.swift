@@ -2,7 +2,7 @@ import CEpoll
 import Glibc
 
 /// The response to a request.
-struct Answer {
+struct Response {
     var status = 0
     /// The length of the body, in bytes.
     var length = 0
@@ -29,11 +29,11 @@ final class HTTPConnection: Watcher {
     private var filled = 0
     private var used = 0
     private var keepsBody = false
-    private var answer = Answer()
+    private var answer = Response()
     private var began: UInt64 = 0
-    private var finished: ((Answer) throws(BenchError) -> Void)?
+    private var finished: ((Response) throws(BenchError) -> Void)?
     /// If set, gets each chunk of a kept body, which is then not stored in the response.
-    var takeChunk: (([UInt8]) throws(BenchError) -> Void)?
+    var onChunk: (([UInt8]) throws(BenchError) -> Void)?
 
     init(loop: EventLoop, port: UInt16) throws(BenchError) {
         guard let socket = try Loopback.connect(port: port) else {
@@ -57,14 +57,14 @@ final class HTTPConnection: Watcher {
     /// Sends a request. The event loop calls `finished` with the response.
     func send(
         _ request: [UInt8], keepsBody: Bool = false,
-        finished: @escaping (Answer) throws(BenchError) -> Void
+        finished: @escaping (Response) throws(BenchError) -> Void
     ) throws(BenchError) {
         precondition(self.finished == nil, "one request at a time")
         self.finished = finished
         self.keepsBody = keepsBody
         outgoing = request
         sent = 0
-        answer = Answer()
+        answer = Response()
         state = .head
         began = Clock.now()
         try write()
@@ -166,7 +166,7 @@ final class HTTPConnection: Watcher {
             case .chunk(let rest):
                 let count = take(rest, ofBody: max(rest - 2, 0))
                 state = rest == count ? .chunkSize : .chunk(rest - count)
-                if rest == count { try takeChunk?(exchange(&answer.body, with: [])) }
+                if rest == count { try onChunk?(exchange(&answer.body, with: [])) }
                 if used == filled { return }
             case .trailer:
                 guard let line = takeLine() else { return }
@@ -184,7 +184,7 @@ final class HTTPConnection: Watcher {
         let then = finished
         finished = nil
         let result = answer
-        answer = Answer()
+        answer = Response()
         try then?(result)
     }
 
@@ -233,7 +233,7 @@ final class HTTPConnection: Watcher {
             }
             at += 1
         }
-        makeRoom()
+        compactBuffer()
         return nil
     }
 
@@ -247,12 +247,12 @@ final class HTTPConnection: Watcher {
             }
             at += 1
         }
-        makeRoom()
+        compactBuffer()
         return nil
     }
 
     /// Moves an incomplete line to the start of the buffer.
-    private func makeRoom() {
+    private func compactBuffer() {
         guard used > 0 else { return }
         let rest = Array(buffer[used..<filled])
         buffer.replaceSubrange(0..<rest.count, with: rest)

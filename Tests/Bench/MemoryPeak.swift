@@ -14,8 +14,8 @@ final class MemoryPeak: Sendable {
     init(of processes: [Int32]) {
         SystemThread.detached { [self] in
             while !state.withLock({ $0.isStopped }) {
-                let most = processes.map { Memory.status("RssAnon:", of: $0) }.max() ?? 0
-                state.withLock { $0.peak = max($0.peak, most) }
+                let largest = processes.map { Memory.status("RssAnon:", of: $0) }.max() ?? 0
+                state.withLock { $0.peak = max($0.peak, largest) }
                 Clock.pause(milliseconds: 10)
             }
         }

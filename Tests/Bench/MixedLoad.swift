@@ -43,7 +43,7 @@ final class MixedLoad {
     }
 
     private func send(_ request: [UInt8], due: UInt64, on connection: HTTPConnection) throws(BenchError) {
-        try connection.send(request) { (answer: Answer) throws(BenchError) in
+        try connection.send(request) { (answer: Response) throws(BenchError) in
             guard answer.status == 200 else { throw BenchError("a POST was answered with \(answer.status)") }
             self.latencies.append(Clock.now() - due)
             self.freeConnections.append(connection)
@@ -53,7 +53,7 @@ final class MixedLoad {
     private func read(on connection: HTTPConnection) throws(BenchError) {
         guard !isOver else { return }
         reading += 1
-        try connection.send(Request.get("/api/v2/alerts")) { (answer: Answer) throws(BenchError) in
+        try connection.send(Request.get("/api/v2/alerts")) { (answer: Response) throws(BenchError) in
             guard answer.status == 200 else { throw BenchError("a GET was answered with \(answer.status)") }
             self.reads += 1
             self.reading -= 1

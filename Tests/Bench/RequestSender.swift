@@ -47,7 +47,7 @@ final class RequestQueue {
     func send(on connection: HTTPConnection) throws(BenchError) {
         guard sent < requests.count else { return }
         sent += 1
-        try connection.send(requests[sent - 1]) { (answer: Answer) throws(BenchError) in
+        try connection.send(requests[sent - 1]) { (answer: Response) throws(BenchError) in
             guard answer.status == 200 else { throw BenchError("a POST was answered with \(answer.status)") }
             self.latencies.append(answer.duration)
             try self.send(on: connection)

@@ -13,7 +13,7 @@ extension Scenario {
             for _ in 0..<5 {
                 try session.restart()
                 times.append(Double(session.server.startTime) / 1e6)
-                processor.append(session.processorTime * 1e3)
+                processor.append(session.cpuTime * 1e3)
             }
             try wait(for: activeSilences, toBe: 3000, on: session)
             figures["start_ms"] = times.median

@@ -73,10 +73,10 @@ extension Scenario {
             var processor: [Double] = []
             for round in 0..<rounds {
                 let requests = Request.posts(of: (round * size)..<((round + 1) * size), batch: 64, by: writer)
-                let before = session.processorTime
+                let before = session.cpuTime
                 seconds += try RequestSender(session: session).send(requests).seconds
                 try session.settle()
-                processor.append(session.processorTime - before)
+                processor.append(session.cpuTime - before)
             }
             let memory = Memory(of: session.server.id)
             figures["per_second"] = Double(rounds * size) / seconds
@@ -96,11 +96,11 @@ extension Scenario {
         _ count: Int, in session: Session, as name: String, by writer: AlertWriter, to figures: inout Figures
     ) throws(BenchError) {
         let requests = Request.posts(of: 0..<count, batch: 64, by: writer)
-        let before = session.processorTime
+        let before = session.cpuTime
         let result = try RequestSender(session: session).send(requests)
         try session.settle()
         figures["\(name)_per_second"] = Double(count) / result.seconds
-        figures["\(name)_cpu_s"] = session.processorTime - before
+        figures["\(name)_cpu_s"] = session.cpuTime - before
         figures["\(name)_p50_ms"] = result.latencies.milliseconds(atShare: 0.5)
         figures["\(name)_p99_ms"] = result.latencies.milliseconds(atShare: 0.99)
     }

@@ -34,7 +34,7 @@ extension Scenario {
             _ = try RequestSender(session: session).send(Request.posts(of: 0..<count, batch: 64, by: writer))
             try session.settle()
             guard receiver.count == 0 else { throw BenchError("a group was notified before its time") }
-            let before = session.processorTime
+            let before = session.cpuTime
             try loop.turn(seconds: 120, for: "\(count) notifications") { receiver.count >= count }
             let seconds = Double(receiver.lastAt - receiver.firstAt) / 1e9
             try session.settle()
@@ -43,7 +43,7 @@ extension Scenario {
             }
             figures["notifications_per_second"] = Double(count) / seconds
             figures["seconds"] = seconds
-            figures["cpu_s"] = session.processorTime - before
+            figures["cpu_s"] = session.cpuTime - before
         }
         return figures
     }

@@ -48,14 +48,14 @@ extension Scenario {
         let requests = Request.posts(
             of: round * count..<(round + 1) * count, batch: 2, by: AlertWriter(later: 60))
         try rest(session, seconds: 1)
-        let (began, before) = (Clock.now(), session.processorTime)
+        let (began, before) = (Clock.now(), session.cpuTime)
         for (index, request) in requests.enumerated() {
             load.latencies.append(try session.exchange(request).duration)
             let next = began + UInt64((index + 1) * roundSeconds * 1_000_000_000 / requests.count)
             try session.loop.run(until: next)
         }
         load.processorPercent.append(
-            (session.processorTime - before) / (Double(Clock.now() - began) / 1e9) * 100)
+            (session.cpuTime - before) / (Double(Clock.now() - began) / 1e9) * 100)
     }
 }
 
@@ -71,7 +71,7 @@ private final class OpenPage {
     init(_ session: Session) throws(BenchError) {
         stream = try HTTPConnection(loop: session.loop, port: session.server.port)
         requests = try HTTPConnection(loop: session.loop, port: session.server.port)
-        stream.takeChunk = { [unowned self] (chunk: [UInt8]) throws(BenchError) in
+        stream.onChunk = { [unowned self] (chunk: [UInt8]) throws(BenchError) in
             let text = String(decoding: chunk, as: UTF8.self)
             // The event is the first of its chunk: `event: alerts`, `data: {"revision":"…"}`.
             if text.hasPrefix("event: alerts\n") { announced = String(text.split(separator: "\"")[3]) }

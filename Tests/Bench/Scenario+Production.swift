@@ -29,18 +29,18 @@ extension Scenario {
             (nodes: [Session]) throws(BenchError) in
             let load = ProductionLoad(scale: settings.scale, interval: interval)
             let check = ProductionCheck(load, evaluations: 1 + steadyEvaluations)
-            receiver.takeBody = check.take
+            receiver.onBody = check.take
             let peak = MemoryPeak(of: nodes.map(\.server.id))
             defer { peak.stop() }
             let pair = try PrometheusPair(load, nodes, loop)
             try pair.evaluate(0)
-            let (processor, written) = (nodes.map(\.processorTime), nodes.map(\.writtenBytes))
+            let (processor, written) = (nodes.map(\.cpuTime), nodes.map(\.writtenBytes))
             receiver.reset()
             for evaluation in 1...steadyEvaluations { try pair.evaluate(evaluation) }
             func mean(_ after: [Double], _ before: [Double]) -> Double {
                 zip(after, before).map(-).reduce(0, +) / Double(count * steadyEvaluations)
             }
-            figures["cpu_s"] = mean(nodes.map(\.processorTime), processor)
+            figures["cpu_s"] = mean(nodes.map(\.cpuTime), processor)
             figures["written_mb"] = mean(nodes.map(\.writtenBytes), written) / 1e6
             figures["peak_mb"] = Double(peak.take()) / 1e6
             figures["notifications"] = Double(receiver.count) / Double(steadyEvaluations)

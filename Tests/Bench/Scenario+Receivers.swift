@@ -24,10 +24,10 @@ extension Scenario {
             guard slack.count == 0 else { throw BenchError("a group was notified before its time") }
             let peak = MemoryPeak(of: [session.server.id])
             defer { peak.stop() }
-            let before = session.processorTime
+            let before = session.cpuTime
             try session.loop.turn(seconds: 30, for: "the messages") { slack.count >= ProductionLoad.groups }
             try session.settle()
-            figures["cpu_s"] = session.processorTime - before
+            figures["cpu_s"] = session.cpuTime - before
             figures["last_s"] = Double((slack.messages.last?.arrivedAt ?? due) - due) / 1e9
             figures["peak_mb"] = Double(peak.take()) / 1e6
         }
@@ -59,10 +59,10 @@ extension Scenario {
         var figures = Figures()
         try Session.with(settings, command, configuration: text) { (session: Session) throws(BenchError) in
             try session.settle()
-            let before = session.processorTime
+            let before = session.cpuTime
             _ = try session.exchange(Request.post("/-/reload", []))
             try session.settle()
-            figures["cpu_ms"] = (session.processorTime - before) * 1e3
+            figures["cpu_ms"] = (session.cpuTime - before) * 1e3
             figures["peak_mib"] = Double(Memory.status("VmHWM:", of: session.server.id)) / Double(1 << 20)
             try wait(for: "alertmanager_integrations ", toBe: integrations, on: session)
         }

@@ -10,7 +10,7 @@ extension Scenario {
         var figures = Figures()
         for before in groupings {
             for after in groupings {
-                figures["\(before.name)_to_\(after.name)_longest_post_ms"] = try longestPost(
+                figures["\(before.name)_to_\(after.name)_longest_post_ms"] = try maxPostLatency(
                     from: before.text, to: after.text, settings, command)
             }
         }
@@ -18,7 +18,7 @@ extension Scenario {
     }
 
     /// Returns the maximum POST latency, in milliseconds.
-    private static func longestPost(
+    private static func maxPostLatency(
         from before: String, to after: String, _ settings: Settings, _ command: String
     ) throws(BenchError) -> Double {
         let (count, writer) = (settings.scaled(100_000), AlertWriter())

@@ -6,9 +6,9 @@ extension Scenario {
         try Session.with(settings, command, configuration: ConfigurationText.inhibiting) {
             (session: Session) throws(BenchError) in
             try session.settle()
-            let before = session.processorTime
+            let before = session.cpuTime
             try post(25_000, in: session, as: "post", by: AlertWriter(shape: crowded), to: &figures)
-            figures["cpu_s"] = session.processorTime - before
+            figures["cpu_s"] = session.cpuTime - before
             let reading = try session.reading("/api/v2/alerts", times: 3, count: 25_000)
             figures["read_s"] = reading.seconds
             let answer = try session.get("/api/v2/alerts", keepsBody: true)
@@ -23,7 +23,7 @@ extension Scenario {
         try Session.with(settings, command, configuration: ConfigurationText.quiet) {
             (session: Session) throws(BenchError) in
             try session.settle()
-            let begin = session.processorTime
+            let begin = session.cpuTime
             var latencies: [UInt64] = []
             for number in 0..<5000 {
                 let body = silence(number, now: Clock.wall() / 1_000_000_000)
@@ -32,12 +32,12 @@ extension Scenario {
             try session.settle()
             figures["make_p50_ms"] = latencies.milliseconds(atShare: 0.5)
             figures["make_p99_ms"] = latencies.milliseconds(atShare: 0.99)
-            figures["make_cpu_s"] = session.processorTime - begin
-            let before = session.processorTime
+            figures["make_cpu_s"] = session.cpuTime - begin
+            let before = session.cpuTime
             try post(20_000, in: session, as: "post", by: AlertWriter(), to: &figures)
             let reading = try session.get("/api/v2/alerts", keepsBody: true)
             try session.settle()
-            figures["cpu_s"] = session.processorTime - before
+            figures["cpu_s"] = session.cpuTime - before
             figures["read_s"] = Double(reading.duration) / 1e9
             figures["suppressed"] = Double(reading.body.occurrences(of: "\"state\":\"suppressed\""))
         }
@@ -50,9 +50,9 @@ extension Scenario {
         try Session.with(settings, command, configuration: ConfigurationText.routing) {
             (session: Session) throws(BenchError) in
             try session.settle()
-            let before = session.processorTime
+            let before = session.cpuTime
             try post(20_000, in: session, as: "post", by: AlertWriter(), to: &figures)
-            figures["cpu_s"] = session.processorTime - before
+            figures["cpu_s"] = session.cpuTime - before
             let target = "/api/v2/alerts?receiver=hook-7"
             let reading = try session.reading(target, times: 3, count: 1000)
             figures["read_receiver_ms"] = reading.seconds * 1000

@@ -7,12 +7,12 @@ extension Scenario {
         try Session.with(settings, command, configuration: ConfigurationText.quiet) {
             (session: Session) throws(BenchError) in
             try session.settle()
-            let before = session.processorTime
+            let before = session.cpuTime
             let result = try RequestSender(session: session, connections: 1).send(requests)
             try session.settle()
             figures["per_second"] = Double(requests.count) / result.seconds
             figures["p50_ms"] = result.latencies.milliseconds(atShare: 0.5)
-            figures["cpu_s"] = session.processorTime - before
+            figures["cpu_s"] = session.cpuTime - before
         }
         return figures
     }
@@ -26,13 +26,13 @@ extension Scenario {
             of: 3, settings, command, configuration: ConfigurationText.quiet,
             flags: ["--cluster.pushpull-interval=5s"]
         ) { (nodes: [Session]) throws(BenchError) in
-            let before = nodes.map(\.processorTime).reduce(0, +)
+            let before = nodes.map(\.cpuTime).reduce(0, +)
             let began = Clock.now()
             _ = try RequestSender(session: nodes[0], connections: 1).send(requests)
             for node in nodes { try wait(for: activeSilences, toBe: requests.count, on: node) }
             figures["per_second"] = Double(requests.count) / (Double(Clock.now() - began) / 1e9)
             for node in nodes { try node.settle() }
-            figures["cpu_s"] = nodes.map(\.processorTime).reduce(0, +) - before
+            figures["cpu_s"] = nodes.map(\.cpuTime).reduce(0, +) - before
         }
         return figures
     }

@@ -71,10 +71,10 @@ final class Session {
 
     /// Sends a request and waits for the response.
     /// - Throws: If the status is not 200.
-    func exchange(_ request: [UInt8], keepsBody: Bool = false) throws(BenchError) -> Answer {
-        var result: Answer?
+    func exchange(_ request: [UInt8], keepsBody: Bool = false) throws(BenchError) -> Response {
+        var result: Response?
         if connection.isClosed { connection = try HTTPConnection(loop: loop, port: server.port) }
-        try connection.send(request, keepsBody: keepsBody) { (answer: Answer) throws(BenchError) in
+        try connection.send(request, keepsBody: keepsBody) { (answer: Response) throws(BenchError) in
             result = answer
         }
         try loop.turn(seconds: 120, for: "an answer") { result != nil }
@@ -86,7 +86,7 @@ final class Session {
         return result
     }
 
-    func get(_ target: String, keepsBody: Bool = false) throws(BenchError) -> Answer {
+    func get(_ target: String, keepsBody: Bool = false) throws(BenchError) -> Response {
         try exchange(Request.get(target), keepsBody: keepsBody)
     }
 
@@ -101,7 +101,7 @@ final class Session {
             throw BenchError("GET \(target) listed \(found) instead of \(count)")
         }
         var durations: [Double] = []
-        let before = processorTime
+        let before = cpuTime
         for _ in 0..<times where durations.reduce(0, +) < 1 {
             let answer = try get(target)
             guard abs(answer.length - first.length) <= first.length / 100 + 64 else {
@@ -110,12 +110,12 @@ final class Session {
             durations.append(Double(answer.duration) / 1e9)
         }
         return Reading(
-            seconds: durations.median, processorSeconds: (processorTime - before) / Double(durations.count),
+            seconds: durations.median, processorSeconds: (cpuTime - before) / Double(durations.count),
             bytes: first.length, found: found)
     }
 
     /// The CPU time of the server so far, in seconds.
-    var processorTime: Double { Double(Clock.processorTime(of: server.id)) / 1e9 }
+    var cpuTime: Double { Double(Clock.cpuTime(of: server.id)) / 1e9 }
 
     /// What the server has had written to the disk so far, in bytes.
     var writtenBytes: Double {
@@ -124,10 +124,10 @@ final class Session {
 
     /// Waits until the server is idle, so that its background work is measured, too.
     func settle() throws(BenchError) {
-        var last = processorTime
+        var last = cpuTime
         for _ in 0..<100 {
             try loop.run(until: Clock.now() + 200_000_000)
-            let now = processorTime
+            let now = cpuTime
             if now - last < 0.006 { return }
             last = now
         }

@@ -10,7 +10,7 @@ final class WebhookReceiver: Watcher {
     private(set) var firstAt: UInt64 = 0
     private(set) var lastAt: UInt64 = 0
     /// Gets the body of each notification, after the response to it.
-    var takeBody: ((ArraySlice<UInt8>) -> Void)?
+    var onBody: ((ArraySlice<UInt8>) -> Void)?
 
     private let loop: EventLoop
     private let listener: Int32
@@ -85,7 +85,7 @@ final class WebhookReceiver: Watcher {
             while let body = bodyOfFirstRequest() {
                 receiver.arrived()
                 _ = Self.response.withUnsafeBytes { send(socket, $0.baseAddress, $0.count, 0) }
-                receiver.takeBody?(bytes[body])
+                receiver.onBody?(bytes[body])
                 bytes.removeFirst(body.upperBound)
             }
         }

@@ -29,7 +29,7 @@ enum HistoryBlocks {
                 _ = block.listID(fields)
             }
             var alerts = block.listedAlerts
-            _ = (filter.selects(list: block), block.alerts(&alerts, most: 2))
+            _ = (filter.selects(list: block), block.alerts(&alerts, limit: 2))
         }
     }
 }

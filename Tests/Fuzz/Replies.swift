@@ -14,8 +14,8 @@ enum Replies {
         let fields = HeaderBlock.fields(header)
         must(fields.all.allSatisfy { !$0.value.utf8.contains(0x0A) }, "a header value is one line")
         let answer = IncomingResponse(status: HeaderBlock.status(header), headers: fields, body: body)
-        for isNamed in [true, false] {
-            if let token = try? TokenResponse.token(answer, body, isNamed: isNamed) {
+        for readsErrorCode in [true, false] {
+            if let token = try? TokenResponse.token(answer, body, readsErrorCode: readsErrorCode) {
                 must(!token.authorization.isEmpty, "a token is not empty")
             }
         }

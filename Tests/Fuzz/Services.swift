@@ -91,7 +91,7 @@ enum Services {
         }
         guard let made = ending.withLock({ $0 }) else { return must(false, "an attempt ends") }
         must(
-            made.retryAfter <= DeliveryAttempt.longestPause && made.retryAfter >= .zero,
+            made.retryAfter <= DeliveryAttempt.maxPause && made.retryAfter >= .zero,
             "the pause before a retry is limited")
     }
 }

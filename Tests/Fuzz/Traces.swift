@@ -30,9 +30,9 @@ enum Traces {
         switch ExportResult(.success(response), usesGRPC: usesGRPC, at: .epoch) {
         case .taken(let rejected, let message):
             must(status == 200 && rejected >= 0, "only a success takes spans")
-            must(message.unicodeScalars.count <= ExportResult.longestMessage, "a message is bounded")
+            must(message.unicodeScalars.count <= ExportResult.maxMessageLength, "a message is bounded")
         case .deferred(_, let pause):
-            must(pause >= .zero && pause <= ExportResult.longestPause, "a pause is bounded")
+            must(pause >= .zero && pause <= ExportResult.maxPause, "a pause is bounded")
         case .refused(let reason):
             must(usesGRPC && !reason.isEmpty, "a refusal has a status of gRPC and a reason")
         }

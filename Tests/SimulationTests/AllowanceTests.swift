@@ -202,9 +202,9 @@ struct AllowanceTests {
 
     @Test func `only a backup, a partition or the pause of a peer excuses a lost log entry`() {
         let backup = Trouble(kind: .restart, machine: 0, span: 500..<510, backupAt: 100)
-        #expect(Self.plan(nodes: 2, backup).forgetful == RangeSet(500..<840))
-        #expect(Self.plan(nodes: 2, Self.stop).forgetful.isEmpty)
-        #expect(Self.plan(Trouble(kind: .standstill, machine: 0, span: 500..<600)).forgetful.isEmpty)
+        #expect(Self.plan(nodes: 2, backup).stateLossTimes == RangeSet(500..<840))
+        #expect(Self.plan(nodes: 2, Self.stop).stateLossTimes.isEmpty)
+        #expect(Self.plan(Trouble(kind: .standstill, machine: 0, span: 500..<600)).stateLossTimes.isEmpty)
         let split = Self.plan(nodes: 2, Trouble(kind: .partition, machine: 0, span: 1_000..<1_100))
         #expect(split.mayForget(Self.message(at: 110), among: [Self.timeline(100...700)]))
         #expect(!split.mayForget(Self.message(at: 110), among: [Self.timeline(100...300)]))
@@ -260,9 +260,9 @@ struct AllowanceTests {
 
     @Test func `a crash excuses only the message that its own node has just sent`() {
         let plan = Self.plan(nodes: 2, Trouble(kind: .restart, machine: 0, span: 500..<510))
-        #expect(plan.wasUnderWay(Self.message(at: 498.5)))
-        #expect(!plan.wasUnderWay(Self.message(at: 498.3)))
-        #expect(!plan.wasUnderWay(Self.message(at: 499.9, by: 1)))
+        #expect(plan.wasInFlight(Self.message(at: 498.5)))
+        #expect(!plan.wasInFlight(Self.message(at: 498.3)))
+        #expect(!plan.wasInFlight(Self.message(at: 499.9, by: 1)))
     }
 
     @Test(arguments: [(520.0, 1.0, true), (520, 1.4, false), (541, 1, false)])
@@ -285,10 +285,14 @@ struct AllowanceTests {
     @Test func `a muted end is excused only if the one AMServer beside an Alertmanager came back empty`() {
         let replacement = Trouble(kind: .restart, machine: 0, span: 500..<510, isEmpty: true)
         let muted = RangeSet(300.0..<450)
-        #expect(Self.plan(nodes: 2, original: 1, replacement).losesMutedEnd(in: 400..<501, muted: muted))
-        #expect(!Self.plan(nodes: 2, original: 1, replacement).losesMutedEnd(in: 400..<499, muted: muted))
-        #expect(!Self.plan(nodes: 2, original: 1, replacement).losesMutedEnd(in: 451..<501, muted: muted))
-        #expect(!Self.plan(nodes: 3, original: 1, replacement).losesMutedEnd(in: 400..<501, muted: muted))
+        #expect(
+            Self.plan(nodes: 2, original: 1, replacement).losesMutedResolution(in: 400..<501, muted: muted))
+        #expect(
+            !Self.plan(nodes: 2, original: 1, replacement).losesMutedResolution(in: 400..<499, muted: muted))
+        #expect(
+            !Self.plan(nodes: 2, original: 1, replacement).losesMutedResolution(in: 451..<501, muted: muted))
+        #expect(
+            !Self.plan(nodes: 3, original: 1, replacement).losesMutedResolution(in: 400..<501, muted: muted))
     }
 
     @Test(arguments: [(85, 65, false), (84, 65, true), (85, 64, true)])

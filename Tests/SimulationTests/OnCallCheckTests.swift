@@ -89,8 +89,10 @@ struct OnCallCheckTests {
 
     @Test(.tags(.long), arguments: cases.indices) func `the checks notice a broken rule`(index: Int) {
         let (switches, spoils) = Self.cases[index]
-        for (text, spoil) in spoils {
-            let isFound = Self.finds(text) { OnCallRun(seed: $0, nodes: 1, switches: switches, spoil: spoil) }
+        for (text, mutateSettings) in spoils {
+            let isFound = Self.finds(text) {
+                OnCallRun(seed: $0, nodes: 1, switches: switches, mutateSettings: mutateSettings)
+            }
             #expect(isFound, "\(text)")
         }
     }
@@ -114,7 +116,7 @@ struct OnCallCheckTests {
     enum WrongTimer: CaseIterable { case doubledInterval, doubledWait, intervalAsWait }
 
     @Test(arguments: WrongTimer.allCases) func `the checks notice a wrong timer`(timer: WrongTimer) {
-        func spoil(_ settings: inout Settings) {
+        func mutateSettings(_ settings: inout Settings) {
             switch timer {
             case .doubledInterval: settings.route.groupInterval = settings.route.groupInterval * 2
             case .doubledWait:
@@ -122,7 +124,10 @@ struct OnCallCheckTests {
             case .intervalAsWait: settings.route.groupWait = settings.route.groupInterval
             }
         }
-        #expect(Self.finds("no page by") { OnCallRun(seed: $0, nodes: 1, switches: [.plain], spoil: spoil) })
+        #expect(
+            Self.finds("no page by") {
+                OnCallRun(seed: $0, nodes: 1, switches: [.plain], mutateSettings: mutateSettings)
+            })
     }
 
     @Test func `the checks notice a link that holds all that its matchers match`() {
@@ -165,9 +170,9 @@ struct OnCallCheckTests {
     }
 
     private static func finds(
-        _ text: String, _ switches: Set<Switch>, spoilDraft: @escaping (inout SilenceDraft) -> Void
+        _ text: String, _ switches: Set<Switch>, mutateDraft: @escaping (inout SilenceDraft) -> Void
     ) -> Bool {
-        finds(text) { OnCallRun(seed: $0, nodes: 1, switches: switches, spoilDraft: spoilDraft) }
+        finds(text) { OnCallRun(seed: $0, nodes: 1, switches: switches, mutateDraft: mutateDraft) }
     }
 
     private static func finds(_ text: String, in makeRun: (UInt64) -> OnCallRun) -> Bool {

@@ -58,9 +58,9 @@ package struct MailReply: Sendable, Equatable {
 /// Source: RFC 5321 §4.2.1, Go net/textproto ReadResponse.
 package struct MailReplyReader: Sendable {
     /// The maximum number of bytes of one line.
-    package static let longestLine = 8_192
+    package static let maxLineLength = 8_192
     /// The maximum number of lines of one reply.
-    package static let mostLines = 256
+    package static let maxLines = 256
 
     private var line: [UInt8] = []
     private var code: Int?
@@ -75,7 +75,7 @@ package struct MailReplyReader: Sendable {
     /// - Throws: Go's error message if the bytes are not a reply.
     package mutating func take(_ byte: UInt8) throws(TransportFailure) -> MailReply? {
         guard byte == 0x0A else {
-            guard line.count < Self.longestLine else {
+            guard line.count < Self.maxLineLength else {
                 throw TransportFailure(.connection, "a line of the mail server's reply is too long")
             }
             line.append(byte)
@@ -89,7 +89,7 @@ package struct MailReplyReader: Sendable {
         }
         guard let number = Self.number(line.prefix(3)), line.count == 3 || line[3] == 0x20 || line[3] == 0x2D
         else { throw TransportFailure(.connection, "invalid response code: \(text)") }
-        guard lines.count < Self.mostLines else {
+        guard lines.count < Self.maxLines else {
             throw TransportFailure(.connection, "the mail server's reply has too many lines")
         }
         lines.append(String(decoding: line.dropFirst(4), as: UTF8.self))

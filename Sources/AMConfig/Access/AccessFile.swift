@@ -6,12 +6,12 @@ package import AMText
 /// could be a token, pasted by mistake instead of its hash or its name.
 package struct AccessFile: Sendable {
     /// The maximum size of the file, in bytes.
-    package static let mostBytes = 1 << 20
+    package static let maxBytes = 1 << 20
     /// The limit on the entries of each list and mapping. Each request is compared with all grants.
-    package static let mostEntries = 1_000
+    package static let maxEntries = 1_000
     /// The maximum size of the name of a token, in bytes.
-    package static let longestName = 32
-    package static let nameRule = "1 to \(longestName) letters, digits and characters of -_."
+    package static let maxNameLength = 32
+    package static let nameRule = "1 to \(maxNameLength) letters, digits and characters of -_."
 
     private static let hashPrefix = "sha256:"
 
@@ -24,7 +24,7 @@ package struct AccessFile: Sendable {
         self.address = address
     }
 
-    package static func isName(_ text: String) -> Bool { isWord(text) && text.utf8.count <= longestName }
+    package static func isName(_ text: String) -> Bool { isWord(text) && text.utf8.count <= maxNameLength }
 
     /// Returns the hash of a token, in the form that the file uses.
     package static func hash(of token: String) -> String { hashPrefix + Hex.encode(Digest.sha256(token)) }
@@ -42,8 +42,8 @@ package struct AccessFile: Sendable {
     }
 
     package func read(_ bytes: [UInt8]) throws(SourceError) -> AccessRules {
-        guard bytes.count <= Self.mostBytes else {
-            throw SourceError(nil, "the file is larger than \(Self.mostBytes >> 20) MiB")
+        guard bytes.count <= Self.maxBytes else {
+            throw SourceError(nil, "the file is larger than \(Self.maxBytes >> 20) MiB")
         }
         let root = AccessValue(try SourceNode.read(bytes), key: "the file")
         let keys = try root.keys("tokens", "proxy", "origins", "grants")
@@ -54,7 +54,7 @@ package struct AccessFile: Sendable {
         let names = Set(try keys("tokens").members().map(\.name))
         // `grants` must not be empty: a truncated file would lock everybody out, and block the next reload
         // too.
-        for entry in try keys("grants").filledList() {
+        for entry in try keys("grants").nonEmptyList() {
             rules.grants.append(try grant(entry, tokens: names, rules.proxy))
         }
         return rules
@@ -88,7 +88,7 @@ package struct AccessFile: Sendable {
         let keys = try value.keys(
             "networks", "user_header", "groups_header", "groups_separator", "all_groups_headers")
         var proxy = AccessRules.Proxy()
-        for entry in try keys("networks").filledList() { proxy.networks.append(try network(entry)) }
+        for entry in try keys("networks").nonEmptyList() { proxy.networks.append(try network(entry)) }
         proxy.userHeader = try header(keys("user_header"))
         if !keys("groups_header").isMissing { proxy.groupsHeader = try header(keys("groups_header")) }
         let (separator, all) = (keys("groups_separator"), keys("all_groups_headers"))
@@ -138,10 +138,10 @@ package struct AccessFile: Sendable {
     ) throws(SourceError) -> AccessRules.Grant {
         let keys = try value.keys("to", "can", "matchers")
         var grant = AccessRules.Grant()
-        for entry in try keys("to").filledList() {
+        for entry in try keys("to").nonEmptyList() {
             grant.subjects.insert(try subject(entry, tokens: tokens, proxy))
         }
-        for entry in try keys("can").filledList() {
+        for entry in try keys("can").nonEmptyList() {
             guard let right = AccessRules.Right(name: try entry.text()) else {
                 let rights = AccessRules.Right.allCases.map(\.rawValue)
                 throw entry.unexpected("one of " + rights.joined(separator: ", "))
@@ -154,7 +154,7 @@ package struct AccessFile: Sendable {
                 "they confine only silence and bypass-policy, and this grant has neither")
         }
         // An empty `matchers` list must not grant the right for all alerts.
-        for entry in try keys("matchers").filledList() { grant.matchers += try matchers(entry) }
+        for entry in try keys("matchers").nonEmptyList() { grant.matchers += try matchers(entry) }
         return grant
     }
 

@@ -18,7 +18,7 @@ struct AccessValue {
 
     /// Whether the value is a string short enough to quote in errors. Tokens from `amtool token` are longer.
     var isQuotable: Bool {
-        if case .scalar(let text)? = content { text.utf8.count <= AccessFile.longestName } else { false }
+        if case .scalar(let text)? = content { text.utf8.count <= AccessFile.maxNameLength } else { false }
     }
 
     func error(_ problem: String) -> SourceError { SourceError(place, "\(key): \(problem)") }
@@ -46,7 +46,7 @@ struct AccessValue {
         }
     }
 
-    func filledList() throws(SourceError) -> [AccessValue] {
+    func nonEmptyList() throws(SourceError) -> [AccessValue] {
         let entries = try list()
         if entries.isEmpty { throw error("expected a list with at least one entry") }
         return entries
@@ -78,7 +78,7 @@ struct AccessValue {
     }
 
     private func limited<Entry>(_ entries: [Entry]) throws(SourceError) -> [Entry] {
-        if entries.count <= AccessFile.mostEntries { return entries }
-        throw error("\(entries.count) entries (limit: \(AccessFile.mostEntries))")
+        if entries.count <= AccessFile.maxEntries { return entries }
+        throw error("\(entries.count) entries (limit: \(AccessFile.maxEntries))")
     }
 }

@@ -23,10 +23,10 @@ package final class Decoding {
     private(set) var invalidNode: Int32?
 
     /// The maximum number of unknown keys that get a suggested correction.
-    private static let mostAdvised = 50
+    private static let maxAdvised = 50
 
     /// Whether type errors must not quote the current value.
-    private var quotesNothing = false
+    private var redactsValues = false
 
     private var decodeCount = 0
     private var aliasCount = 0
@@ -41,19 +41,19 @@ package final class Decoding {
     package func warn(_ line: LogLine) { warnings.append(line) }
 
     /// Records a secret, so that it can be redacted.
-    func noteSecret(_ text: String) {
+    func recordSecret(_ text: String) {
         if !text.isEmpty && text != Secret.mask { secrets.append(Secret(text)) }
     }
 
     /// Decodes a value that type errors must not quote.
     func unquoted(_ body: () throws(ConfigError) -> Bool) throws(ConfigError) -> Bool {
-        quotesNothing = true
-        defer { quotesNothing = false }
+        redactsValues = true
+        defer { redactsValues = false }
         return try body()
     }
 
     /// Records a key that Alertmanager does not know.
-    func noteOwnKey(_ name: String, at node: YAMLNode, in type: String) {
+    func recordOwnKey(_ name: String, at node: YAMLNode, in type: String) {
         ownKeys.append(OwnKey(name: name, typeName: type, place: SourceLocation(node)))
     }
 
@@ -156,7 +156,8 @@ extension Decoding {
         let tag = node.tag.isEmpty ? natural : YAMLScalar.short(node.tag)
         var shown = ""
         if tag != "!!seq" && tag != "!!map" {
-            let isHidden = node.isExpanded || quotesNothing && node.value.utf8.count >= Secret.shortestHidden
+            let isHidden =
+                node.isExpanded || redactsValues && node.value.utf8.count >= Secret.minRedactedLength
             shown = " `\(isHidden ? Secret.mask : Self.shortened(node.value))`"
         }
         addTypeError(node, "cannot unmarshal \(tag)\(shown) into \(type)")
@@ -169,7 +170,7 @@ extension Decoding {
     }
 
     func addUnknownKey(_ name: String, at node: YAMLNode, in type: String) {
-        let isAdvised = typeErrors.count < Self.mostAdvised
+        let isAdvised = typeErrors.count < Self.maxAdvised
         addTypeError(
             node, "field \(name) not found in type \(type)",
             advice: isAdvised ? KeyAdvice(openSections).words(for: name) : "")

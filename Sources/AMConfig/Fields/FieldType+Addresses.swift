@@ -107,7 +107,7 @@ extension FieldType where Value == WebURL? {
     ) { (text, value, decoding) throws(ConfigError) in
         value = try WebURL.parseSecret(text)
         // Requests contain the normalised URL, so both spellings are redacted.
-        for form in [text, value?.text ?? ""] { decoding.noteSecret(form) }
+        for form in [text, value?.text ?? ""] { decoding.recordSecret(form) }
     }
 }
 

@@ -26,7 +26,8 @@ extension FieldType {
             name: name, zero: [], isEmpty: { $0.isEmpty }, print: { .list($0.map(type.print)) },
             decode: { (index, value, decoding) throws(ConfigError) in
                 guard let children = decoding.children(of: index, .sequence) else {
-                    return try decoding.acceptLateNull(decoding.node(index), &value, zero: [], into: name)
+                    return try decoding.decodeNullOrMismatch(
+                        decoding.node(index), &value, zero: [], into: name)
                 }
                 var elements: [Element] = []
                 elements.reserveCapacity(children.count)
@@ -59,7 +60,7 @@ extension FieldType {
             decode: { (index, value, decoding) throws(ConfigError) in
                 let node = decoding.node(index)
                 guard node.kind == .sequence else {
-                    return try decoding.acceptLateNull(node, &value, zero: nil, into: list.name)
+                    return try decoding.decodeNullOrMismatch(node, &value, zero: nil, into: list.name)
                 }
                 var elements: [Element] = []
                 let good = try list.decode(index, &elements, decoding)
@@ -81,7 +82,8 @@ extension FieldType {
             print: { YAMLOutput.map($0.mapValues(type.print)) },
             decode: { (index, value, decoding) throws(ConfigError) in
                 guard let children = decoding.children(of: index, .mapping) else {
-                    return try decoding.acceptLateNull(decoding.node(index), &value, zero: [:], into: name)
+                    return try decoding.decodeNullOrMismatch(
+                        decoding.node(index), &value, zero: [:], into: name)
                 }
                 try decoding.pairs(in: children) { (merged) throws(ConfigError) in
                     _ = try decoding.decode(merged, into: &value, as: map(type, key: key, named: name))
@@ -114,7 +116,7 @@ extension Decoding {
     /// Decodes a scalar where a collection is expected. `NULL` and its variants give the zero value, and
     /// anything else is a type error.
     @_semantics("optimize.sil.specialize.generic.never")
-    func acceptLateNull<Value>(
+    func decodeNullOrMismatch<Value>(
         _ node: YAMLNode, _ value: inout Value, zero: Value, into name: String
     ) throws(ConfigError) -> Bool {
         guard node.kind == .scalar else { return addTypeMismatch(node, into: name) }

@@ -29,7 +29,7 @@ extension FieldType where Value == Secret {
                 }
                 if clean {
                     value = Secret(configured: text)
-                    decoding.noteSecret(value.revealed)
+                    decoding.recordSecret(value.revealed)
                 }
                 return clean
             })

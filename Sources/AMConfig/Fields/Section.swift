@@ -14,7 +14,7 @@ package final class Section<Value: Sendable>: Sendable {
     private let index: [String: Int]
     private let keys: [String]
     /// For each field, whether the section also has the same key with the suffix `_file`.
-    private let hasFileTwin: [Bool]
+    private let hasFileVariant: [Bool]
     private let defaults: Value?
     private let check: Check?
     /// Whether the section has its own defaults and check. False for a `bare` section.
@@ -63,7 +63,7 @@ package final class Section<Value: Sendable>: Sendable {
         keys = fields.map { $0.key }
         let index = Dictionary(uniqueKeysWithValues: zip(keys, keys.indices))
         self.index = index
-        hasFileTwin = keys.map { index[$0 + "_file"] != nil }
+        hasFileVariant = keys.map { index[$0 + "_file"] != nil }
     }
 
     /// Embeds the section in a larger value, and appends more keys.
@@ -113,7 +113,7 @@ package final class Section<Value: Sendable>: Sendable {
         _ index: Int32, _ value: inout Value, _ decoding: Decoding
     ) throws(ConfigError) -> Bool {
         guard let children = decoding.children(of: index, .mapping) else {
-            return try decoding.acceptLateNull(decoding.node(index), &value, zero: zero, into: typeName)
+            return try decoding.decodeNullOrMismatch(decoding.node(index), &value, zero: zero, into: typeName)
         }
         try decoding.within(keys) { () throws(ConfigError) in
             try decodePairs(in: children, &value, decoding)
@@ -141,7 +141,7 @@ package final class Section<Value: Sendable>: Sendable {
             }
             isSet |= 1 << position
             let field = fields[position]
-            if field.isOwn { decoding.noteOwnKey(name, at: decoding.node(key), in: typeName) }
+            if field.isOwn { decoding.recordOwnKey(name, at: decoding.node(key), in: typeName) }
             try field.decode(child, &value, decoding)
         }
     }
@@ -168,7 +168,7 @@ package final class Section<Value: Sendable>: Sendable {
             guard field.isAlwaysPrinted || !field.isEmpty(value) else { continue }
             entries.append(
                 YAMLOutput.Entry(
-                    key: field.key, isFlow: field.isFlow, hasFileTwin: hasFileTwin[place],
+                    key: field.key, isFlow: field.isFlow, hasFileVariant: hasFileVariant[place],
                     value: field.print(value)))
         }
         return .fields(entries)

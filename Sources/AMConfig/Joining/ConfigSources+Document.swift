@@ -34,13 +34,13 @@ extension ConfigSources {
     }
 
     /// The limit on the names in one finding.
-    private static let mostNamed = 5
+    private static let maxNamed = 5
 
     private func unreadFiles(addsNothing: Bool) -> [ReviewFinding] {
         let rule = "Only files whose names end with .yml or .yaml are read, and no subfolders."
         func list(_ paths: [String]) -> String {
-            let more = paths.count - Self.mostNamed
-            return paths.prefix(Self.mostNamed).joined(separator: ", ")
+            let more = paths.count - Self.maxNamed
+            return paths.prefix(Self.maxNamed).joined(separator: ", ")
                 + (more > 0 ? " and \(more) more" : "")
         }
         if addsNothing {

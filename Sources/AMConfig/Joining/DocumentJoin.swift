@@ -60,7 +60,7 @@ struct DocumentJoin {
         }
         let children = self[offset].children
         for position in stride(from: 0, to: children.count - 1, by: 2) {
-            try take((children[position], children[position + 1]))
+            try addMember((children[position], children[position + 1]))
         }
     }
 
@@ -69,7 +69,7 @@ struct DocumentJoin {
 
     private var knownKeys: String { keys.map(\.key).joined(separator: ", ") }
 
-    private mutating func take(_ member: Member) throws(ConfigError) {
+    private mutating func addMember(_ member: Member) throws(ConfigError) {
         let key = self[member.key]
         guard let rule = keys.first(where: { $0.key == key.value })?.value else {
             throw ConfigError(

@@ -12,7 +12,7 @@ extension VariableExpansion {
         let named = uses.filter { use in
             Self.secretWords.contains(use.name.split(separator: "_").last?.uppercased() ?? "")
         }
-        return Set(named.map(\.value)).filter { $0.utf8.count >= Secret.shortestHidden }.sorted()
+        return Set(named.map(\.value)).filter { $0.utf8.count >= Secret.minRedactedLength }.sorted()
             .map { Secret($0) }
     }
 
@@ -33,7 +33,7 @@ extension VariableExpansion {
         // A check across keys may quote a value from another line. A plain word matches only inside quotes.
         let quoted = Set(uses.map(\.value)).filter { value in
             error.text.contains(Quote.quote(value))
-                || Secret(value).canBeHidden && Self.forms(of: value).contains(where: error.text.contains)
+                || Secret(value).canBeRedacted && Self.forms(of: value).contains(where: error.text.contains)
         }
         let near = uses.filter {
             $0.place.startOfLine == error.place?.startOfLine || quoted.contains($0.value)
@@ -50,7 +50,7 @@ extension VariableExpansion {
     private static func hidden(_ text: String, near: [Use]) -> String {
         guard !near.isEmpty else { return text }
         let values = Set(near.map(\.value)).sorted()
-        let long = values.filter { $0.utf8.count >= Secret.shortestHidden }
+        let long = values.filter { $0.utf8.count >= Secret.minRedactedLength }
         let lowered = values.flatMap(forms).map { $0.lowercased() }
         let pieces = SecretRedactor(hiding: long.flatMap(forms)).hide(text)
             .split(separator: "\"", omittingEmptySubsequences: false).enumerated().map { position, piece in
@@ -79,7 +79,7 @@ extension YAMLOutput {
             .fields(
                 entries.map {
                     Entry(
-                        key: $0.key, isFlow: $0.isFlow, hasFileTwin: $0.hasFileTwin,
+                        key: $0.key, isFlow: $0.isFlow, hasFileVariant: $0.hasFileVariant,
                         value: $0.value.hiding(redactor))
                 })
         }

@@ -19,7 +19,7 @@ struct VariableExpansion {
     private var problems: [ConfigError.Part] = []
 
     /// The limit on the problems that one error lists.
-    private static let mostProblems = 50
+    private static let maxProblems = 50
 
     init(_ variable: @escaping @Sendable (String) -> String?) { self.variable = variable }
 
@@ -33,7 +33,7 @@ struct VariableExpansion {
                 keys.insert(node.children[position])
             }
         }
-        for index in document.nodes.indices where problems.count < Self.mostProblems {
+        for index in document.nodes.indices where problems.count < Self.maxProblems {
             let node = document.nodes[index]
             guard node.kind == .scalar, node.value.utf8.contains(UInt8(ascii: "$")),
                 !keys.contains(Int32(index))
@@ -41,7 +41,7 @@ struct VariableExpansion {
             let text = try expanded(node)
             if !text.sameBytes(as: node.value) { document.nodes[index] = node.expanded(to: text) }
         }
-        if !problems.isEmpty { throw .listing(Array(problems.prefix(Self.mostProblems))) }
+        if !problems.isEmpty { throw .listing(Array(problems.prefix(Self.maxProblems))) }
     }
 
     private mutating func expanded(_ node: YAMLNode) throws(ConfigError) -> String {
@@ -53,7 +53,8 @@ struct VariableExpansion {
                 rest = rest.dropFirst(3)
             } else if rest.starts(with: "${".utf8), rest.dropFirst(2).first.map(Self.beginsName) == true {
                 guard let (name, fallback) = Self.reference(&rest) else {
-                    refuse(node, "a variable is written ${NAME} or ${NAME:-default}, and a literal ${ as $${")
+                    recordProblem(
+                        node, "a variable is written ${NAME} or ${NAME:-default}, and a literal ${ as $${")
                     break
                 }
                 text += try value(of: name, fallback, in: node).utf8
@@ -76,7 +77,9 @@ struct VariableExpansion {
     ) throws(ConfigError) -> String {
         let value = variable(name).map(Secret.withoutLineEnds)
         guard let value, !value.isEmpty else {
-            if value == nil && fallback == nil { refuse(node, "environment variable \(name) is not set") }
+            if value == nil && fallback == nil {
+                recordProblem(node, "environment variable \(name) is not set")
+            }
             return fallback ?? ""
         }
         inserted += value.utf8.count
@@ -88,7 +91,7 @@ struct VariableExpansion {
         return value
     }
 
-    private mutating func refuse(_ node: YAMLNode, _ text: String) {
+    private mutating func recordProblem(_ node: YAMLNode, _ text: String) {
         problems.append(ConfigError.Part(place: SourceLocation(node), text: text, advice: ""))
     }
 

@@ -12,12 +12,12 @@ extension YAMLDocument {
         for receiver in sections["receivers"].map({ nodes[Int($0)].children }) ?? [] {
             document.keepKeys(of: receiver) { !$0.hasSuffix("_configs") }
         }
-        for index in nodes.indices { document.mendEmptyValues(under: index) }
+        for index in nodes.indices { document.repairEmptyValues(under: index) }
         return document
     }
 
     /// Repairs empty patterns and null list entries, which are printed in forms that the loader rejects.
-    private mutating func mendEmptyValues(under index: Int) {
+    private mutating func repairEmptyValues(under index: Int) {
         for (key, value) in pairs(of: Int32(index)) {
             let (name, list) = (nodes[Int(key)].value, nodes[Int(value)].children)
             if name.hasSuffix("match_re") {

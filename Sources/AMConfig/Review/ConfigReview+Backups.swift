@@ -3,14 +3,14 @@ internal import AMText
 
 /// Who is on call for a route's receiver and for each of its escalation steps at one point in time.
 private struct Lineup {
-    struct Post: Hashable {
+    struct Assignment: Hashable {
         let participant: String
         /// The index of the rotation that is in effect.
         let rotation: Int
     }
 
     /// The route's receiver, then its steps.
-    let posts: [Post]
+    let levels: [Assignment]
     /// When this combination first occurs.
     let since: Timestamp
 }
@@ -22,7 +22,7 @@ private struct Service: Hashable {
 }
 
 /// A route with escalation steps, and the combinations of participants that it has in the coming years.
-private struct Ladder {
+private struct EscalationChain {
     let path: ConfigPath
     let steps: [EscalationStep]
     /// The route's receiver, then its steps.
@@ -41,14 +41,14 @@ extension ConfigReview {
             services[receiver.name] = Set(entries.map { Service(kind: type(of: $0).kind, server: $0.server) })
         }
         var reported = Set<[String]>()
-        for ladder in ladders {
-            let found = ownBackups(in: ladder, services) + sharedServices(in: ladder, services)
+        for chain in escalationChains {
+            let found = ownBackups(in: chain, services) + sharedServices(in: chain, services)
             add(found.filter { reported.insert([$0.path.description, $0.message]).inserted })
         }
     }
 
-    private var ladders: [Ladder] {
-        var all: [Ladder] = []
+    private var escalationChains: [EscalationChain] {
+        var all: [EscalationChain] = []
         var known: [[[String]]: [Lineup]] = [:]
         walk(settings.route, at: ConfigPath().key("route")) { route, path in
             guard !route.escalation.isEmpty else { return }
@@ -57,7 +57,8 @@ extension ConfigReview {
             let key = [names, route.activeTimeIntervals, route.muteTimeIntervals]
             let found = known[key] ?? lineups(of: schedules, on: route)
             known[key] = found
-            all.append(Ladder(path: path, steps: route.escalation, schedules: schedules, lineups: found))
+            all.append(
+                EscalationChain(path: path, steps: route.escalation, schedules: schedules, lineups: found))
         }
         return all
     }
@@ -67,34 +68,35 @@ extension ConfigReview {
         let names = route.activeTimeIntervals + route.muteTimeIntervals
         let intervals = settings.timeIntervals.filter { names.contains($0.name) }.flatMap(\.elements)
         let changing = schedules.filter { settings.schedule(named: $0.name) != nil }
-        var seen = Set<[Lineup.Post]>()
+        var seen = Set<[Lineup.Assignment]>()
         return ScheduleOutlook.years(of: schedules.map { ScheduleOutlook($0, in: options.year) })
             .flatMap { Schedule.divide($0, by: changing, and: intervals) }.map(\.lowerBound)
             .compactMap { at -> Lineup? in
                 guard settings.intervals(muting: route, at: at).isEmpty else { return nil }
-                let posts = schedules.map {
-                    Lineup.Post(participant: $0.participant(at: at), rotation: $0.rotation(at: at))
+                let levels = schedules.map {
+                    Lineup.Assignment(participant: $0.participant(at: at), rotation: $0.rotation(at: at))
                 }
-                return seen.insert(posts).inserted ? Lineup(posts: posts, since: at) : nil
+                return seen.insert(levels).inserted ? Lineup(levels: levels, since: at) : nil
             }
     }
 
     /// Returns one finding for each pair of rotations that put the same participant on two escalation levels.
-    private func ownBackups(in ladder: Ladder, _ services: [String: Set<Service>]) -> [ReviewFinding] {
+    private func ownBackups(in chain: EscalationChain, _ services: [String: Set<Service>]) -> [ReviewFinding]
+    {
         var found: [ReviewFinding] = []
         var seen = Set<[Int]>()
-        for lineup in ladder.lineups {
-            for later in 1..<lineup.posts.count {
-                let (post, step) = (lineup.posts[later], ladder.steps[later - 1])
+        for lineup in chain.lineups {
+            for later in 1..<lineup.levels.count {
+                let (level, step) = (lineup.levels[later], chain.steps[later - 1])
                 let earlier = (0..<later).first { index in
-                    lineup.posts[index].participant == post.participant
-                        && ladder.schedules[index].name != step.receiver
-                        && (index == 0 || ladder.steps[index - 1].condition == step.condition)
+                    lineup.levels[index].participant == level.participant
+                        && chain.schedules[index].name != step.receiver
+                        && (index == 0 || chain.steps[index - 1].condition == step.condition)
                 }
-                guard let earlier, services[post.participant]?.isEmpty == false,
-                    seen.insert([earlier, lineup.posts[earlier].rotation, later, post.rotation]).inserted
+                guard let earlier, services[level.participant]?.isEmpty == false,
+                    seen.insert([earlier, lineup.levels[earlier].rotation, later, level.rotation]).inserted
                 else { continue }
-                found.append(ownBackup(posts: [earlier, later], of: lineup, in: ladder))
+                found.append(ownBackup(levels: [earlier, later], of: lineup, in: chain))
             }
         }
         return found
@@ -102,25 +104,25 @@ extension ConfigReview {
 
     /// Creates the finding. If a rotation for specific dates (a swap) is the cause, it points at that
     /// rotation.
-    private func ownBackup(posts: [Int], of lineup: Lineup, in ladder: Ladder) -> ReviewFinding {
-        func rotation(_ post: Int) -> Rotation {
-            ladder.schedules[post].rotations[lineup.posts[post].rotation]
+    private func ownBackup(levels: [Int], of lineup: Lineup, in chain: EscalationChain) -> ReviewFinding {
+        func rotation(_ level: Int) -> Rotation {
+            chain.schedules[level].rotations[lineup.levels[level].rotation]
         }
-        let onCall = posts.filter { settings.schedule(named: ladder.schedules[$0].name) != nil }
+        let onCall = levels.filter { settings.schedule(named: chain.schedules[$0].name) != nil }
         let swap = onCall.first { !rotation($0).isWeekly }
-        let cause = swap ?? onCall.last ?? posts[1]
-        let zones = onCall.flatMap { ladder.schedules[$0].rotations }.map(\.zone)
+        let cause = swap ?? onCall.last ?? levels[1]
+        let zones = onCall.flatMap { chain.schedules[$0].rotations }.map(\.zone)
         let zone = (rotation(cause).intervals?.compactMap(\.zone) ?? []) + [rotation(cause).zone] + zones
         let shown = zone.first { !$0.isFixed } ?? .utc
-        let participant = Quote.quote(lineup.posts[posts[1]].participant)
-        let names = onCall.map { Quote.quote(ladder.schedules[$0].name) }.joined(separator: " and for ")
+        let participant = Quote.quote(lineup.levels[levels[1]].participant)
+        let names = onCall.map { Quote.quote(chain.schedules[$0].name) }.joined(separator: " and for ")
         return ReviewFinding(
             // A team lead who also has shifts is their own backup by design.
             swap == nil && onCall.count == 1 ? .note : .warning, "own-backup",
-            at: path(ofRotation: lineup.posts[cause].rotation, in: ladder.schedules[cause]),
+            at: path(ofRotation: lineup.levels[cause].rotation, in: chain.schedules[cause]),
             "\(participant) is their own backup: they are on call for \(names) on "
                 + "\(LocalTime(lineup.since, in: shown).text) (\(shown.name)), when the step to "
-                + "\(Quote.quote(ladder.schedules[posts[1]].name)) reaches nobody new",
+                + "\(Quote.quote(chain.schedules[levels[1]].name)) reaches nobody new",
             suggestion: swap == nil
                 ? "Give both receivers the same shifts, with the participants in another order."
                 : "Give the other receiver a rotation for the same time interval, with another participant.")
@@ -128,19 +130,21 @@ extension ConfigReview {
 
     /// Finds a service whose outage would break both the route's receiver and all its steps with `if:
     /// failed`.
-    private func sharedServices(in ladder: Ladder, _ services: [String: Set<Service>]) -> [ReviewFinding] {
-        let fallbacks = ladder.steps.indices.filter { ladder.steps[$0].condition == .failed }
+    private func sharedServices(in chain: EscalationChain, _ services: [String: Set<Service>])
+        -> [ReviewFinding]
+    {
+        let fallbacks = chain.steps.indices.filter { chain.steps[$0].condition == .failed }
         guard let first = fallbacks.first else { return [] }
-        let found = ladder.lineups.compactMap { lineup -> ReviewFinding? in
-            let own = services[lineup.posts[0].participant] ?? []
-            let used = Set(fallbacks.flatMap { services[lineup.posts[$0 + 1].participant] ?? [] })
+        let found = chain.lineups.compactMap { lineup -> ReviewFinding? in
+            let own = services[lineup.levels[0].participant] ?? []
+            let used = Set(fallbacks.flatMap { services[lineup.levels[$0 + 1].participant] ?? [] })
             guard used.count == 1, let service = used.first, own.contains(service) else { return nil }
             return ReviewFinding(
                 // With a second service, the receiver itself is still reached.
                 own.count == 1 ? .warning : .note, "fallback-same-service",
-                at: ladder.path.key("escalate").index(first),
-                "the fallback \(Quote.quote(ladder.steps[first].receiver)) uses only the \(service.kind) service "
-                    + "of \(Quote.quote(lineup.posts[0].participant)): when that is down, the fallback fails too",
+                at: chain.path.key("escalate").index(first),
+                "the fallback \(Quote.quote(chain.steps[first].receiver)) uses only the \(service.kind) service "
+                    + "of \(Quote.quote(lineup.levels[0].participant)): when that is down, the fallback fails too",
                 suggestion: "Give the fallback an integration of another kind, or one with another server.")
         }
         return Array((found.filter { $0.severity == .warning } + found).prefix(1))

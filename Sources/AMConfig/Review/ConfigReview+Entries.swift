@@ -22,7 +22,7 @@ extension ConfigReview {
     /// Finds entries whose settings cannot work on this server.
     mutating func reviewEntriesOnServer() {
         let server = ServerFacts(
-            longestSilence: settings.silencePolicy?.maxDuration, linkBase: options.linkBase)
+            maxSilenceDuration: settings.silencePolicy?.maxDuration, linkBase: options.linkBase)
         for placed in written.placedEntries {
             let findings =
                 server.problems(ofAckDuration: placed.entry.ackDuration) + placed.entry.problems(on: server)

@@ -6,7 +6,7 @@ extension ConfigReview {
     mutating func reviewSecrets() {
         var found: [(path: ConfigPath, key: String)] = []
         written.section.print(written.document).eachField { entry, path in
-            guard entry.hasFileTwin, case .secret = entry.value else { return }
+            guard entry.hasFileVariant, case .secret = entry.value else { return }
             found.append((path, entry.key))
         }
         for (path, key) in found {

@@ -69,7 +69,7 @@ extension ConfigReview {
             participants.map { Quote.quote($0) }.joined(separator: ", ")
                 + (participants.count == 1 ? " is" : " are")
         }
-        switch outlook.fate(of: index) {
+        switch outlook.problem(of: index) {
         case nil: break
         case .omits(let participants)?:
             add(

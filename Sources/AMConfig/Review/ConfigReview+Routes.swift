@@ -16,7 +16,7 @@ extension ConfigReview {
     }
 
     /// Routes without `continue`. Alerts that match them do not reach later routes.
-    private struct Takers {
+    private struct TerminalRoutes {
         var paths: [ConfigPath] = []
         var file = SiblingIndex()
 
@@ -33,7 +33,7 @@ extension ConfigReview {
                 path: path.key("routes").index(index), route: child, own: own,
                 all: LabelConditions(above + own))
         }
-        var before = Takers()
+        var before = TerminalRoutes()
         for sibling in siblings {
             reviewMatchers(sibling.own, at: sibling.path)
             let isReached = reviewReach(sibling, behind: before)
@@ -62,7 +62,7 @@ extension ConfigReview {
     }
 
     /// Whether alerts can reach a route.
-    private mutating func reviewReach(_ sibling: Sibling, behind before: Takers) -> Bool {
+    private mutating func reviewReach(_ sibling: Sibling, behind before: TerminalRoutes) -> Bool {
         if let label = LabelConditions(sibling.own).impossible {
             add(
                 .warning, "route-contradiction", at: sibling.path,
@@ -78,10 +78,10 @@ extension ConfigReview {
                 suggestion: "Move it out of its parent, or change one of the two matchers.")
             return false
         }
-        if let taker = before.file.firstMatch(of: sibling.all) {
+        if let shadowing = before.file.firstMatch(of: sibling.all) {
             add(
                 .warning, "route-shadowed", at: sibling.path,
-                "\(sibling.path) can never match: \(inWords(before.paths[taker])) takes every alert that it could",
+                "\(sibling.path) can never match: \(describeWithLine(before.paths[shadowing])) takes every alert that it could",
                 suggestion: "Move it in front of that route, or set `continue: true` there.")
             return false
         }
@@ -124,7 +124,7 @@ extension ConfigReview {
     }
 
     /// What makes the notifications of two routes equal.
-    private struct Notifying: Hashable {
+    private struct NotificationKey: Hashable {
         var matchers: [Matcher]
         var receiver: String
         var groupBy: GroupBy
@@ -138,15 +138,15 @@ extension ConfigReview {
 
     /// Finds sibling routes that would send the same notifications to the same receiver.
     private mutating func reviewRepetition(_ siblings: [Sibling]) {
-        var first: [Notifying: Sibling] = [:]
+        var first: [NotificationKey: Sibling] = [:]
         for sibling in siblings {
-            let key = Notifying(sibling.route)
+            let key = NotificationKey(sibling.route)
             let same = first[key]
             if same == nil && sibling.route.continues { first[key] = sibling }
             guard let same, sibling.route.children.isEmpty, same.route.children.isEmpty else { continue }
             add(
                 .warning, "route-duplicate", at: sibling.path,
-                "\(sibling.path) has the matchers, the group_by and the receiver of \(inWords(same.path)): "
+                "\(sibling.path) has the matchers, the group_by and the receiver of \(describeWithLine(same.path)): "
                     + "both make the same groups, and only one of them notifies",
                 suggestion: "Remove one of the two.")
         }

@@ -132,7 +132,7 @@ struct ConfigReview {
     }
 
     /// A path with its line, for a message about another value.
-    func inWords(_ path: ConfigPath) -> String {
+    func describeWithLine(_ path: ConfigPath) -> String {
         written.places.nearest(to: path).map { "\(path) (\($0.words))" } ?? "\(path)"
     }
 }

@@ -52,7 +52,7 @@ package struct ErrorReview {
         let start = SourceLocation(line: 1, column: 1)
         if error.parts.isEmpty {
             let place = error.place ?? error.stop ?? start
-            return [finding(place, Self.withoutLine(error.text) + nearName)]
+            return [finding(place, Self.withoutLine(error.text) + nameSuggestion)]
         }
         return error.parts.map { part in
             finding(part.place, part.text + (part.advice.isEmpty ? "" : ": \(part.advice)"))
@@ -60,7 +60,7 @@ package struct ErrorReview {
     }
 
     /// A suggestion of the defined name that is closest to an undefined one, or empty if there is none.
-    private var nearName: String {
+    private var nameSuggestion: String {
         let lists = [
             ("undefined receiver ", ["receivers"]),
             ("undefined time interval ", ["time_intervals", "mute_time_intervals"]),
@@ -94,7 +94,7 @@ package struct ErrorReview {
     private func finding(_ place: SourceLocation, _ text: String) -> ReviewFinding {
         var place = place
         var words = hidingSecrets(text, at: place)
-        let sign = doubt == nil ? hiddenSign(near: place) : nil
+        let sign = doubt == nil ? hiddenCharacter(near: place) : nil
         if let sign {
             words += " (\(sign.words) stands in line \(sign.line), column \(sign.column))"
             if error.stop != nil {
@@ -115,7 +115,7 @@ package struct ErrorReview {
 
     /// A hidden character in a line or, where the parser stopped, in the line before. Tabs count only in the
     /// indentation and where the parser stopped at one.
-    private func hiddenSign(near place: SourceLocation) -> (words: String, line: Int, column: Int)? {
+    private func hiddenCharacter(near place: SourceLocation) -> (words: String, line: Int, column: Int)? {
         let isStopped = error.stop != nil
         if isStopped, line(place.line).unicodeScalars.dropFirst(place.column - 1).first == "\t" {
             return ("a tab", place.line, place.column)

@@ -30,7 +30,7 @@ extension Rotation {
 /// Simulates the coming years of a schedule to see who is on call.
 struct ScheduleOutlook {
     /// A problem with one rotation.
-    enum Fate {
+    enum RotationProblem {
         /// Whenever its intervals are active, an earlier rotation takes precedence.
         case covered
         /// These participants get no shift while the rotation is in effect. In file order.
@@ -40,7 +40,7 @@ struct ScheduleOutlook {
     /// The number of years after which weekdays fall on the same dates again.
     private static let calendarCycle = 28
     /// The maximum number of simulation steps for one rotation. A rotation that needs more is not reported.
-    private static let mostSteps = 50_000
+    private static let maxSteps = 50_000
 
     let schedule: Schedule
     /// The year in which the outlook begins.
@@ -71,16 +71,16 @@ struct ScheduleOutlook {
     }
 
     /// Returns the problem of a rotation, or nil if it has none or its intervals are never active.
-    func fate(of index: Int) -> Fate? {
+    func problem(of index: Int) -> RotationProblem? {
         let rotation = schedule.rotations[index]
         // A weekly rotation is judged by an ordinary week. A rotation for a few days cannot use the whole
         // team, so only the participants that no other rotation lists are checked.
-        let rivals = schedule.rotations[..<index].filter { $0.isWeekly || !rotation.isWeekly }
-        let played = Schedule(name: schedule.name, rotations: rivals + [rotation])
+        let earlierRotations = schedule.rotations[..<index].filter { $0.isWeekly || !rotation.isWeekly }
+        let simulated = Schedule(name: schedule.name, rotations: earlierRotations + [rotation])
         var waiting = Set(rotation.isWeekly ? rotation.participants : ownParticipants(of: index))
         var (hasCounted, hasDecided) = (false, false)
         var (at, end) = times(of: rotation)
-        for _ in 0..<Self.mostSteps {
+        for _ in 0..<Self.maxSteps {
             if hasDecided, waiting.isEmpty { return nil }
             guard at < end else {
                 guard hasDecided else { return hasCounted ? .covered : nil }
@@ -89,14 +89,14 @@ struct ScheduleOutlook {
             let participant = rotation.participant(at: at)
             if rotation.counts(at: at) {
                 hasCounted = true
-                if played.rotation(at: at) == rivals.count {
+                if simulated.rotation(at: at) == earlierRotations.count {
                     hasDecided = true
                     waiting.remove(participant)
                 }
             }
             at =
                 hasDecided && !waiting.contains(participant)
-                ? rotation.endOfShift(at: at) : played.boundary(after: at)
+                ? rotation.endOfShift(at: at) : simulated.boundary(after: at)
         }
         return nil
     }

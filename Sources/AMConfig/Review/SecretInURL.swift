@@ -37,6 +37,6 @@ enum SecretInURL {
         let kinds = run.compactMap { Kind($0) }
         let changes = zip(kinds, kinds.dropFirst()).count { $0 != $1 && !($0 == .upper && $1 == .lower) }
         let digits = kinds.count { $0 == .digit }
-        return run.count >= 24 || digits >= 6 || run.count >= Secret.shortestHidden && changes >= 3
+        return run.count >= 24 || digits >= 6 || run.count >= Secret.minRedactedLength && changes >= 3
     }
 }

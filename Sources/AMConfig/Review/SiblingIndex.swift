@@ -10,7 +10,7 @@ struct SiblingIndex {
     }
 
     /// The maximum number of routes that are compared one by one because they require no value or prefix.
-    private static let mostOthers = 300
+    private static let maxOthers = 300
 
     /// The matchers of each route. In the order in which they were added.
     private(set) var lists: [[Clause]] = []
@@ -56,7 +56,7 @@ struct SiblingIndex {
 
     /// The first route that matches everything that satisfies these conditions.
     func firstMatch(of conditions: LabelConditions) -> Int? {
-        var places = Array(others.prefix(Self.mostOthers))
+        var places = Array(others.prefix(Self.maxOthers))
         for label in conditions.labels {
             var starts: [[UInt8]] = []
             if let value = label.values?.first {
@@ -97,7 +97,7 @@ struct SiblingIndex {
             if places[middle] <= place { low = middle + 1 } else { high = middle }
         }
         let later = places[low...]
-        return later.count > Self.mostOthers || later.contains { !conditions.excludes(lists[$0]) }
+        return later.count > Self.maxOthers || later.contains { !conditions.excludes(lists[$0]) }
     }
 }
 

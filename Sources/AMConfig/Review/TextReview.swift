@@ -47,7 +47,7 @@ struct TextReview {
                     "\(path) has \(sign.words) in it, as character \(sign.offset + 1)",
                     suggestion: "Type the text anew; such characters come from web pages and documents."))
         }
-        if areQuotesMeant(node, purpose) {
+        if hasTypographicQuotes(node, purpose) {
             found.append(
                 ReviewFinding(
                     .warning, "typographic-quotes", at: path,
@@ -76,7 +76,7 @@ struct TextReview {
             suggestion: "Write the true value\(file).")
     }
 
-    private static func areQuotesMeant(_ node: YAMLNode, _ purpose: KeyPurpose) -> Bool {
+    private static func hasTypographicQuotes(_ node: YAMLNode, _ purpose: KeyPurpose) -> Bool {
         if node.isImplicit && TypographicQuotes.surround(node.value) { return true }
         if purpose == .matcher && TypographicQuotes.areInMatcher(node.value) { return true }
         return TypographicQuotes.areInActions(node.value)

@@ -81,7 +81,7 @@ package struct EventRecorderSettings: Sendable, Equatable {
     }()
 
     /// The maximum length of an output's name, in bytes.
-    private static let longestName = 128
+    private static let maxNameLength = 128
 
     private static func checkNames(_ names: [String], of kind: String, _ decoding: Decoding)
         throws(ConfigError)
@@ -91,8 +91,8 @@ package struct EventRecorderSettings: Sendable, Equatable {
             kind + "_outputs", refusal: names.contains("") ? "\(output) requires a name" : nil)
         var seen: Set<String> = []
         for name in names where !name.isEmpty {
-            if name.utf8.count > longestName {
-                throw ConfigError("\(output) name must not exceed \(longestName) characters")
+            if name.utf8.count > maxNameLength {
+                throw ConfigError("\(output) name must not exceed \(maxNameLength) characters")
             }
             guard name.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }) else {
                 throw ConfigError(

@@ -9,7 +9,7 @@ struct HeartbeatSettings: Sendable {
     var labels: [String: String] = [:]
     var annotations: [String: String] = [:]
 
-    private static let shortestTimeout = GoDuration.seconds(10)
+    private static let minTimeout = GoDuration.seconds(10)
 
     static let section = Section(
         "config.Heartbeat", zero: HeartbeatSettings(),
@@ -28,7 +28,7 @@ struct HeartbeatSettings: Sendable {
         try NameInURL.check(name, of: "heartbeat")
         let which = "heartbeat \(Quote.quote(name))"
         guard let timeout else { throw ConfigError("missing timeout in \(which)") }
-        if timeout < Self.shortestTimeout {
+        if timeout < Self.minTimeout {
             throw ConfigError("timeout must be at least 10s in \(which)", at: ConfigPath().key("timeout"))
         }
         for label in Heartbeat.reservedLabels where labels[label] != nil {

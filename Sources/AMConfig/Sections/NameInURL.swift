@@ -3,16 +3,16 @@ internal import AMText
 /// The name of a heartbeat or an inbound webhook, which is the last segment of its URL.
 enum NameInURL {
     /// The maximum length in characters. A beat, with its name, must fit into one packet between nodes.
-    private static let longest = 200
+    private static let maxLength = 200
 
     /// - Parameter kind: What errors call the entry.
     static func check(_ name: String, of kind: String) throws(ConfigError) {
         if name.isEmpty { throw ConfigError("missing name in \(kind)") }
         // In a URL, `.` and `..` stand for other paths.
-        guard name.utf8.allSatisfy(isAllowed), name.count <= longest, name != ".", name != ".." else {
+        guard name.utf8.allSatisfy(isAllowed), name.count <= maxLength, name != ".", name != ".." else {
             throw ConfigError(
                 "invalid \(kind) name \(Quote.quote(name)): it is part of a URL, and may have up to "
-                    + "\(longest) letters, digits, _, - and .", at: ConfigPath().key("name"))
+                    + "\(maxLength) letters, digits, _, - and .", at: ConfigPath().key("name"))
         }
     }
 

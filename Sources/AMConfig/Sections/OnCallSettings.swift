@@ -11,7 +11,7 @@ struct RotationSettings: Sendable {
     var activeTimeIntervals: [String] = []
 
     /// Daylight saving time skips an hour, which must not change the order of the shifts.
-    private static let shortestShift = GoDuration.hours(1)
+    private static let minShiftLength = GoDuration.hours(1)
 
     static let section = Section(
         "config.Rotation", zero: RotationSettings(),
@@ -37,7 +37,8 @@ struct RotationSettings: Sendable {
         if receivers.count > 1, start == nil {
             throw ConfigError("missing start in rotation with several receivers")
         }
-        if let every, every < Self.shortestShift || every.nanoseconds % GoDuration.minutes(1).nanoseconds != 0
+        if let every,
+            every < Self.minShiftLength || every.nanoseconds % GoDuration.minutes(1).nanoseconds != 0
         {
             throw ConfigError(
                 "every must be whole minutes and at least 1h, such as 12h, 1d or 2w",

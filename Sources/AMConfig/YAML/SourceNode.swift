@@ -94,7 +94,7 @@ private struct SourceBuilder {
     private var depth = 0
 
     /// The maximum number of values, aliased ones included.
-    private static let mostValues = 200_000
+    private static let maxValues = 200_000
 
     init(document: YAMLDocument) { self.document = document }
 
@@ -103,7 +103,7 @@ private struct SourceBuilder {
         let place = SourceLocation(node)
         count += 1
         // Aliases must not make a small file large.
-        guard count <= Self.mostValues else { throw SourceError(place, "too many values") }
+        guard count <= Self.maxValues else { throw SourceError(place, "too many values") }
         guard depth < ConfigLimits.depth else { throw SourceError(place, "too deep") }
         depth += 1
         defer { depth -= 1 }

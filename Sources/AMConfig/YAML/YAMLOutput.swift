@@ -28,13 +28,13 @@ package indirect enum YAMLOutput: Sendable, Hashable {
         /// Whether a list is printed on one line.
         let isFlow: Bool
         /// Whether the section also has the key with `_file` at its end, which reads the value from a file.
-        let hasFileTwin: Bool
+        let hasFileVariant: Bool
         let value: YAMLOutput
 
-        package init(key: String, isFlow: Bool = false, hasFileTwin: Bool = false, value: YAMLOutput) {
+        package init(key: String, isFlow: Bool = false, hasFileVariant: Bool = false, value: YAMLOutput) {
             self.key = key
             self.isFlow = isFlow
-            self.hasFileTwin = hasFileTwin
+            self.hasFileVariant = hasFileVariant
             self.value = value
         }
     }

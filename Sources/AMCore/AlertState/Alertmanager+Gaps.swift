@@ -42,7 +42,7 @@ extension Alertmanager {
         // restarts.
         // Scene: `an incident that begins after a long gap has its own start`
         let grace = tables.hearing.hasResolveGrace(old) ? options.resolveGrace : .zero
-        guard now.wall <= max(old.updatedAt + options.limits.longestUnconfirmed, old.endsAt) + grace else {
+        guard now.wall <= max(old.updatedAt + options.limits.maxUnconfirmedTime, old.endsAt) + grace else {
             return
         }
         // Without on-call nothing depends on `startsAt`, so it is the sender's, as in Alertmanager.

@@ -37,7 +37,7 @@ struct Hearing: Sendable {
     let senderGrace: GoDuration
     /// The maximum time for which an alert is unconfirmed, unless another gap follows. Also how long after
     /// its last update an alert may be owed its first page.
-    let longestUnconfirmed: GoDuration
+    let maxUnconfirmedTime: GoDuration
     /// For how long an expired alert is unconfirmed even without a gap (`--alerts.resolve-grace`).
     let resolveGrace: GoDuration
     private let keptGaps: Int
@@ -48,8 +48,8 @@ struct Hearing: Sendable {
         resolveGrace = options.resolveGrace
         gaps = [Gap(begin: .zero, end: now, resolveTimeout: settings.resolveTimeout)]
         (startedAt, listensSince, firstAwaited) = (now, now, now)
-        (senderGrace, longestUnconfirmed, keptGaps) = (
-            limits.senderGrace, limits.longestUnconfirmed, limits.gaps
+        (senderGrace, maxUnconfirmedTime, keptGaps) = (
+            limits.senderGrace, limits.maxUnconfirmedTime, limits.gaps
         )
     }
 
@@ -93,7 +93,7 @@ struct Hearing: Sendable {
     /// Whether an alert was resolved before a gap, and its sender has not yet had time to post it as firing
     /// again. Further gaps at most double that time, so a crash loop cannot delay the resolved notification
     /// forever.
-    func awaitsContradiction(of times: AlertTimes, at now: Timestamp) -> Bool {
+    func mayHaveFiredAgain(of times: AlertTimes, at now: Timestamp) -> Bool {
         guard times.updatedAt < latest.end, let first = gaps.firstIndex(where: { times.updatedAt < $0.end })
         else {
             return false

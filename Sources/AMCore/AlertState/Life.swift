@@ -34,14 +34,14 @@ extension Hearing {
         // 15 minutes by default. If Prometheus has restarted too, its alerts are pending for their `for`
         // duration.
         // Scene: `a restart of sender and server together sends nothing`
-        let usual = min(gaps[gap].resolveTimeout, longestUnconfirmed) * 3
+        let usual = min(gaps[gap].resolveTimeout, maxUnconfirmedTime) * 3
         // A sender that sets `endsAt` 40 minutes ahead may post only every half hour.
         // Scene: `a sender with a long interval gets its own time, up to an hour`
         let wait = max(usual, times.endsAt - times.updatedAt)
         // The wait is capped: a job that set `endsAt` a week ahead will never post again, and the receiver
         // must not wait another week.
         // Scene: `a sender with a long interval gets its own time, up to an hour`
-        return max(graceEnd, deadline(of: max(min(wait, longestUnconfirmed), grace), afterGap: gap))
+        return max(graceEnd, deadline(of: max(min(wait, maxUnconfirmedTime), grace), afterGap: gap))
     }
 }
 

@@ -164,7 +164,7 @@ extension Alertmanager {
         // With an earlier start, an acknowledgement may now cover the alert.
         if times.beganAt < old.beganAt { listSilencesAfterEarlierStart(of: slot) }
         if times.isOtherState(than: old, at: now.wall) || times.beganAt < old.beganAt {
-            tellOnCall(.alertChanged(slot))
+            sendToOnCall(.alertChanged(slot))
         }
         if isResolved, !wasResolved { sharing?.updateEndedEarly(of: slot, insteadOf: old.endsAt) }
         if isResolved, options.perAlertnameLimit > 0 {
@@ -225,7 +225,7 @@ extension Alertmanager {
         guard regrouping == nil else { return false }
         if collectFrom == .lowest {
             nameLimit.sweep(now: now.wall)
-            if tables.hearing.resumedAt + tables.hearing.longestUnconfirmed < now.wall {
+            if tables.hearing.resumedAt + tables.hearing.maxUnconfirmedTime < now.wall {
                 logByAlert = LogByAlert()
             }
             counters.forgetLimitedNames(except: nameLimit.has)
@@ -235,7 +235,7 @@ extension Alertmanager {
         let flushed = tables.flushedSlots
         while collectFrom < tables.alerts.slots.endIndex, gone.count < slice {
             let slot = collectFrom
-            if !flushed.contains(slot), let alert = resolvedAlone(slot) { gone.append((slot, alert)) }
+            if !flushed.contains(slot), let alert = removableAlert(slot) { gone.append((slot, alert)) }
             collectFrom = slot.advanced(by: 1)
         }
         let isComplete = collectFrom >= tables.alerts.slots.endIndex
@@ -260,7 +260,7 @@ extension Alertmanager {
 
     /// Returns the alert in a slot if it is resolved and no group, silence or peer needs it. When the limit
     /// on all alerts is reached, space for new alerts takes priority over silences and peers.
-    private func resolvedAlone(_ slot: AlertSlot) -> Alert? {
+    private func removableAlert(_ slot: AlertSlot) -> Alert? {
         guard tables.alerts.slots[slot] != nil, tables.alerts[slot].groups.isEmpty,
             tables.alerts[slot].times.isResolved(at: now.wall),
             alertLimit.isReached

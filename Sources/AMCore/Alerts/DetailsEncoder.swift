@@ -33,7 +33,7 @@ struct DetailsEncoder: Sendable {
             return AlertContent(labels: run, base: recent[list][0].bytes)
         }
         let bytes = Array(details)
-        if bytes.count <= DetailsBase.longest {
+        if bytes.count <= DetailsBase.maxSize {
             if recent[list].count == Self.basesPerName { recent[list].removeLast() }
             recent[list].insert(DetailsBase(bytes), at: 0)
         }
@@ -48,7 +48,7 @@ struct DetailsBase: Sendable {
     private let positions: [UInt16]
 
     /// Details of more than this many bytes are not used as a base.
-    static let longest = 8192
+    static let maxSize = 8192
     private static let wordSize = 8
 
     init(_ bytes: [UInt8]) {

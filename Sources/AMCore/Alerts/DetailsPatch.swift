@@ -110,13 +110,15 @@ package struct DetailsPatch: Sendable, Hashable {
             let before = UnsafeRawBufferPointer(rebasing: old[oldStart..<oldEnd])
             let after = UnsafeRawBufferPointer(rebasing: new[newStart..<newEnd])
             let head = commonPrefix(before, after)
-            let most = min(before.count, after.count) - head
+            let maxTail = min(before.count, after.count) - head
             var tail = 0
-            while tail + 8 <= most,
+            while tail + 8 <= maxTail,
                 before.loadUnaligned(fromByteOffset: before.count - tail - 8, as: UInt64.self)
                     == after.loadUnaligned(fromByteOffset: after.count - tail - 8, as: UInt64.self)
             { tail += 8 }
-            while tail < most, before[before.count - 1 - tail] == after[after.count - 1 - tail] { tail += 1 }
+            while tail < maxTail, before[before.count - 1 - tail] == after[after.count - 1 - tail] {
+                tail += 1
+            }
             edits.append(varint: oldStart + head - edited)
             edits.append(varint: before.count - head - tail)
             edits.append(text: UnsafeRawBufferPointer(rebasing: after[head..<after.count - tail]))

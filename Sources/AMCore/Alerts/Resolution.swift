@@ -3,7 +3,7 @@ package import AMText
 /// A user's request to resolve alerts.
 package struct Resolution: Sendable {
     /// The maximum number of alerts in one request.
-    package static let mostAlerts = 500
+    package static let maxAlerts = 500
 
     package var author: String
     /// Each alert with the start time that the user saw, so that a newer incident is not resolved.
@@ -19,7 +19,7 @@ package struct Resolution: Sendable {
 package struct ResolvableAlerts: Sendable {
     /// Prometheus sets `endsAt` four intervals ahead, which is 20 minutes for a rule that is evaluated every
     /// five.
-    private static let farAway = GoDuration.minutes(25)
+    private static let minTimeToExpiry = GoDuration.minutes(25)
 
     /// The alerts of inbound webhooks, and manual pages.
     private var postedOnce: Set<Fingerprint> = []
@@ -36,7 +36,7 @@ package struct ResolvableAlerts: Sendable {
     }
 
     package func contains(_ alert: Alert) -> Bool {
-        alert.times.endsAt > now + Self.farAway || postedOnce.contains(alert.fingerprint)
+        alert.times.endsAt > now + Self.minTimeToExpiry || postedOnce.contains(alert.fingerprint)
             || hearing.life(of: alert.times, at: now) == .unconfirmed
     }
 

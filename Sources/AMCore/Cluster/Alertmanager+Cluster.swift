@@ -28,7 +28,7 @@ extension Alertmanager {
                 Installation.Node(name: $0.name, endpoint: $0.endpoint, configuration: $0.card.configuration)
             }
             share(.peers(nodes, makesOffers: cluster?.knowOffers(nodes.map(\.name)) == true))
-            for index in queues.all.indices { tellQueue(index, .changed) }
+            for index in queues.all.indices { sendToQueue(index, .changed) }
         case .missedAlerts:
             share(.compare)
             shadow?.loseContact()

@@ -79,7 +79,7 @@ extension Alertmanager {
                 if silence.isBroken { counters.silenceCompileErrors += 1 }
                 out.changes.append(.silence(silence))
                 events?.silenceMerged(silence, isNew: changedAt == nil)
-                tellOnCall(.silenceChanged(silence))
+                sendToOnCall(.silenceChanged(silence))
                 if silence.isOverride { changesOverrides = true }
             }
             if let before, before.isOverride {
@@ -109,7 +109,7 @@ extension Alertmanager {
     /// Merges the log entries that are new or newer, and forwards the received bytes if there were any.
     mutating func merge(entries: [LogEntry], _ data: [UInt8]) {
         var (isChanged, groupsWithResolved) = (false, Set<UInt64>())
-        let missedUntil = tables.hearing.resumedAt + options.limits.longestUnconfirmed
+        let missedUntil = tables.hearing.resumedAt + options.limits.maxUnconfirmedTime
         if let newest = entries.map(\.timestamp).max() { pass(.newest(newest)) }
         for var entry in entries {
             checkCrossing(entry)
@@ -149,8 +149,8 @@ extension Alertmanager {
         }
         onCall.complete(ofPeer: &entry, tables)
         guard write(entry, isShared: false) else { return false }
-        tellOnCall(.entryMerged(entry.key))
-        tellQueue(about: entry)
+        sendToOnCall(.entryMerged(entry.key))
+        sendToQueue(about: entry)
         heartbeats.entryMerged(entry, at: now)
         followInbound(entry)
         return true

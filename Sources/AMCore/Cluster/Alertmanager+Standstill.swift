@@ -19,7 +19,7 @@ extension Alertmanager {
     func stoodStill(since moment: SteadyTime) -> Bool { standstill.resumedAt.map { $0 > moment } ?? false }
 
     /// Whether a standstill, or the catch-up after it, lasted until the deadline of a flush.
-    func hadNoTime(_ flush: borrowing Flush) -> Bool {
+    func missedDeadlineInStandstill(_ flush: borrowing Flush) -> Bool {
         guard let wentOnAt = standstill.resumedAt, wentOnAt > flush.startedAt.steady else { return false }
         return flush.deadline <= wentOnAt + options.limits.catchUp
     }

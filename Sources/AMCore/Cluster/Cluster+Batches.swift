@@ -37,7 +37,7 @@ extension Cluster {
         var channel = outboxes[index][path]
         let records = channel.queue.next(bytes: limits.streamBatch)
         let tag = tag(path == .direct ? .updates(kind, since: now.steady) : .relayRequest)
-        (channel.underWay, channel.sentAt) = ((tag, records), now.steady)
+        (channel.inFlight, channel.sentAt) = ((tag, records), now.steady)
         outboxes[index][path] = channel
         let part = ClusterCodec.encodePart(key: kind.key, data: records.flatMap(\.bytes))
         switch path {
@@ -58,8 +58,8 @@ extension Cluster {
 
     /// Passes a batch of another node on to a live node. It is tried once, and never relayed again.
     mutating func relay(_ data: [UInt8], _ kind: ClusterUpdate.Kind, to name: String) {
-        let underWay = sends.values.count { if case .relay = $0 { true } else { false } }
-        guard underWay < limits.relayStreams,
+        let inFlight = sends.values.count { if case .relay = $0 { true } else { false } }
+        guard inFlight < limits.relayStreams,
             let node = outboxes.first(where: { $0.node.description == name })?.node
         else { return }
         let part = ClusterCodec.encodePart(key: kind.key, data: data)
@@ -67,9 +67,9 @@ extension Cluster {
     }
 
     /// Descriptions of the broken invariants of the outboxes, for tests.
-    var outboxFaults: [String] {
+    var brokenOutboxInvariants: [String] {
         outboxes.flatMap { [$0[.direct], $0[.relayed]] }.compactMap { channel in
-            if let batch = channel.underWay {
+            if let batch = channel.inFlight {
                 return sends[batch.tag] == nil ? "a batch waits for a send that has ended" : nil
             }
             return channel.queue.isEmpty || batchesDueAt != nil ? nil : "updates wait without a timer"

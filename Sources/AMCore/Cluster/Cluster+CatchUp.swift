@@ -28,7 +28,7 @@ extension Cluster {
     /// timers.
     private mutating func readFirst() {
         guard peers.count > 1, !isDelayingNotifications, !isLeaving else { return }
-        var pause = CatchUp(until: now.steady + limits.catchUpRest, round: 1)
+        var pause = CatchUp(until: now.steady + limits.catchUpSettleTime, round: 1)
         pause.endsAt = pause.until
         catchUp = pause
     }
@@ -61,16 +61,16 @@ extension Cluster {
 
     private mutating func ask(_ endpoint: Endpoint, isLive: Bool) {
         // An exchange that is already in flight may return an old state, so one more is needed.
-        let isUnderWay = joins[endpoint] != nil
-        if !isUnderWay { joins[endpoint] = .catchUp }
-        catchUp?.ask(endpoint, isLive: isLive, exchanges: isUnderWay ? 2 : 1)
+        let isInFlight = joins[endpoint] != nil
+        if !isInFlight { joins[endpoint] = .catchUp }
+        catchUp?.ask(endpoint, isLive: isLive, exchanges: isInFlight ? 2 : 1)
         events.append(.join([endpoint]))
     }
 
     /// Checks whether the peers have responded and their states are merged.
     mutating func checkCaughtUp() {
         guard let state = catchUp, state.endsAt == nil, state.asksAt == nil, undecoded == 0 else { return }
-        let rest = max(limits.catchUpRest, GoDuration(settings.gossip.gossipInterval) * 5)
+        let rest = max(limits.catchUpSettleTime, GoDuration(settings.gossip.gossipInterval) * 5)
         switch state.progress {
         case .isWaiting: return
         case .hasAnswers:

@@ -37,7 +37,7 @@ extension Cluster {
         case .join:
             // Another node may have brought some of them into the cluster already.
             for endpoint in endpoints where !known.contains(endpoint) {
-                failed.add(endpoint, at: now.steady, most: limits.failedPeers)
+                failed.add(endpoint, at: now.steady, maxCount: limits.failedPeers)
             }
             firstJoin.hasTimedOut = hasTimedOut
             firstJoin.failures = found.failures.map { "Failed to resolve \($0.peer): \($0.text)" }
@@ -182,7 +182,7 @@ extension Cluster {
             lookUp(.refresh)
         case .forgetFailed:
             set(.forgetFailed, in: limits.failedPeerSweep)
-            for endpoint in failed.removeThose(before: now.steady + settings.reconnectTimeout * -1) {
+            for endpoint in failed.removeAll(before: now.steady + settings.reconnectTimeout * -1) {
                 log(.debug, "failed peer has timed out", [LogField("addr", endpoint.description)])
             }
         }

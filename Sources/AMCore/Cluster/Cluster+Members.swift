@@ -48,7 +48,7 @@ extension Cluster {
         counters.pings[member.name] = nil
         // Do not reconnect if a node with another name now has the same address.
         if !peers.contains(where: { $0.endpoint == member.endpoint }) {
-            failed.add(member.endpoint, at: now.steady, most: limits.failedPeers)
+            failed.add(member.endpoint, at: now.steady, maxCount: limits.failedPeers)
         }
         log(.debug, "peer left", Self.fields(member))
     }
@@ -98,14 +98,14 @@ extension Cluster {
     /// Descriptions of all broken invariants, for tests.
     func brokenInvariants() -> [String] {
         membership.checkInvariants()
-        var faults: [String] = []
-        if !events.isEmpty { faults.append("events for the membership are left") }
+        var violations: [String] = []
+        if !events.isEmpty { violations.append("events for the membership are left") }
         if peers.count != membership.liveCount || position != (isShadow ? 0 : membership.position) {
-            faults.append("the list of peers is out of date")
+            violations.append("the list of peers is out of date")
         }
-        faults += outboxFaults
-        if failed.count > limits.failedPeers { faults.append("too many peers failed") }
-        return faults
+        violations += brokenOutboxInvariants
+        if failed.count > limits.failedPeers { violations.append("too many peers failed") }
+        return violations
     }
 }
 

@@ -16,11 +16,11 @@ struct FailedPeers: Sendable {
     }
 
     /// Adds a failed peer.
-    /// If there are more than `most`, the one that failed first is forgotten.
-    mutating func add(_ endpoint: Endpoint, at now: SteadyTime, most: Int) {
+    /// If there are more than `maxCount`, the one that failed first is forgotten.
+    mutating func add(_ endpoint: Endpoint, at now: SteadyTime, maxCount: Int) {
         order += 1
         since[endpoint] = (now, order)
-        if since.count > most, let oldest = since.min(by: { $0.value.order < $1.value.order }) {
+        if since.count > maxCount, let oldest = since.min(by: { $0.value.order < $1.value.order }) {
             since[oldest.key] = nil
         }
     }
@@ -30,7 +30,7 @@ struct FailedPeers: Sendable {
 
     /// Removes and returns the peers that failed before a time.
     /// In the order in which they failed.
-    mutating func removeThose(before moment: SteadyTime) -> [Endpoint] {
+    mutating func removeAll(before moment: SteadyTime) -> [Endpoint] {
         let gone = endpoints.filter { endpoint in since[endpoint].map { $0.at < moment } ?? false }
         for endpoint in gone { since[endpoint] = nil }
         return gone

@@ -10,13 +10,13 @@ struct Outbox: Sendable {
     /// The records for one path. They are sent in batches, with at most one batch in flight.
     struct Channel: Sendable {
         var queue = StreamUpdateQueue()
-        var underWay: (tag: UInt64, records: [StreamUpdateQueue.Record])?
+        var inFlight: (tag: UInt64, records: [StreamUpdateQueue.Record])?
         /// When the last batch was sent.
         var sentAt: SteadyTime?
 
         /// When the next batch may be sent, or nil if the queue is empty or a batch is in flight.
         func dueAt(pause: GoDuration, now: SteadyTime) -> SteadyTime? {
-            underWay == nil && !queue.isEmpty ? sentAt.map { $0 + pause } ?? now : nil
+            inFlight == nil && !queue.isEmpty ? sentAt.map { $0 + pause } ?? now : nil
         }
     }
 
@@ -41,22 +41,22 @@ struct Outbox: Sendable {
 
     /// When the direct batch in flight becomes overdue, or nil if there is none or relaying has started.
     func overdueAt(_ limits: Limits) -> SteadyTime? {
-        direct.underWay == nil || isUnreachable ? nil : direct.sentAt.map { $0 + limits.relayAfter }
+        direct.inFlight == nil || isUnreachable ? nil : direct.sentAt.map { $0 + limits.relayAfter }
     }
 
     /// Relays what has not arrived, and everything that is added until a direct batch succeeds.
     mutating func startRelaying() {
         guard !isUnreachable else { return }
         isUnreachable = true
-        for record in (direct.underWay?.records ?? []) + direct.queue.all { relayed.queue.add(record) }
+        for record in (direct.inFlight?.records ?? []) + direct.queue.all { relayed.queue.add(record) }
     }
 
     /// Completes the batch with this tag, if it belongs to this outbox. A failed batch is not retried on the
     /// same path: the next full state exchange delivers what is still missing.
     mutating func sendEnded(_ tag: UInt64, hasFailed: Bool) {
-        if relayed.underWay?.tag == tag { relayed.underWay = nil }
-        guard direct.underWay?.tag == tag else { return }
+        if relayed.inFlight?.tag == tag { relayed.inFlight = nil }
+        guard direct.inFlight?.tag == tag else { return }
         if hasFailed { startRelaying() } else { isUnreachable = false }
-        direct.underWay = nil
+        direct.inFlight = nil
     }
 }

@@ -22,11 +22,11 @@ struct Settling: Sendable {
     private(set) var polls = 0
     private var before = 0
     private var same = 0
-    private static let enough = 3
+    private static let requiredStablePolls = 3
 
     /// Runs one check with the current number of nodes.
     mutating func look(nodes: Int) -> Decision {
-        if same >= Self.enough { return .settled }
+        if same >= Self.requiredStablePolls { return .settled }
         polls += 1
         defer { before = nodes }
         if nodes == before {

@@ -39,11 +39,11 @@ struct StandstillWatch: Sendable {
         if let end = readsUntil {
             // The delay is never extended, so a machine that pauses repeatedly still notifies.
             if end <= moment.steady { readsUntil = nil }
-        } else if limits.standstill < lost, lost < limits.shortestGap {
+        } else if limits.standstill < lost, lost < limits.minGap {
             readsUntil = moment.steady + limits.readingPause
         }
         guard lost > tolerance else { return delay > limits.standstill ? .wasLate : .none }
-        if lost >= limits.shortestGap { gapLength = max(moment.wall - last.wall, .zero) }
+        if lost >= limits.minGap { gapLength = max(moment.wall - last.wall, .zero) }
         guard isLate else { return .wasSetForward }
         resumedAt = moment.steady
         return .stoodStill(span)

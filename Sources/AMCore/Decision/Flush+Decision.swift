@@ -24,7 +24,7 @@ extension Flush {
             knowledge.lastSilenceNotice = tables.notificationLog[.silenced(groupKey, delivery.id)]
         }
         var beforeWait: Decision.BeforeWait?
-        if delivery.seen != nil || !delivery.resolvedBeforeWait.isEmpty {
+        if delivery.currentSnapshot != nil || !delivery.resolvedBeforeWait.isEmpty {
             beforeWait = .init(
                 alerts: facts(of: snapshot, for: delivery.receiver, tables.hearing),
                 reported: delivery.resolvedBeforeWait)
@@ -39,7 +39,7 @@ extension Flush {
             AlertFacts(
                 hash: $0.hash, standing: $0.isOwed ? .owed : hearing.standing(of: $0.times, life: $0.life),
                 mute: .muted,
-                isStoredResolution: hearing.awaitsContradiction(of: $0.times, at: startedAt.wall))
+                isStoredResolution: hearing.mayHaveFiredAgain(of: $0.times, at: startedAt.wall))
         }
         for i in remaining { facts[i].mute = .none }
         guard let marks = plan.marks else { return facts }

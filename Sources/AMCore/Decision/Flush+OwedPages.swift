@@ -26,7 +26,7 @@ extension Flush {
             if lastContact < notifiedAt { continue }
             // After days of downtime, the page would wake somebody for a problem that is long over.
             // Scene: `an alert of which nobody was told is notified after a stop of up to an hour`
-            if startedAt.wall - alert.times.updatedAt > tables.hearing.longestUnconfirmed { continue }
+            if startedAt.wall - alert.times.updatedAt > tables.hearing.maxUnconfirmedTime { continue }
             // It has paged, and the last message only left it out.
             // Scene: `an alert that is still open is owed a page only for a later incident`
             // But if it began after that message, the open alert in the entry is its previous incident.
@@ -34,7 +34,7 @@ extension Flush {
             if stillOpen.contains(alert.hash), alert.times.startsAt <= notifiedAt { continue }
             snapshot[i].isOwed =
                 !wasMuted(alert, before: lastContact, tables)
-                && !wasToldOnOtherRoute(alert, before: lastContact, &logged, tables)
+                && !wasNotifiedOnOtherRoute(alert, before: lastContact, &logged, tables)
         }
         return .pass
     }
@@ -63,7 +63,7 @@ extension Flush {
     }
 
     /// Whether an alert has paged before a changed route brought it into this group.
-    private func wasToldOnOtherRoute(
+    private func wasNotifiedOnOtherRoute(
         _ alert: FlushAlert, before lastContact: Timestamp, _ logged: inout LogByAlert, _ tables: Tables
     ) -> Bool {
         // An entry from before `startsAt` is about an earlier incident.

@@ -62,7 +62,7 @@ extension Flush {
     /// waits for the nodes before it.
     /// Scene: `an alert that resolves during the wait for the position has ended for the log`
     var resolvedPositions: [Int] {
-        snapshot.indices.filter { i in snapshot[i].isResolved || everyView { $0[i].isResolved } }
+        snapshot.indices.filter { i in snapshot[i].isResolved || holdsForAllDeliveries { $0[i].isResolved } }
     }
 
     /// Finds alerts that resolved and fired again between two flushes, so that no flush saw them resolved.
@@ -154,7 +154,7 @@ extension Tables {
         // Without a new page to the first receiver, the backup would be paged first.
         // Scene: `without send_resolved, an alert that flaps beside another pages only on a route with
         // on-call`
-        if route.keepsTime { return true }
+        if route.tracksUnacknowledgedTime { return true }
         // Calls and SMS seldom have `send_resolved`, but the person on call must hear of each failure.
         // Scene: `without send_resolved, the person on call is paged for each incident`
         if settings.schedule(named: route.receiver.name) != nil { return true }

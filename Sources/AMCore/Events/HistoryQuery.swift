@@ -61,7 +61,7 @@ package struct HistoryQuery: Sendable {
     /// The maximum number of records per page.
     package var limit = 100
     /// The maximum number of alerts listed per notification.
-    package var maxAlerts = HistoryRecord.Notification.mostAlerts
+    package var maxAlerts = HistoryRecord.Notification.maxAlerts
 
     package init() {}
 

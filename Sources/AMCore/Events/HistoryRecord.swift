@@ -25,7 +25,7 @@ package struct HistoryRecord: Sendable, Equatable {
 
     package struct Notification: Sendable, Equatable {
         /// The maximum number of alerts per notification that are stored with their labels.
-        package static let mostAlerts = 100
+        package static let maxAlerts = 100
 
         package var group: EventGroup
         /// Has the form `KIND[INDEX]`.

@@ -29,7 +29,7 @@ package struct ShiftRecord: Sendable, Equatable {
     /// How often an ongoing shift is recorded again.
     package static let renewal = GoDuration.hours(1)
     /// The maximum time for which one record is valid.
-    package static let longest = GoDuration.minutes(75)
+    package static let maxValidity = GoDuration.minutes(75)
     /// The history keeps shifts at least this long, since people are paid and taxed by the year.
     package static let retention = GoDuration.hours(400 * 24)
 

@@ -2,20 +2,20 @@ internal import AMText
 
 /// Reports who is on call: at startup, at each change, and again after `ShiftRecord.renewal`.
 struct ShiftReporter: Sendable {
-    private let longestPause: GoDuration
+    private let maxPause: GoDuration
     /// The last record of each on-call receiver. In the order of the configuration.
     private var latest: [ShiftRecord] = []
     /// When to call `review`, or nil if only a configuration change requires it.
     var wakeAt: SteadyTime? = SteadyTime(nanoseconds: .min)
 
-    init(_ limits: Limits) { longestPause = limits.longestReviewPause }
+    init(_ limits: Limits) { maxPause = limits.maxReviewInterval }
 
     mutating func review(_ schedules: [Schedule], at now: Now) -> [ShiftRecord] {
         let (old, moment) = (latest, now.wall)
         var known = Dictionary(old.map { (ByteKey($0.receiver), $0) }) { first, _ in first }
         var records: [ShiftRecord] = []
         latest = schedules.map { schedule in
-            let limit = moment + ShiftRecord.longest
+            let limit = moment + ShiftRecord.maxValidity
             var record = ShiftRecord(
                 receiver: schedule.name, participant: schedule.participant(at: moment),
                 cover: schedule.cover(at: moment).map(ShiftRecord.Cover.init), startsAt: moment,
@@ -25,7 +25,7 @@ struct ShiftReporter: Sendable {
                     last.startsAt <= moment && moment < min(last.endsAt, last.startsAt + ShiftRecord.renewal)
                 if isValid, last.isSameShift(as: record), last.endsAt <= record.endsAt { return last }
                 // The review comes a little after a planned handover.
-                if last.endsAt <= moment, moment - last.endsAt < longestPause {
+                if last.endsAt <= moment, moment - last.endsAt < maxPause {
                     record.startsAt = last.endsAt
                 }
                 record.isHandover = !last.participant.sameBytes(as: record.participant)
@@ -39,7 +39,7 @@ struct ShiftReporter: Sendable {
                 ShiftRecord(
                     receiver: last.receiver, participant: last.participant, startsAt: moment, endsAt: moment))
         }
-        wakeAt = latest.map { now.steady + min($0.endsAt - moment, longestPause) }.min()
+        wakeAt = latest.map { now.steady + min($0.endsAt - moment, maxPause) }.min()
         return records
     }
 }

@@ -48,7 +48,7 @@ extension Alertmanager {
         case .delivered(let keep):
             record(&flush, i, keep: keep)
             tables.groups[flush.group].setLastSuccess(of: flush, i, at: now.wall)
-            tellOnCall(.delivered(flush.deliveries[i].id, group: flush.group))
+            sendToOnCall(.delivered(flush.deliveries[i].id, group: flush.group))
             if let line = flush.success(of: i, seconds: outcome.seconds, tables, from: options.logLevel) {
                 log(line)
             }
@@ -120,20 +120,20 @@ extension Alertmanager {
     private mutating func markFailing(_ flush: Flush, _ i: Int, _ text: String) {
         tables.groups[flush.group].setLastFailure(of: flush.deliveries[i].id, text, at: now.wall)
         if flush.deliveries[i].lastFault != .tooFast {
-            tellOnCall(.attemptFailed(flush.deliveries[i], group: flush.group))
+            sendToOnCall(.attemptFailed(flush.deliveries[i], group: flush.group))
         } else if queues.index(of: flush.deliveries[i].id) == nil {
             checkThrottled(flush, i)
         }
     }
 
-    /// Counts rate limiting as a failure once the delivery has waited for `Limits.refusalPatience` and its
+    /// Counts rate limiting as a failure once the delivery has waited for `Limits.rejectionTimeout` and its
     /// integration has accepted no message in that time. A queue decides this for its own items.
     mutating func checkThrottled(_ flush: Flush, _ i: Int) {
-        let (delivery, patience) = (flush.deliveries[i], options.limits.refusalPatience)
+        let (delivery, patience) = (flush.deliveries[i], options.limits.rejectionTimeout)
         let last = tables.groups[flush.group].lastNotifications.first { $0.integration == delivery.id }
         guard delivery.lastFault == .tooFast, let since = last?.failure?.since else { return }
         let waited = max(.zero, now.wall - max(since, queues.throttled.since(delivery.id, at: now.wall)))
-        guard waited < patience else { return tellOnCall(.attemptFailed(delivery, group: flush.group)) }
+        guard waited < patience else { return sendToOnCall(.attemptFailed(delivery, group: flush.group)) }
         let timer = TimerQueue.Item.throttled(flush: flush.number, delivery: i, attempt: delivery.attempts)
         timers.add(timer, at: now.steady + (patience - waited))
     }

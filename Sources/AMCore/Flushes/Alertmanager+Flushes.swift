@@ -80,7 +80,7 @@ extension Alertmanager {
         guard tables.flushes[number].map({ $0.deadline <= now.steady || $0.isOver }) == true,
             var flush = tables.flushes.removeValue(forKey: number)
         else { return failOverdueAttempts(ofFlush: number) }
-        if hadNoTime(flush), !flush.isDelivering {
+        if missedDeadlineInStandstill(flush), !flush.isDelivering {
             // Its alerts may have changed, so the flush begins again.
             amendLog(after: .flushEnded(flush))
             tables.groups[flush.group].flush = nil

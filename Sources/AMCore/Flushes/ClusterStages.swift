@@ -84,8 +84,8 @@ extension Int64 {
 extension Cluster {
     /// The deadline for sending a notification that is decided now, or nil if there are no peers. If this
     /// node is suspended beyond that deadline, another node may have sent it.
-    func latestDeparture(after now: SteadyTime, _ limits: Limits) -> SteadyTime? {
+    func sendDeadline(after now: SteadyTime, _ limits: Limits) -> SteadyTime? {
         guard peers.count > 1 else { return nil }
-        return now + max(limits.standstill, min(limits.latestDeparture, settings.peerTimeout))
+        return now + max(limits.standstill, min(limits.sendDeadline, settings.peerTimeout))
     }
 }

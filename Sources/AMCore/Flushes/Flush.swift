@@ -66,7 +66,7 @@ struct Flush: Sendable {
         groupLabels = tables.groupLabels(of: index)
         groupKey = GroupKey.text(routeKey: entry.key, labels: groupLabels)
         startedAt = now
-        deadline = now.steady + (max(entry.route.groupInterval, limits.shortestFlush) + positionWait)
+        deadline = now.steady + (max(entry.route.groupInterval, limits.minFlushTimeout) + positionWait)
         (repeatInterval, routeLabels) = (entry.route.repeatInterval, entry.route.labels)
         muteTimeIntervals = entry.route.muteTimeIntervals
         activeTimeIntervals = entry.route.activeTimeIntervals
@@ -83,7 +83,7 @@ struct Flush: Sendable {
     }
 
     /// The alerts as a delivery sees them, parallel to `snapshot`.
-    func alerts(of i: Int) -> [FlushAlert] { deliveries[i].seen ?? snapshot }
+    func alerts(of i: Int) -> [FlushAlert] { deliveries[i].currentSnapshot ?? snapshot }
 
     /// Brings the alerts of a delivery up to date after it has waited for its position or for a retry.
     mutating func updateAlerts(of i: Int, _ tables: Tables, at now: Timestamp) {
@@ -103,7 +103,7 @@ struct Flush: Sendable {
             if current == nil { current = before }
             current?[position] = FlushAlert(hash: alert.hash, times: times, slot: alert.slot, life: life)
         }
-        if let current { deliveries[i].seen = current }
+        if let current { deliveries[i].currentSnapshot = current }
     }
 
     /// Hashes of the alerts that need no first page from a delivery: the receiver has them as firing, or was
@@ -142,21 +142,21 @@ struct Flush: Sendable {
 
     /// Whether a condition is true for the alerts as every delivery sees them. For a delivery that still has
     /// the alerts of an earlier flush, `snapshot` is used.
-    func everyView(_ condition: ([FlushAlert]) -> Bool) -> Bool {
+    func holdsForAllDeliveries(_ condition: ([FlushAlert]) -> Bool) -> Bool {
         deliveries.isEmpty
             ? condition(snapshot)
-            : deliveries.allSatisfy { condition($0.isOutdated ? snapshot : $0.seen ?? snapshot) }
+            : deliveries.allSatisfy { condition($0.isOutdated ? snapshot : $0.currentSnapshot ?? snapshot) }
     }
 
     /// The alerts that every delivery saw as resolved and that have not changed since.
     func releaseCandidates(_ tables: Tables) -> Set<AlertSlot> {
         var gone = Set<AlertSlot>()
-        for i in snapshot.indices where everyView({ $0[i].isResolved }) {
+        for i in snapshot.indices where holdsForAllDeliveries({ $0[i].isResolved }) {
             let slot = snapshot[i].slot
             // A reload may have moved the alert to another group meanwhile.
             guard tables.alerts[slot].groups.contains(group) else { continue }
             let times = tables.alerts[slot].times
-            if everyView({ $0[i].times == times }) { gone.insert(slot) }
+            if holdsForAllDeliveries({ $0[i].times == times }) { gone.insert(slot) }
         }
         return gone
     }
@@ -173,7 +173,7 @@ struct Flush: Sendable {
     }
 
     /// Whether the group's next flush replaces it, instead of waiting until it is over.
-    var givesWay: Bool { called != nil || predatesReload }
+    var isReplaceable: Bool { called != nil || predatesReload }
     var isDelivering: Bool { deliveries.contains(where: \.isDelivering) }
     /// Whether no delivery has anything left to do.
     var isOver: Bool { !awaitsCluster && deliveries.allSatisfy(\.isOver) }

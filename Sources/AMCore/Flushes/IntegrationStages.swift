@@ -18,7 +18,7 @@ extension Alertmanager {
         case .awaitSenders: flush.keepsResolvedAlerts = true
         case .leaveToNextFlush:
             // The group must keep an alert that has ended during the wait.
-            (flush.deliveries[i].seen, needsUpdate) = (nil, false)
+            (flush.deliveries[i].currentSnapshot, needsUpdate) = (nil, false)
         case .nothing:
             needsUpdate = false
             if cluster != nil, let previous {
@@ -51,9 +51,9 @@ extension Alertmanager {
         if admit(id, flush.deliveries[i].integration, isCalled: flush.isCalled(i)) { return .pass }
         let firing = flush.hashes(i, resolved: false)
         if flush.beginsEscalation(i, tables) {
-            tellOnCall(.pageBegins(group: flush.group, hashes: firing))
+            sendToOnCall(.pageBegins(group: flush.group, hashes: firing))
         }
-        tellQueue(of: id.integration, .wanted(QueueItem(id, flush.deliveries[i], firing: firing)))
+        sendToQueue(of: id.integration, .wanted(QueueItem(id, flush.deliveries[i], firing: firing)))
         return .leaveInQueue
     }
 
@@ -61,7 +61,7 @@ extension Alertmanager {
     mutating func makeNotification(_ flush: inout Flush, _ i: Int) -> StageResult {
         let delivery = flush.deliveries[i]
         if flush.beginsEscalation(i, tables) {
-            tellOnCall(.pageBegins(group: flush.group, hashes: flush.hashes(i, resolved: false)))
+            sendToOnCall(.pageBegins(group: flush.group, hashes: flush.hashes(i, resolved: false)))
         }
         counters.count(delivery)
         let sent = flush.sentPositions(of: i)
@@ -92,7 +92,8 @@ extension Alertmanager {
 extension Flush {
     /// Whether escalation steps are counted from the message of a delivery.
     fileprivate func beginsEscalation(_ i: Int, _ tables: Tables) -> Bool {
-        deliveries[i].hasPagingAlert && deliveries[i].role == .own && tables.route(of: group).keepsTime
+        deliveries[i].hasPagingAlert && deliveries[i].role == .own
+            && tables.route(of: group).tracksUnacknowledgedTime
     }
 
     /// The alerts of a delivery with their current annotations.

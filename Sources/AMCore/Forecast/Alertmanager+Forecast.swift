@@ -8,7 +8,7 @@ extension Alertmanager {
     init(forecasting view: AlertmanagerView, at wall: Timestamp) {
         let now = Now(wall: wall, steady: view.takenAt.steady + (wall - view.takenAt.wall))
         var options = EngineOptions(dispatchAt: now.steady)
-        (options.logLevel, options.limits.longestReviewPause) = (.error, Self.never)
+        (options.logLevel, options.limits.maxReviewInterval) = (.error, Self.never)
         let empty = Settings(route: Route(receiver: ""), receivers: [Receiver(name: "")])
         self.init(blank: options, settings: empty, randomSource: SeededRandom(seed: 0), now: now)
         timers = TimerQueue()
@@ -55,7 +55,7 @@ extension Alertmanager {
         }
         guard hasFiring || isJoined else { return nil }
         schedule(group, in: original.dueAt - now.steady)
-        if let watch { tellOnCall(.groupRestored(group, watch)) }
+        if let watch { sendToOnCall(.groupRestored(group, watch)) }
         return group
     }
 
@@ -71,7 +71,7 @@ extension Alertmanager {
         for _ in 0..<Forecaster.maxRounds {
             let flushCount = nextFlush
             repeat {
-                answerAttempts(failing: failing.map(\.integration), into: &forecast)
+                completeAttempts(failing: failing.map(\.integration), into: &forecast)
             } while runNextTimer()
             if tables.groups.slots[group] == nil || isComplete(forecast, of: group) { break }
             if nextFlush > flushCount { skipIdleFlushes(of: group, after: forecast, since: start) }
@@ -81,11 +81,12 @@ extension Alertmanager {
         return forecast
     }
 
-    private mutating func answerAttempts(failing: [IntegrationID], into forecast: inout Forecast) {
+    private mutating func completeAttempts(failing: [IntegrationID], into forecast: inout Forecast) {
         for case .effect(.deliver(let sent)) in pending.releaseAll() {
             let id = IntegrationID(sent)
             let isPage =
-                sent.needsAnswer && (sent.reason.announcesFiring || sent.reason == .repeatIntervalElapsed)
+                sent.needsAcknowledgement
+                && (sent.reason.announcesFiring || sent.reason == .repeatIntervalElapsed)
             // any order, only one flush runs
             if isPage, !forecast.pages.contains(where: { $0.integration == id }),
                 let flush = tables.flushes.values.first,
@@ -115,7 +116,7 @@ extension Alertmanager {
             integration.after > .zero
                 || forecast.pages.contains { $0.integration == IntegrationID(integration, of: own) }
         }
-        guard isPaged, route.keepsTime else { return isPaged }
+        guard isPaged, route.tracksUnacknowledgedTime else { return isPaged }
         guard let escalation = onCall.watches[group]?.escalation, escalation.unacknowledgedSince != nil else {
             return !own.integrations.isEmpty
         }

@@ -82,12 +82,12 @@ extension Tables {
     func lacksFirstNotification(_ index: GroupIndex, at now: Timestamp) -> Bool {
         let (group, own) = (groups[index], ownRecipient(of: route(of: index), at: now))
         guard group.wasFlushed else { return false }
-        let isUntold = own.integrations.contains { integration in
+        let lacksNotification = own.integrations.contains { integration in
             let id = IntegrationID(integration, of: own)
             let last = group.lastNotifications.first { $0.integration == id }
             return integration.after == .zero && last?.success?.firing ?? 0 == 0
         }
-        return isUntold && settings.intervals(muting: route(of: index).route, at: now).isEmpty
+        return lacksNotification && settings.intervals(muting: route(of: index).route, at: now).isEmpty
             && group.alerts.contains { !isResolved($0, at: now) && !isSuppressed($0, at: now) }
     }
 

@@ -21,7 +21,7 @@ extension Alertmanager {
         tables.groups[group].createdAt = now.wall
         tables.groups[group].awaitsFirstPost = !tables.isKnownWithoutJournal(slot, at: now.wall)
         events?.groupCreated(group, groupCount: tables.groups.slots.count)
-        tellOnCall(.groupCreated(group))
+        sendToOnCall(.groupCreated(group))
         insert(slot, group)
         schedule(group, in: firstWait(of: group, forAlertSince: startsAt))
         writeGroup(group)
@@ -58,7 +58,7 @@ extension Alertmanager {
     /// overdue, unless the new flush is urgent or the running one can be replaced.
     mutating func groupIsDue(_ index: GroupIndex, _ timer: TimerQueue.Item, hasWaited: Bool) {
         let group = tables.groups[index]
-        if tables.flush(of: index)?.givesWay == false, !onCall.isUrgent(group: index),
+        if tables.flush(of: index)?.isReplaceable == false, !onCall.isUrgent(group: index),
             !flushOutlastsFirstWait(of: index)
         {
             tables.groups[index].isOverdue = true
@@ -91,7 +91,7 @@ extension Alertmanager {
             labels: texts ?? tables.labels.texts.set(group.labels), dueAt: group.dueWall,
             wasFlushed: group.wasFlushed, isFlushing: isFlushing, missed: group.missed,
             watch: onCall.watches[index])
-        return shadow == nil ? row : row.withoutPretence
+        return shadow == nil ? row : row.withoutSimulatedState
     }
 
     /// Removes alerts from a group that has sent their resolved notification.
@@ -111,7 +111,7 @@ extension Alertmanager {
         let group = tables.groups[index]
         for id in group.queued { queues.forget(group.itemID(id, in: index)) }
         tables.groups.remove(index)
-        tellOnCall(.groupDropped(index))
+        sendToOnCall(.groupDropped(index))
         tables.labels.release(group.labels)
         out.changes.append(.dropGroup(number: group.number))
     }

@@ -44,7 +44,7 @@ extension Alertmanager {
             return
         }
         regrouping = nil
-        tellOnCall(.regrouped)
+        sendToOnCall(.regrouped)
         for index in tables.groups.slots.indices {
             guard let group = tables.groups.slots[index], group.alerts.isEmpty, group.flush == nil else {
                 continue

@@ -12,7 +12,7 @@ extension Alertmanager {
     mutating func applyHandoverAction(_ action: HandoverAction) {
         switch action {
         case .send(let id): if let notice = beginNotice(id, isCalled: false) { send(notice) }
-        case .withdraw(let id): tellQueue(of: id.integration, .withdrawn(id))
+        case .withdraw(let id): sendToQueue(of: id.integration, .withdrawn(id))
         case .cancel(let outcome):
             cancelAttempt(outcome.id)
             settleAttemptOfNotice(outcome)
@@ -30,7 +30,7 @@ extension Alertmanager {
         else { return nil }
         guard admit(id, owed.delivery.integration, isCalled: isCalled) else {
             let item = QueueItem(id, owed.delivery, firing: [owed.notice.alertHash])
-            tellQueue(of: id.integration, .wanted(item))
+            sendToQueue(of: id.integration, .wanted(item))
             return nil
         }
         let (notice, delivery) = (owed.notice, owed.delivery)

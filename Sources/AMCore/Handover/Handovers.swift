@@ -54,13 +54,14 @@ struct Handovers: Sendable {
     /// - Parameter positionWait: How long this node waits for the nodes before it, or nil if it must not
     ///   notify yet.
     mutating func review(_ tables: Tables, at now: Now, positionWait: GoDuration?) -> [HandoverAction] {
-        let told = tables.settings.receivers.filter { !$0.handoverIntegrations.isEmpty }
-        let schedules = told.isEmpty ? [] : tables.settings.schedules
-        var actions = replaceOwed(by: schedules.flatMap { notices(of: $0, to: told, tables, now) }, tables)
+        let noticeReceivers = tables.settings.receivers.filter { !$0.handoverIntegrations.isEmpty }
+        let schedules = noticeReceivers.isEmpty ? [] : tables.settings.schedules
+        var actions = replaceOwed(
+            by: schedules.flatMap { notices(of: $0, to: noticeReceivers, tables, now) }, tables)
         var times = schedules.map { schedule in
             let moments = [now.wall, now.wall + (schedule.remindBefore ?? .zero)]
             return now.steady
-                + moments.map { schedule.boundary(after: $0) - $0 }.reduce(limits.longestReviewPause, min)
+                + moments.map { schedule.boundary(after: $0) - $0 }.reduce(limits.maxReviewInterval, min)
         }
         for i in owed.indices where owed[i].delivery.state != .queued {
             if case .delivering(let id) = owed[i].delivery.state {
@@ -92,7 +93,7 @@ struct Handovers: Sendable {
 
     /// The undelivered notices: for the current shift, if it began within `Limits.handoverNotice`, and the
     /// reminders for the shifts that begin within `remind_before`.
-    private func notices(of schedule: Schedule, to told: [Receiver], _ tables: Tables, _ now: Now)
+    private func notices(of schedule: Schedule, to noticeReceivers: [Receiver], _ tables: Tables, _ now: Now)
         -> [OwedNotice]
     {
         let present = schedule.lastHandover(after: now.wall - limits.handoverNotice, until: now.wall)
@@ -105,7 +106,7 @@ struct Handovers: Sendable {
                 isReminder: since > now.wall)
             let names = Set(
                 ([notice.participant] + (notice.isReminder ? [] : schedule.announce)).map(ByteKey.init))
-            return told.filter { names.contains(ByteKey($0.name)) }.flatMap { receiver in
+            return noticeReceivers.filter { names.contains(ByteKey($0.name)) }.flatMap { receiver in
                 receiver.handoverIntegrations.map { OwedNotice(notice, to: $0, of: receiver, at: now) }
             }.filter { !notice.hasReached($0.id.integration, tables.notificationLog) }
         }

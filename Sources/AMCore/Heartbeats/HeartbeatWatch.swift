@@ -72,12 +72,12 @@ package struct HeartbeatWatch: Sendable {
     mutating func review(isInformed: Bool, _ tables: Tables, at now: Now, _ limits: Limits)
         -> [HeartbeatAction]
     {
-        reviewAt = now.steady + limits.longestReviewPause
+        reviewAt = now.steady + limits.maxReviewInterval
         readBeat(tables, at: now.wall, limits)
         let start = agreeOnStart(isInformed: isInformed, tables, at: now.wall, limits)
         if alertTimes(tables) != nil { notifiedAt = nil }
         guard isMissing(at: now.wall) else {
-            reviewAt = now.steady + min(deadline - now.wall, limits.longestReviewPause)
+            reviewAt = now.steady + min(deadline - now.wall, limits.maxReviewInterval)
             if hasBeatSinceNotification {
                 // Resolve it at the receiver, or the next alert would look like a repeat.
                 return [post(from: now.wall, until: now.wall)]

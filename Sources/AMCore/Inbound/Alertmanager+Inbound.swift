@@ -32,7 +32,7 @@ extension Alertmanager {
             posted.times.isTimeout = !posted.times.isEndedBySender
             let plan = InboundPlan(event, posted.fingerprint, of: post.webhook, tables, at: now.wall)
             if case .firing = plan.posted,
-                !hasRoom(for: posted, named: event.alert.labels["alertname"] ?? "", batch)
+                !hasCapacity(for: posted, named: event.alert.labels["alertname"] ?? "", batch)
             {
                 refused += 1
             } else {
@@ -111,7 +111,9 @@ extension Alertmanager {
         }
     }
 
-    private mutating func hasRoom(for posted: PostedAlert, named name: String, _ batch: AlertBatch) -> Bool {
+    private mutating func hasCapacity(for posted: PostedAlert, named name: String, _ batch: AlertBatch)
+        -> Bool
+    {
         let body = batch.body(of: posted)
         let isNameFree = nameLimit.admits(
             posted.fingerprint, name: name, endsAt: posted.times.endsAt, now: now.wall)

@@ -8,7 +8,7 @@ struct InboundMatches {
         "urgency", "value",
     ]
     /// The maximum number of alerts that are compared with a recovery that has resolved nothing.
-    private static let mostCompared = 50
+    private static let maxCompared = 50
 
     let tables: Tables
     let webhook: String
@@ -25,10 +25,10 @@ struct InboundMatches {
     /// Returns the labels of a firing alert that differs only in labels that one side lacks, or that describe
     /// a state.
     func nearest(to labels: LabelSet) -> LabelSet? {
-        let telling = labels.labels.filter { !$0.value.isEmpty && !Self.changing.contains($0.name) }
-        let candidates = telling.map(slots).filter { !$0.isEmpty }.min { $0.count < $1.count } ?? []
-        let near = candidates.suffix(Self.mostCompared).first { slot in
-            telling.allSatisfy { ["", $0.value].contains(value(of: $0.name, slot)) } && fires(slot)
+        let identifying = labels.labels.filter { !$0.value.isEmpty && !Self.changing.contains($0.name) }
+        let candidates = identifying.map(slots).filter { !$0.isEmpty }.min { $0.count < $1.count } ?? []
+        let near = candidates.suffix(Self.maxCompared).first { slot in
+            identifying.allSatisfy { ["", $0.value].contains(value(of: $0.name, slot)) } && fires(slot)
         }
         return near.map { tables.labels.texts.set(tables.alerts[$0].labels) }
     }

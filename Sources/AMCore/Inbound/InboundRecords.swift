@@ -11,7 +11,7 @@ struct InboundOrigin: Sendable, Equatable {
 /// resolve it.
 struct InboundState: Sendable, Equatable {
     /// The maximum size of a record's labels in bytes, and the maximum number of alerts that it lists.
-    private static let most = (bytes: 2_048, firing: 100)
+    private static let limit = (bytes: 2_048, firing: 100)
 
     var origin: InboundOrigin
     /// An empty value stands for a missing label.
@@ -20,8 +20,8 @@ struct InboundState: Sendable, Equatable {
     var firing: [Fingerprint]
 
     var fitsRecord: Bool {
-        firing.count <= Self.most.firing
-            && identity.labels.reduce(0) { $0 + $1.name.utf8.count + $1.value.utf8.count } <= Self.most.bytes
+        firing.count <= Self.limit.firing
+            && identity.labels.reduce(0) { $0 + $1.name.utf8.count + $1.value.utf8.count } <= Self.limit.bytes
     }
 }
 

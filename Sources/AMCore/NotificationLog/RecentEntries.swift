@@ -12,7 +12,7 @@ struct RecentEntries {
 
     init(_ options: EngineOptions, at now: Timestamp) {
         (self.now, limits) = (now, options.limits)
-        keptFor = min(options.retention, limits.longestUnconfirmed)
+        keptFor = min(options.retention, limits.maxUnconfirmedTime)
     }
 
     /// Whether an entry stays in the log even if it has expired.

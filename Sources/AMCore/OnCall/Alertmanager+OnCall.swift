@@ -5,7 +5,7 @@ internal import AMText
 extension Alertmanager {
     package static let nothingToAcknowledge = "no firing alert matches, so there is nothing to acknowledge"
 
-    mutating func tellOnCall(_ input: OnCallInput) {
+    mutating func sendToOnCall(_ input: OnCallInput) {
         runThroughWorkList(onCall.handle(input, tables, at: now).map(FeatureAction.onCall))
     }
 
@@ -17,9 +17,9 @@ extension Alertmanager {
         case .renewFlush(let number): timers.add(.renewal(flush: number), at: now.steady)
         case .writeGroup(let group): writeGroup(group)
         case .record(let entry): write(entry, isShared: false)
-        case .share(let entry): if write(entry) { tellOnCall(.entryMerged(entry.key)) }
+        case .share(let entry): if write(entry) { sendToOnCall(.entryMerged(entry.key)) }
         case .update(var silence, let user):
-            orderAfterKnown(&silence)
+            ensureUpdatedAtIncreases(&silence)
             replace(silence)
             publish(silence, .updated, by: .init(user: user))
         case .reportFailure(let failure, let status): report(failure, of: status)
@@ -43,7 +43,7 @@ extension Alertmanager {
     /// Handles a request to escalate. Like an acknowledgement, it is accepted even while the journal cannot
     /// write.
     mutating func escalate(_ asked: EscalationRequest, _ request: RequestID) {
-        tellOnCall(.escalationRequested(asked, hasPeers: hasPeers))
+        sendToOnCall(.escalationRequested(asked, hasPeers: hasPeers))
         pending.add(.effect(.reply(request, .done)))
     }
 
@@ -52,7 +52,7 @@ extension Alertmanager {
             tables, at: now.wall, wasEscalated: onCall.wasEscalated(after: whole.sent))
         // One call may stand for many groups.
         if statuses.contains(where: \.isUnanswered) { counters[IntegrationID(whole.sent)].unanswered += 1 }
-        for status in statuses { tellOnCall(.finalStatus(status)) }
+        for status in statuses { sendToOnCall(.finalStatus(status)) }
     }
 
     private mutating func report(_ failure: String, of status: FinalStatus) {
@@ -69,7 +69,7 @@ extension Alertmanager {
 
     mutating func announceFetching(_ source: String, hasFailed: Bool) {
         guard let node = cluster?.settings.gossip.name.description else { return }
-        tellOnCall(.fetchingChanged(source: source, node: node, hasFailed: hasFailed))
+        sendToOnCall(.fetchingChanged(source: source, node: node, hasFailed: hasFailed))
     }
 
     /// Call after an override has changed or was forgotten.
@@ -78,7 +78,7 @@ extension Alertmanager {
         guard !changed.isEmpty else { return }
         events?.reviewSoon(at: now)
         handovers.reviewSoon(at: now)
-        tellOnCall(.overridesChanged(changed))
+        sendToOnCall(.overridesChanged(changed))
     }
 
     var nodeCondition: NodeCondition {

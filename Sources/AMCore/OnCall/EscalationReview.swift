@@ -122,7 +122,7 @@ struct EscalationReview {
         }
         guard let earliest else { return }
         escalation.unacknowledgedSince = min(escalation.unacknowledgedSince ?? earliest, earliest)
-        for failure in logged.compactMap(\.failure) where stands(failure) {
+        for failure in logged.compactMap(\.failure) where isStillFailing(failure) {
             let lookBack = max(failure.since, now - Schedule.horizon)
             if schedule?.handover(after: lookBack, until: now) == nil { escalation.add(failure) }
         }
@@ -163,18 +163,18 @@ struct EscalationReview {
             guard let (begunAt, failsAt) = attempt.unanswered, failsAt <= now else { continue }
             var failure = Escalation.Failure(integration: attempt.integration, since: begunAt)
             // Another node may have delivered it meanwhile.
-            guard stands(failure) else { continue }
+            guard isStillFailing(failure) else { continue }
             failure.since = max(failsAt, escalation.unacknowledgedSince ?? failsAt)
             escalation.add(failure)
         }
-        escalation.failures.removeAll { !stands($0) }
+        escalation.failures.removeAll { !isStillFailing($0) }
         for i in escalation.failures.indices {
             escalation.failures[i].since = min(escalation.failures[i].since, now)
         }
     }
 
     /// Whether a failure is of an integration of the receiver that has delivered nothing since.
-    private func stands(_ failure: Escalation.Failure) -> Bool {
+    private func isStillFailing(_ failure: Escalation.Failure) -> Bool {
         guard receiver.integration(failure.integration) != nil else { return false }
         return !sent.contains { one in
             let deliveredAt = one.escalation?.deliveredAt ?? one.entry.timestamp

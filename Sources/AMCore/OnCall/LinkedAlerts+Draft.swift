@@ -48,8 +48,8 @@ extension LinkedAlerts {
         var parts = extensible.compactMap { Part(extending: $0.silence, like: blank, limit, sizeLimit) }
         let listed = Set(parts.flatMap(\.listed))
         for (alert, labels) in zip(alerts, labelSets) where !listed.contains(alert.fingerprint) {
-            if let roomy = parts.lastIndex(where: { $0.takes(labels) }) {
-                parts[roomy].listed.append(alert.fingerprint)
+            if let withSpace = parts.lastIndex(where: { $0.accepts(labels) }) {
+                parts[withSpace].listed.append(alert.fingerprint)
             } else {
                 guard !blank.matchers.isEmpty else { return [] }
                 parts.append(Part(blank, listed: [alert.fingerprint], sizeLimit: sizeLimit))
@@ -88,7 +88,7 @@ private struct Part {
         self.listed = listed
         unlisted = draft
         let room = sizeLimit > 0 ? (sizeLimit - draft.sizeWithoutList) / AlertList.sizeOfEntry : .max
-        capacity = min(room, AlertList.longest)
+        capacity = min(room, AlertList.upperLimit)
     }
 
     /// Returns nil if the silence would be too large with the new author.
@@ -112,7 +112,7 @@ private struct Part {
         if listed.count > capacity { return nil }
     }
 
-    func takes(_ labels: LabelSet) -> Bool { listed.count < capacity && earlier?.matches(labels) != false }
+    func accepts(_ labels: LabelSet) -> Bool { listed.count < capacity && earlier?.matches(labels) != false }
 
     var draft: SilenceDraft {
         var draft = unlisted
@@ -124,15 +124,16 @@ private struct Part {
 extension SilenceDraft {
     /// The maximum size in bytes of the acknowledgement with an empty list of alerts.
     fileprivate var sizeWithoutList: Int {
-        let longest = Timestamp(seconds: endsAt.seconds, nanoseconds: 999_999_999)
+        let upperLimit = Timestamp(seconds: endsAt.seconds, nanoseconds: 999_999_999)
         var annotations = annotations
-        annotations.set(SilenceAnnotation.acknowledgement, to: longest.rfc3339Nano())
+        annotations.set(SilenceAnnotation.acknowledgement, to: upperLimit.rfc3339Nano())
         annotations.set(SilenceAnnotation.alerts, to: "")
         let silence = Silence(
             id: UUIDText.make(high: 0, low: 0),
             matcherSets: [matchers.map { SilenceMatcher(name: $0.name, op: $0.op, value: $0.value) }],
-            startsAt: longest, endsAt: longest, updatedAt: longest, createdBy: createdBy, comment: comment,
-            annotations: annotations, expiresAt: longest)
+            startsAt: upperLimit, endsAt: upperLimit, updatedAt: upperLimit, createdBy: createdBy,
+            comment: comment,
+            annotations: annotations, expiresAt: upperLimit)
         // The length prefixes in front of the list need more bytes as it grows.
         let lengths = 8
         return ClusterCodec.size(of: silence) + lengths

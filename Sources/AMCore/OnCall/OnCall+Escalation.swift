@@ -6,7 +6,9 @@ extension OnCall {
     mutating func pageBegins(_ group: GroupIndex, _ hashes: [UInt64], _ tables: Tables) {
         let route = tables.route(of: group)
         if route.followsFailures { scheduleReview(group, in: limits.unansweredAttempt) }
-        guard route.keepsTime, watches[group]?.escalation.unacknowledgedSince == nil else { return }
+        guard route.tracksUnacknowledgedTime, watches[group]?.escalation.unacknowledgedSince == nil else {
+            return
+        }
         // The page may have only alerts that are unconfirmed, or were muted or resolved since its flush
         // began. Then the escalation starts when they are free.
         let free = GroupSurvey(of: group, tables, at: now.wall).freeAlerts.map { tables.hash(of: $0.slot) }
@@ -18,7 +20,7 @@ extension OnCall {
     }
 
     mutating func beginEscalation(_ group: GroupIndex, _ tables: Tables) {
-        guard tables.route(of: group).keepsTime,
+        guard tables.route(of: group).tracksUnacknowledgedTime,
             watches[group]?.escalation.unacknowledgedSince == nil
         else { return }
         watches[group]?.escalation.unacknowledgedSince = now.wall
@@ -69,7 +71,8 @@ extension OnCall {
                 freeSince: max(unsilencedAt, known.escalatedAt, startsAt <= now.wall ? startsAt : .zero),
                 isEscalated: known.isEscalated && watch.unmutedAt < known.escalatedAt)
         }
-        let mayBegin = watch.escalation.unacknowledgedSince == nil && route.keepsTime && !free.isEmpty
+        let mayBegin =
+            watch.escalation.unacknowledgedSince == nil && route.tracksUnacknowledgedTime && !free.isEmpty
         return EscalationReview(
             freeAlerts: freeAlerts, otherAlerts: others.map(tables.hash), mutedAt: survey.mutedAt,
             hasUnrecordedMute: survey.isInMuteTime || !survey.inhibitedAlerts.isEmpty, receiver: receiver,

@@ -25,17 +25,17 @@ extension OnCall {
         guard !running.isEmpty || known?.hasFailed == true else { return nil }
         var logged = LoggedStatus(
             flushedAt: sent.flushedAt, hasFailed: status.failure != nil, since: known?.since ?? .zero)
-        let goesOn = running.contains { group, begin in
+        let continues = running.contains { group, begin in
             known.map { counts($0, in: group, since: begin, tables, at: moment) } ?? false
         }
-        if logged.hasFailed, !goesOn { logged.since = moment }
-        let life = min(retention, max(sent.repeatInterval, Self.shortestStatusLife) * 2)
+        if logged.hasFailed, !continues { logged.since = moment }
+        let life = min(retention, max(sent.repeatInterval, Self.minStatusLifetime) * 2)
         return tables.notificationLog.entry(
             for: .status(logged, groupKey: sent.groupKey, id), at: moment, life: life)
     }
 
     /// With a pause, repeats may be further apart than `repeat_interval`.
-    private static let shortestStatusLife = GoDuration.hours(1)
+    private static let minStatusLifetime = GoDuration.hours(1)
 
     /// Adds the failures that the final statuses of the route's receiver report, and removes those that they
     /// end.

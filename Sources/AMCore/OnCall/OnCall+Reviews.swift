@@ -26,7 +26,7 @@ extension OnCall {
 
     /// Schedules a review of a watched group within `delay`.
     mutating func scheduleReview(_ group: GroupIndex, in delay: GoDuration) {
-        let due = now.steady + min(delay, limits.longestReviewPause)
+        let due = now.steady + min(delay, limits.maxReviewInterval)
         guard watches[group] != nil, watches.reviewTimes[group].map({ due < $0 }) ?? true else { return }
         watches.reviewTimes[group] = due
         actions.append(.reviewGroup(group, at: due))
@@ -70,7 +70,7 @@ extension OnCall {
         let survey = GroupSurvey(of: group, tables, at: now.wall)
         let isUnmuted = updateMutes(&watch, survey, entry.route, tables)
         var nextFailure: [Timestamp] = []
-        if !entry.keepsTime {
+        if !entry.tracksUnacknowledgedTime {
             watch.escalation = Escalation()
         } else {
             let review = escalationReview(group, watch, survey, flush, tables)

@@ -37,7 +37,7 @@ extension OnCall {
 
     /// Schedules a review of a watched silence within `delay`.
     mutating func scheduleReview(silence number: SilenceNumber, in delay: GoDuration) {
-        let due = now.steady + min(delay, limits.longestReviewPause)
+        let due = now.steady + min(delay, limits.maxReviewInterval)
         guard let watch = silenceWatches[number], watch.reviewAt.map({ due < $0 }) ?? true else { return }
         silenceWatches[number]?.reviewAt = due
         actions.append(.reviewSilence(number, at: due))
@@ -80,7 +80,9 @@ extension OnCall {
             }
             return limits.reviewDelay
         }
-        if let days = silence.annotations[SilenceAnnotation.repetition], passOn(days, from: silence, tables) {
+        if let days = silence.annotations[SilenceAnnotation.repetition],
+            createNextOccurrence(days, from: silence, tables)
+        {
             silence.annotations.set(SilenceAnnotation.repetition, to: nil)
             silence.annotations.set(SilenceAnnotation.usualTimes, to: nil)
             actions.append(.amend(silence))
@@ -157,7 +159,9 @@ extension OnCall {
 
     /// Creates the next occurrence of a silence that has begun, unless it exists.
     /// - Returns: Whether the series continues with that occurrence.
-    private mutating func passOn(_ days: String, from silence: Silence, _ tables: Tables) -> Bool {
+    private mutating func createNextOccurrence(_ days: String, from silence: Silence, _ tables: Tables)
+        -> Bool
+    {
         var nextID = Repetition.id(after: silence.id)
         // Only equal times mean cancelled. A silence stored after its posted end has a later start, and its
         // series continues.

@@ -21,12 +21,12 @@ package struct ReceiptRounds: Sendable {
     /// The polling interval of a receipt.
     package static let interval = GoDuration.seconds(10)
     /// The maximum backoff after failed polls, unless the service asks for more.
-    private static let longestPause = GoDuration.minutes(1)
+    private static let maxPause = GoDuration.minutes(1)
     /// The maximum number of attempts to cancel a receipt.
-    private static let mostCancellations = 5
+    private static let maxCancellations = 5
     /// The maximum number of receipts that are followed at a time. The others wait, and the newest is
     /// admitted first.
-    package static let most = 500
+    package static let maxFollowed = 500
 
     private struct Followed: Sendable {
         var nextRead: SteadyTime
@@ -65,14 +65,14 @@ package struct ReceiptRounds: Sendable {
         let new = logged.map(\.receipt).filter {
             followed[$0] == nil && !finished.contains($0) && canAsk($0.integration)
         }
-        for receipt in new.sorted(by: { $0.sentAt > $1.sentAt }).prefix(Self.most - followed.count) {
+        for receipt in new.sorted(by: { $0.sentAt > $1.sentAt }).prefix(Self.maxFollowed - followed.count) {
             followed[receipt] = Followed(nextRead: now.steady)
         }
         let current = Set(logged.filter(\.isCurrent).map(\.receipt))
         // any order, each is decided by itself
         for (receipt, state) in followed where state.cancellationsLeft == nil {
             if current.contains(receipt), receipt.isWanted(in: view, at: now.wall) { continue }
-            followed[receipt]?.cancellationsLeft = Self.mostCancellations
+            followed[receipt]?.cancellationsLeft = Self.maxCancellations
             followed[receipt]?.cancelAt = now.steady
         }
     }
@@ -100,7 +100,7 @@ package struct ReceiptRounds: Sendable {
         case (.cancel, _): (state.cancellationsLeft, state.cancelAt) = (0, nil)
         case (.read, .failed(let retryAfter)):
             state.nextRead = now + max(state.pause, retryAfter)
-            state.pause = min(state.pause * 2, Self.longestPause)
+            state.pause = min(state.pause * 2, Self.maxPause)
         case (.read, .pressWaits): state.pause = Self.interval
         case (.read, .answered) where state.cancellationsLeft != 0:
             state.pause = Self.interval

@@ -149,9 +149,9 @@ extension Silence {
                 "\(Quote.quote(value)) is neither \"true\" nor an RFC 3339 time")
         }
         let entries = annotations[SilenceAnnotation.alerts].map(AlertList.entries) ?? []
-        guard entries.count <= AlertList.longest else {
+        guard entries.count <= AlertList.upperLimit else {
             throw .annotation(
-                SilenceAnnotation.alerts, "it lists \(entries.count) alerts (limit: \(AlertList.longest))")
+                SilenceAnnotation.alerts, "it lists \(entries.count) alerts (limit: \(AlertList.upperLimit))")
         }
         if let wrong = entries.first(where: { Fingerprint(hex: $0) == nil }) {
             throw .annotation(SilenceAnnotation.alerts, "\(Quote.quote(wrong)) is not a fingerprint")

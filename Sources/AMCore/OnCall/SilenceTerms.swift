@@ -45,7 +45,7 @@ struct SilenceTerms: Sendable, Hashable {
 /// The value of `SilenceAnnotation.alerts`: fingerprints with commas between them.
 enum AlertList {
     /// The maximum number of fingerprints in one list.
-    static let longest = 500
+    static let upperLimit = 500
     /// The size in bytes of one fingerprint and its comma.
     static let sizeOfEntry = 17
 

@@ -17,7 +17,7 @@ struct SuspendedEscalation: Sendable {
 
     /// Whether one of these alerts fires again with a start before its old `endsAt`, and the receiver has not
     /// been sent its resolution.
-    func goesOn(by review: EscalationReview) -> Bool {
+    func continues(by review: EscalationReview) -> Bool {
         review.freeAlerts.contains { alert in
             guard let end = ends[alert.hash], !alert.freeSince.isZero, alert.freeSince < end else {
                 return false
@@ -36,7 +36,7 @@ extension OnCall {
         _ escalation: inout Escalation, of group: GroupIndex, by review: EscalationReview, _ tables: Tables
     ) {
         if escalation.unacknowledgedSince == nil, let suspended = watches.suspended[group],
-            suspended.goesOn(by: review)
+            suspended.continues(by: review)
         {
             escalation = suspended.escalation
         }

@@ -19,7 +19,7 @@ struct WatchHandover: Sendable {
         guard let former = watches[key] else { return nil }
         let alike = former.indices.filter { route.hasKey(ofIdentity: former[$0].route) }
         let running = alike.filter { former[$0].watch.escalation.unacknowledgedSince != nil }
-        let preferred = route.keepsTime ? running.first : nil
+        let preferred = route.tracksUnacknowledgedTime ? running.first : nil
         guard let chosen = preferred ?? alike.first(where: { !running.contains($0) }) else { return nil }
         watches[key]?.remove(at: chosen)
         return former[chosen].watch

@@ -56,7 +56,7 @@ struct AlertLimit: Sendable {
     var isFull: Bool { limit > 0 && used >= limit }
 
     /// How many unconfirmed alerts are resolved at once, so that searches are rare.
-    var yieldingCount: Int { (limit - 1) / 10 + 1 }
+    var evictionBatchSize: Int { (limit - 1) / 10 + 1 }
 
     /// The total weight without the alerts in `leaving`. At most `limit` is subtracted, because those alerts
     /// stay in memory for as long as their receiver is down.

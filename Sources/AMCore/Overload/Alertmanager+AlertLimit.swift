@@ -35,11 +35,11 @@ extension Alertmanager {
             else { continue }
             found.append((times.endsAt, slot))
         }
-        for (endsAt, slot) in found.sorted(by: <).prefix(alertLimit.yieldingCount) {
+        for (endsAt, slot) in found.sorted(by: <).prefix(alertLimit.evictionBatchSize) {
             resolve(slot, backdatedTo: endsAt)
             alertLimit.setLeaving(true, slot)
         }
-        if found.count <= alertLimit.yieldingCount || alertLimit.isFull {
+        if found.count <= alertLimit.evictionBatchSize || alertLimit.isFull {
             alertLimit.nextSearchForUnconfirmed = now.steady + options.limits.overload.searchPause
         }
     }

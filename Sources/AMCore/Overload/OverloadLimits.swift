@@ -13,12 +13,12 @@ package struct OverloadLimits: Sendable {
     package var warningKept: GoDuration = .minutes(5)
 
     /// A run counts as successful if it lasted this long or ended with a clean shutdown.
-    package var lastingRun: GoDuration = .minutes(10)
+    package var minSuccessfulRun: GoDuration = .minutes(10)
     /// The number of unsuccessful runs in a row that triggers a safe start.
     package var shortStarts = 3
     /// A safe start keeps the stored state if it has at most this many alerts and this many groups, because
     /// so few cannot have caused the crashes.
-    package var harmlessState = 10_000
+    package var harmlessStateSize = 10_000
     /// How long the lower limit applies after a safe start.
     package var safeTime: GoDuration = .minutes(30)
 

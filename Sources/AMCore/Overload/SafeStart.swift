@@ -5,7 +5,7 @@ internal import AMText
 struct SafeStart: Sendable {
     private let shortStarts: Int
     private let limits: OverloadLimits
-    private let room: Int
+    private let capacity: Int
     private var alerts = 0
     private var weight = 0
     private var groups = 0
@@ -16,7 +16,7 @@ struct SafeStart: Sendable {
     init?(after shortStarts: Int, _ options: EngineOptions) {
         guard shortStarts >= options.limits.overload.shortStarts else { return nil }
         self.shortStarts = shortStarts
-        (limits, room) = (options.limits.overload, options.alertsWithinMemory)
+        (limits, capacity) = (options.limits.overload, options.alertsWithinMemory)
     }
 
     /// Holds back a change if it is a group or an alert, and returns whether it did.
@@ -26,7 +26,7 @@ struct SafeStart: Sendable {
         case .alert(_, let row): (alerts, weight) = (alerts + 1, weight + AlertLimit.weight(of: row.body))
         default: return false
         }
-        if max(groups, weight) > limits.harmlessState { rows = nil }
+        if max(groups, weight) > limits.harmlessStateSize { rows = nil }
         rows?.append(change)
         return true
     }
@@ -34,7 +34,8 @@ struct SafeStart: Sendable {
     /// The temporary limit on all alerts, well below the number that was stored. Nil if the stored alerts
     /// used less than half of the memory, so that the crashes had another cause.
     var limit: Int? {
-        room > 0 && 2 * max(weight, groups) >= room ? max(weight, limits.harmlessState, 4) / 4 : nil
+        capacity > 0 && 2 * max(weight, groups) >= capacity
+            ? max(weight, limits.harmlessStateSize, 4) / 4 : nil
     }
 
     var line: LogLine {

@@ -11,7 +11,7 @@ extension Alertmanager {
         backlog.attemptBegan(of: delivery.id, weight: notification.weight)
         var notification = notification
         if !delivery.wasLate {
-            notification.latestDeparture = cluster?.latestDeparture(after: now.steady, options.limits)
+            notification.sendDeadline = cluster?.sendDeadline(after: now.steady, options.limits)
         }
         return notification
     }
@@ -61,12 +61,12 @@ extension Alertmanager {
     /// - Returns: The attempt, or nil if the notification was not sent in time, which does not count as one.
     mutating func endAttempt(of delivery: inout Delivery, _ outcome: DeliveryOutcome) -> Attempt? {
         if let index = queues.index(of: delivery.id) {
-            tellQueue(index, event(of: outcome, startedAt: delivery.startedAt, inQueue: index))
+            sendToQueue(index, event(of: outcome, startedAt: delivery.startedAt, inQueue: index))
         } else {
-            queues.throttled.updateRefusals(outcome, of: delivery.id, at: now.wall)
+            queues.throttled.updateRejections(outcome, of: delivery.id, at: now.wall)
         }
         guard !outcome.wasTooLate else {
-            delivery.takeBack()
+            delivery.revertAttempt()
             return nil
         }
         let attempt = delivery.end(outcome)
@@ -98,7 +98,7 @@ extension Alertmanager {
             delivery.state = .queued
             var item = QueueItem(id, delivery, firing: firing())
             item.followsFailure = true
-            tellQueue(index, .wanted(item))
+            sendToQueue(index, .wanted(item))
             return nil
         }
         let backoff = Backoff.delay(

@@ -3,20 +3,20 @@ internal import AMText
 /// Passes events to the queues and performs their actions.
 extension Alertmanager {
     /// Does nothing if the integration has no queue.
-    mutating func tellQueue(of id: IntegrationID, _ event: DeliveryQueue.Event) {
-        if let index = queues.index(of: id) { tellQueue(index, event) }
+    mutating func sendToQueue(of id: IntegrationID, _ event: DeliveryQueue.Event) {
+        if let index = queues.index(of: id) { sendToQueue(index, event) }
     }
 
     /// Call when an entry of a peer is in the log.
-    mutating func tellQueue(about entry: LogEntry) {
+    mutating func sendToQueue(about entry: LogEntry) {
         let id = entry.key.integrationID
-        queues.throttled.clearRefusals(of: id)
+        queues.throttled.clearRejections(of: id)
         if let index = queues.index(of: id) {
-            tellQueue(index, .logged(entry, wasSent: queues.wasSent(entry)))
+            sendToQueue(index, .logged(entry, wasSent: queues.wasSent(entry)))
         }
     }
 
-    mutating func tellQueue(_ index: Int, _ event: DeliveryQueue.Event) {
+    mutating func sendToQueue(_ index: Int, _ event: DeliveryQueue.Event) {
         let actions = queues.all[index].handle(event, at: now, peerWait: peerWait)
         runThroughWorkList(actions.map { FeatureAction.queue($0, index: index) })
     }
@@ -34,9 +34,11 @@ extension Alertmanager {
         case .sentByPeer(let id):
             if let group = id.group { tables.groups[group].setMissed(false, by: id.integration) }
         case .failing(let item):
-            if let group = item.id.group { tellOnCall(.attemptFailed(item.delivery, group: group)) }
+            if let group = item.id.group { sendToOnCall(.attemptFailed(item.delivery, group: group)) }
         case .recovered(let id, let since):
-            if let group = id.group { tellOnCall(.failuresVoid(id.integration, group: group, since: since)) }
+            if let group = id.group {
+                sendToOnCall(.failuresVoid(id.integration, group: group, since: since))
+            }
         case .expired(let item):
             counters[item.id.integration].failed[item.delivery.lastReason, default: 0] += 1
             counters[item.id.integration].notifications += 1
@@ -56,13 +58,13 @@ extension Alertmanager {
             if let group = id.group { schedule(group, in: .zero) }
             setQueued(false, id)
         }
-        for index in queues.all.indices { tellQueue(index, .changed) }
+        for index in queues.all.indices { sendToQueue(index, .changed) }
     }
 
     /// Removes a group from an integration's queue, and clears its entry in `missed` unless the integration
     /// has `notify_missed`. After a restart, only that entry may be left.
     mutating func withdraw(_ integration: IntegrationID, of group: GroupIndex) {
-        tellQueue(of: integration, .withdrawn(tables.groups[group].itemID(integration, in: group)))
+        sendToQueue(of: integration, .withdrawn(tables.groups[group].itemID(integration, in: group)))
         let receiver = tables.route(of: group).recipient(named: integration.receiver)
         if receiver.integration(integration)?.notifyMissed != true {
             tables.groups[group].setMissed(false, by: integration)
@@ -78,7 +80,7 @@ extension Alertmanager {
         let isFirst = queues.all[index].items.first.map { $0 == id } ?? true
         guard isCalled || mayLead && isFirst && queues.all[index].isReady(at: now.steady, peerWait: peerWait)
         else { return false }
-        tellQueue(index, .attemptBegan(id))
+        sendToQueue(index, .attemptBegan(id))
         return true
     }
 
@@ -91,7 +93,7 @@ extension Alertmanager {
         guard queues.awaitsTimer(index), queues.all[index].dueAt.map({ $0 <= now.steady }) == true else {
             return
         }
-        tellQueue(index, .wake)
+        sendToQueue(index, .wake)
         guard queues.all[index].isReady(at: now.steady, peerWait: peerWait) else { return }
         let items = queues.all[index].next
         sendTogether(items.compactMap { call($0.id) })
@@ -103,7 +105,7 @@ extension Alertmanager {
         if let group = id.group, tables.groups[group].isOverdue { schedule(group, in: .zero) }
         var flush = id.group.flatMap { makeFlush($0, for: id.integration) }
         let notification = id.group == nil ? beginNotice(id, isCalled: true) : flush?.queueCall.close()
-        if notification == nil { tellQueue(of: id.integration, .withdrawn(id)) }
+        if notification == nil { sendToQueue(of: id.integration, .withdrawn(id)) }
         if let flush { settle(flush) }
         return notification
     }

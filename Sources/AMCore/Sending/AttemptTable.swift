@@ -17,7 +17,7 @@ struct AttemptTable: Sendable {
         var sentAs: DeliveryID
     }
 
-    private(set) var underWay: [DeliveryID: Running] = [:]
+    private(set) var inFlight: [DeliveryID: Running] = [:]
     /// The attempts in flight that each bundle covers. No list is empty.
     private var partsByBundle: [DeliveryID: [DeliveryID]] = [:]
     private var lastNumber: UInt64 = 0
@@ -28,7 +28,7 @@ struct AttemptTable: Sendable {
     }
 
     mutating func begin(_ notification: Notification, for owner: Owner) {
-        underWay[notification.id] = Running(
+        inFlight[notification.id] = Running(
             owner: owner, integration: IntegrationID(notification), weight: notification.weight,
             sentAs: notification.id)
     }
@@ -37,7 +37,7 @@ struct AttemptTable: Sendable {
     mutating func bundle(_ parts: [DeliveryID]) -> DeliveryID {
         let id = nextID()
         partsByBundle[id] = parts
-        for part in parts { underWay[part]?.sentAs = id }
+        for part in parts { inFlight[part]?.sentAs = id }
         return id
     }
 
@@ -46,7 +46,7 @@ struct AttemptTable: Sendable {
 
     /// Removes and returns an attempt, or returns nil if it has already ended.
     mutating func end(_ id: DeliveryID) -> Running? {
-        guard let ended = underWay.removeValue(forKey: id) else { return nil }
+        guard let ended = inFlight.removeValue(forKey: id) else { return nil }
         if let rest = parts(of: ended.sentAs)?.filter({ $0 != id }) {
             partsByBundle[ended.sentAs] = rest.isEmpty ? nil : rest
         }
@@ -55,8 +55,8 @@ struct AttemptTable: Sendable {
 
     /// Ends all attempts, and returns the sorted ids under which they were sent.
     mutating func endAll() -> [DeliveryID] {
-        defer { (underWay, partsByBundle) = ([:], [:]) }
+        defer { (inFlight, partsByBundle) = ([:], [:]) }
         // any order, it is sorted right here
-        return Set(underWay.values.map(\.sentAs)).sorted()
+        return Set(inFlight.values.map(\.sentAs)).sorted()
     }
 }

@@ -10,12 +10,12 @@ package enum Backoff {
     ///   - fraction: A random number in `0..<1`.
     package static func delay(beforeAttempt attempt: Int, fraction: Double, _ limits: Limits) -> GoDuration {
         guard attempt > 1 else { return .zero }
-        let longest = Double(limits.longestRetry.nanoseconds)
+        let maxInterval = Double(limits.maxRetryDelay.nanoseconds)
         var interval = Double(limits.firstRetry.nanoseconds)
         for _ in 2..<attempt {
             // The interval stays at its maximum, so the loop is short for any number of attempts.
-            guard interval < longest else { break }
-            interval = interval >= longest / 1.5 ? longest : Double(Int64(interval * 1.5))
+            guard interval < maxInterval else { break }
+            interval = interval >= maxInterval / 1.5 ? maxInterval : Double(Int64(interval * 1.5))
         }
         return GoDuration(nanoseconds: Int64(interval / 2 + fraction * (interval + 1)))
     }
@@ -26,12 +26,12 @@ package enum Backoff {
         -> GoDuration
     {
         guard outcome.retryAfter > .zero || outcome.fault != .tooFast else { return limits.rateLimitWait }
-        return max(min(queue.interval * Int64(nodes), limits.longestQueueRetry), asked(in: outcome, limits))
+        return max(min(queue.interval * Int64(nodes), limits.maxQueueRetryDelay), asked(in: outcome, limits))
     }
 
     /// The delay that a service has asked for. A long delay is obeyed only for a rate limit: the maintenance
     /// page of a proxy may ask for an hour, and be gone after seconds.
     static func asked(in outcome: DeliveryOutcome, _ limits: Limits) -> GoDuration {
-        outcome.fault == .tooFast ? outcome.retryAfter : min(outcome.retryAfter, limits.longestAskedWait)
+        outcome.fault == .tooFast ? outcome.retryAfter : min(outcome.retryAfter, limits.maxRetryAfter)
     }
 }

@@ -66,7 +66,7 @@ struct Delivery: Sendable {
     /// From this time on other nodes may try to send the same notification.
     var othersFrom = SteadyTime(nanoseconds: .min)
     /// The alerts at the delivery's last check, or nil if they are as in the flush's snapshot.
-    var seen: [Flush.FlushAlert]?
+    var currentSnapshot: [Flush.FlushAlert]?
     /// The deadline of the flush that began the attempt in flight, if another flush has replaced it.
     private(set) var formerDeadline: SteadyTime?
     /// Why it notifies.
@@ -131,8 +131,9 @@ struct Delivery: Sendable {
     /// a retry the same body, as in Alertmanager.
     func sentAlerts(among positions: [Int]) -> SentAlerts? {
         guard let sent, sent.positions == positions else { return nil }
-        guard let seen else { return sent }
-        return zip(positions, sent.alerts).allSatisfy { seen[$0].isResolved == $1.isResolved } ? sent : nil
+        guard let currentSnapshot else { return sent }
+        return zip(positions, sent.alerts).allSatisfy { currentSnapshot[$0].isResolved == $1.isResolved }
+            ? sent : nil
     }
 
     mutating func begin(_ id: DeliveryID, at now: SteadyTime) {
@@ -155,7 +156,7 @@ struct Delivery: Sendable {
     }
 
     /// Call when the notification was not sent in time. That does not count as an attempt.
-    mutating func takeBack() {
+    mutating func revertAttempt() {
         (state, wasLate) = (.waiting, true)
         if isOutdated { forgetAlerts() }
     }
@@ -176,11 +177,11 @@ struct Delivery: Sendable {
 
     /// Keeps the alerts of the attempt in flight when its flush is replaced.
     mutating func keepAlerts(_ alerts: [Flush.FlushAlert], selected: [Int], deadline: SteadyTime) {
-        (seen, self.selected, formerDeadline) = (alerts, selected, formerDeadline ?? deadline)
+        (currentSnapshot, self.selected, formerDeadline) = (alerts, selected, formerDeadline ?? deadline)
     }
 
     /// Drops the delivery's own copy of the alerts, so that it uses the flush's snapshot.
-    mutating func forgetAlerts() { (seen, selected, sent, formerDeadline) = (nil, nil, nil, nil) }
+    mutating func forgetAlerts() { (currentSnapshot, selected, sent, formerDeadline) = (nil, nil, nil, nil) }
 }
 
 /// An attempt to notify that has ended.

@@ -171,7 +171,7 @@ struct DeliveryQueue: Sendable {
 
     private mutating func markHealthy(at moment: Timestamp, _ now: Now) {
         health.unansweredSince = nil
-        guard let since = health.failingSince ?? health.refusingSince, min(since, now.wall) <= moment else {
+        guard let since = health.failingSince ?? health.rejectingSince, min(since, now.wall) <= moment else {
             return
         }
         if health.failingSince != nil { for item in items.all { recover(item) } }
@@ -187,8 +187,8 @@ struct DeliveryQueue: Sendable {
         health.unansweredSince = nil
         if fault == .destination {
             goDown(now)
-        } else if health.refusingSince == nil {
-            (health.refusingSince, overdueAt) = (now.wall, now.steady + limits.refusalPatience)
+        } else if health.rejectingSince == nil {
+            (health.rejectingSince, overdueAt) = (now.wall, now.steady + limits.rejectionTimeout)
         }
     }
 
@@ -198,13 +198,13 @@ struct DeliveryQueue: Sendable {
         actions += items.all.map(Action.failing)
     }
 
-    /// Fails an item that has waited for `Limits.refusalPatience` while the destination has only rejected
+    /// Fails an item that has waited for `Limits.rejectionTimeout` while the destination has only rejected
     /// messages.
     private mutating func checkWait(of item: QueueItem, _ now: Now) {
-        guard let since = health.refusingSince else { return }
+        guard let since = health.rejectingSince else { return }
         let waited = now.wall - max(since, item.delivery.firstFlushedAt ?? since)
-        guard waited >= limits.refusalPatience else {
-            let due = now.steady + (limits.refusalPatience - max(waited, .zero))
+        guard waited >= limits.rejectionTimeout else {
+            let due = now.steady + (limits.rejectionTimeout - max(waited, .zero))
             return overdueAt = min(overdueAt ?? due, due)
         }
         health.failingSince = health.failingSince ?? now.wall
@@ -255,7 +255,7 @@ struct DestinationHealth: Sendable {
     /// Whether it was unreachable, did not respond, or reported a server error.
     var isDown = false
     /// When it first rejected a message or reported a rate limit.
-    var refusingSince: Timestamp?
+    var rejectingSince: Timestamp?
     /// When the first of the items that wait counted as failed.
     var failingSince: Timestamp?
 }

@@ -54,35 +54,35 @@ struct DeliveryQueues: Sendable {
                 all[index].advancePeerSentAt(to: entry.timestamp, now)
             }
         }
-        var homeless: [QueueItem.ID] = []
+        var unqueued: [QueueItem.ID] = []
         for item in old.flatMap(\.items.all) {
             if let index = index(of: item.id.integration) {
                 all[index].adopt(item)
             } else {
-                homeless.append(item.id)
+                unqueued.append(item.id)
             }
         }
-        return homeless
+        return unqueued
     }
 }
 
 /// The integrations without a queue that have been rate limited since their last successful delivery.
 struct ThrottledIntegrations: Sendable {
-    private var firstRefusals: [IntegrationID: Timestamp] = [:]
+    private var firstRejections: [IntegrationID: Timestamp] = [:]
 
-    mutating func updateRefusals(_ outcome: DeliveryOutcome, of id: IntegrationID, at now: Timestamp) {
-        if case .delivered = outcome.result { clearRefusals(of: id) }
+    mutating func updateRejections(_ outcome: DeliveryOutcome, of id: IntegrationID, at now: Timestamp) {
+        if case .delivered = outcome.result { clearRejections(of: id) }
         if outcome.fault == .tooFast { _ = since(id, at: now) }
     }
 
-    mutating func clearRefusals(of id: IntegrationID) {
-        if !firstRefusals.isEmpty { firstRefusals[id] = nil }
+    mutating func clearRejections(of id: IntegrationID) {
+        if !firstRejections.isEmpty { firstRejections[id] = nil }
     }
 
     /// Returns since when a rate-limited integration has accepted no message. The first call records `now`.
     mutating func since(_ id: IntegrationID, at now: Timestamp) -> Timestamp {
-        firstRefusals[id] = firstRefusals[id] ?? now
-        return firstRefusals[id] ?? now
+        firstRejections[id] = firstRejections[id] ?? now
+        return firstRejections[id] ?? now
     }
 }
 

@@ -55,7 +55,7 @@ extension Alertmanager {
 extension GroupRow {
     /// The row as a shadow stores it: without escalations that simulated pages began, and marked to be
     /// flushed at once on startup, because a real notification may still be due.
-    var withoutPretence: GroupRow {
+    var withoutSimulatedState: GroupRow {
         GroupRow(
             number: number, route: route, labels: labels, dueAt: dueAt, wasFlushed: wasFlushed,
             isFlushing: wasFlushed)

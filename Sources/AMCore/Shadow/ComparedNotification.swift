@@ -189,11 +189,12 @@ struct ComparedNotification: Sendable {
             // This flush may have run between two mutes, or the other side's flush during a short mute.
             let begin =
                 fires ? max(flushedAfter, known.start(of: hash, tables) ?? flushedAfter) : flushedAfter
-            let isSo = latest.fits(firing: fires)
-            let wasSo = isSo || was(since: begin) { $0.fits(firing: fires) }
-            let wasMuted = isSo && listed.contains(hash) && was(since: time - timing.window) { $0.isMuted }
-            if wasSo { agreed.insert(hash) }
-            if !isSo { disagreed.insert(hash) }
+            let matchesNow = latest.fits(firing: fires)
+            let matchedRecently = matchesNow || was(since: begin) { $0.fits(firing: fires) }
+            let wasMuted =
+                matchesNow && listed.contains(hash) && was(since: time - timing.window) { $0.isMuted }
+            if matchedRecently { agreed.insert(hash) }
+            if !matchesNow { disagreed.insert(hash) }
             if wasMuted || agreed.contains(hash) && disagreed.contains(hash) {
                 known.markInterruption(of: hash, at: now)
             }

@@ -35,7 +35,7 @@ struct Comparison: Sendable {
         /// The minimum time between requests for a peer's state, or nil if no state is needed.
         var asksAfter: GoDuration?
 
-        fileprivate mutating func comeBack(at time: Timestamp) { nextAt = min(nextAt ?? time, time) }
+        fileprivate mutating func scheduleReview(at time: Timestamp) { nextAt = min(nextAt ?? time, time) }
     }
 
     /// The recent notifications of one group and integration. In the order of their arrival.
@@ -115,7 +115,7 @@ struct Comparison: Sendable {
             if track.reviewAt <= now {
                 due.append((key.text, key))
             } else {
-                review.comeBack(at: track.reviewAt)
+                review.scheduleReview(at: track.reviewAt)
             }
         }
         let informedAt = informedAt
@@ -130,7 +130,7 @@ struct Comparison: Sendable {
                 next += track.all.filter { !$0.isOpen }.map { $0.timing.keptUntil($0.time) }
                 guard let first = next.min() else { return }
                 track.reviewAt = first
-                review.comeBack(at: first)
+                review.scheduleReview(at: first)
             }
         }
         return review
@@ -169,7 +169,7 @@ struct Comparison: Sendable {
             (all[free].isPaired, one.isPaired) = (true, true)
             close(&all[free], as: .partner, &review.verdicts)
         }
-        let words = DifferenceWords(one, alerts: alerts, known, tables, at: now)
+        let words = DifferenceExplainer(one, alerts: alerts, known, tables, at: now)
         close(&one, as: .different(words.difference(hasPartner: free != nil)), &review.verdicts)
         return nil
     }

@@ -3,7 +3,7 @@ internal import AMText
 /// How far apart two sides may act on the same alerts, because their timers began at different moments.
 struct ComparisonTiming: Sendable {
     /// The minimum time between two reviews.
-    static let shortestPause = GoDuration.milliseconds(250)
+    static let minPause = GoDuration.milliseconds(250)
     /// How late an entry may arrive: if gossip loses it, it comes with the next state exchange.
     private static let lateEntry = GoDuration.minutes(2)
 

@@ -5,13 +5,13 @@ internal import AMText
 /// page for it again.
 struct PeerRestarts: Sendable {
     /// How many starts are remembered. Older ones are forgotten.
-    private static let mostStarts = 64
+    private static let maxStarts = 64
 
     private var starts: [Timestamp] = []
     /// The time of the shadow's last reload. The peers are assumed to have reloaded at the same time.
     var reloadedAt: Timestamp?
 
-    mutating func addStart(at now: Timestamp) { starts = (starts + [now]).suffix(Self.mostStarts) }
+    mutating func addStart(at now: Timestamp) { starts = (starts + [now]).suffix(Self.maxStarts) }
 
     /// Returns whether a restart or a reload of the peers explains a difference.
     /// - Parameter senderGrace: The time in which senders repeat all their alerts.

@@ -14,7 +14,7 @@ enum ShadowAction: Sendable {
 /// memory only. The journal stores `peersLog` instead, so simulated notifications do not survive a restart.
 struct Shadow: Sendable {
     /// The limit on the notifications that are kept for the comparison.
-    static let mostNotifications = 100_000
+    static let maxNotifications = 100_000
     /// How often the result is stored if only its time changes.
     private static let savePause = GoDuration.minutes(1)
 
@@ -31,7 +31,7 @@ struct Shadow: Sendable {
     private var peers: [ClusterView.Peer] = []
     private var restarts = PeerRestarts()
     /// The highest number of peers seen. A peer that has just left may still have delayed the others.
-    private var mostPeers = 0
+    private var maxPeers = 0
     /// When the warm-up ends, or nil if it begins with the next state of a peer.
     private var warmUntil: Timestamp?
     /// When the cluster settled. Flushes that had to wait for this are late, so they are not judged.
@@ -75,7 +75,7 @@ struct Shadow: Sendable {
         // Peers found before the cluster settled may have been running for long, so they do not count as
         // restarts.
         if settledAt != nil, !peers.allSatisfy(before.contains) { restarts.addStart(at: now.wall) }
-        mostPeers = max(mostPeers, peers.count)
+        maxPeers = max(maxPeers, peers.count)
         if peers.isEmpty { loseContact() }
     }
 
@@ -83,7 +83,7 @@ struct Shadow: Sendable {
 
     /// Discards the pending comparisons, because the node may have missed alerts or entries.
     mutating func loseContact() {
-        (warmUntil, countedUntil, mostPeers) = (nil, nil, peers.count)
+        (warmUntil, countedUntil, maxPeers) = (nil, nil, peers.count)
         comparison = Comparison()
     }
 
@@ -168,12 +168,12 @@ struct Shadow: Sendable {
     }
 
     private func timing(of entry: LogEntry, _ tables: Tables) -> ComparisonTiming {
-        ComparisonTiming(known.route(of: entry, tables), peers: mostPeers, peerTimeout: peerTimeout)
+        ComparisonTiming(known.route(of: entry, tables), peers: maxPeers, peerTimeout: peerTimeout)
     }
 
     private mutating func add(_ notification: ComparedNotification, _ tables: Tables, at now: Now) {
         record(comparison.add(notification), tables)
-        wakeAt = earliest(wakeAt, now.steady + ComparisonTiming.shortestPause)
+        wakeAt = earliest(wakeAt, now.steady + ComparisonTiming.minPause)
     }
 
     private mutating func record(_ verdicts: [Comparison.Verdict], _ tables: Tables) {
@@ -206,7 +206,7 @@ struct Shadow: Sendable {
     /// Judges what is due. Call at the end of each turn.
     mutating func review(hasSettled: Bool, _ tables: Tables, at now: Now) -> [ShadowAction] {
         if hasSettled, settledAt == nil { settledAt = now.wall }
-        if comparison.count > Self.mostNotifications {
+        if comparison.count > Self.maxNotifications {
             loseContact()
             let words = "Too many notifications wait for the comparison, so they are dropped"
             actions += [.log(LogLine(.warn, words, component: "shadow")), .askPeer]
@@ -214,7 +214,7 @@ struct Shadow: Sendable {
         if let due = wakeAt, due <= now.steady {
             let review = comparison.review(&known, tables, at: now.wall)
             record(review.verdicts, tables)
-            wakeAt = review.nextAt.map { now.steady + max($0 - now.wall, ComparisonTiming.shortestPause) }
+            wakeAt = review.nextAt.map { now.steady + max($0 - now.wall, ComparisonTiming.minPause) }
             if let pause = review.asksAfter, askedAt.map({ now.steady - $0 >= pause }) ?? true {
                 askedAt = now.steady
                 actions.append(.askPeer)

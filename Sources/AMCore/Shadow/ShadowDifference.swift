@@ -53,7 +53,7 @@ package struct ShadowDifference: Sendable, Equatable {
         package let labels: String
 
         package init(_ fingerprint: Fingerprint, labels: String) {
-            (self.fingerprint, self.labels) = (fingerprint, cut(labels))
+            (self.fingerprint, self.labels) = (fingerprint, truncated(labels))
         }
     }
 
@@ -75,10 +75,10 @@ package struct ShadowDifference: Sendable, Equatable {
         groupKey: String, reason: String, alert: Alert? = nil
     ) {
         (self.kind, self.cause, self.time, self.alert) = (kind, cause, time, alert)
-        (self.receiver, self.integration) = (cut(receiver), cut(integration))
-        (self.groupKey, self.reason) = (cut(groupKey), cut(reason))
+        (self.receiver, self.integration) = (truncated(receiver), truncated(integration))
+        (self.groupKey, self.reason) = (truncated(groupKey), truncated(reason))
     }
 }
 
 /// Truncates a string to 2,000 bytes.
-private func cut(_ text: String) -> String { Truncate.bytes(text, 2_000).text }
+private func truncated(_ text: String) -> String { Truncate.bytes(text, 2_000).text }

@@ -32,9 +32,9 @@ package struct ShadowResult: Sendable, Equatable {
     }
 
     /// The maximum number of differences listed per kind, and in `apart`. Older ones are only counted.
-    package static let mostOfKind = 250
+    package static let maxPerKind = 250
     /// Receivers beyond this number are counted together, under the empty name.
-    package static let mostReceivers = 5_000
+    package static let maxReceivers = 5_000
 
     package var since: Timestamp
     /// The time in which it had peers and was past its warm-up.
@@ -58,7 +58,7 @@ package struct ShadowResult: Sendable, Equatable {
     }
 
     package mutating func add(_ more: Totals, to receiver: String) {
-        let hasRow = receivers[receiver] != nil || receivers.count < Self.mostReceivers
+        let hasRow = receivers[receiver] != nil || receivers.count < Self.maxReceivers
         let name = hasRow ? receiver : ""
         let known = receivers[name] ?? Totals()
         receivers[name] = Totals(
@@ -78,7 +78,7 @@ package struct ShadowResult: Sendable, Equatable {
         among isAlike: (ShadowDifference) -> Bool
     ) {
         list.insert(new, at: list.lastIndex { $0.time <= new.time }?.advanced(by: 1) ?? 0)
-        if list.count(where: isAlike) > mostOfKind, let oldest = list.firstIndex(where: isAlike) {
+        if list.count(where: isAlike) > maxPerKind, let oldest = list.firstIndex(where: isAlike) {
             list.remove(at: oldest)
         }
     }

@@ -4,7 +4,7 @@ extension AlertBody {
     /// Decodes labels, annotations and generator URL of an alert that another node sent; nil unless they have
     /// exactly the form in which this node stores posted alerts.
     package init?(checking received: ArraySlice<UInt8>) {
-        guard received.count <= PeerMessage.longestBody else { return nil }
+        guard received.count <= PeerMessage.maxBodyBytes else { return nil }
         let offset = received.withUnsafeBytes { raw -> Int? in
             var cursor = BodyCursor(raw)
             guard Self.skipList(&cursor, mayBeEmpty: false) else { return nil }

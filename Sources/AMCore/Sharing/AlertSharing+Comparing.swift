@@ -18,13 +18,13 @@ extension AlertSharing {
 
     /// Schedules sending a digest to any one of the peers.
     mutating func compareWithAnyPeer(using random: inout SeededRandom) {
-        if let chosen = answeringPeers.randomElement(using: &random) {
+        if let chosen = responsivePeers.randomElement(using: &random) {
             scheduleComparison(with: chosen, steps: limits.steps)
         }
     }
 
     /// The peers that have lately sent a message, or else all. A killed node stays a member for a while.
-    var answeringPeers: [NodeName] {
+    var responsivePeers: [NodeName] {
         let heard = peers.filter { known[$0]?.ahead(at: now.steady) != nil }
         return heard.isEmpty ? peers : heard
     }

@@ -9,7 +9,7 @@ extension AlertSharing {
         countMissingSenders()
         findProblems()
         forgetLost()
-        guard let chosen = answeringPeers.randomElement(using: &random) else { return }
+        guard let chosen = responsivePeers.randomElement(using: &random) else { return }
         send(header(), to: peers.filter { $0 != chosen })
         var message = header()
         message.digest = digest
@@ -75,7 +75,7 @@ extension AlertSharing {
             ClusterHealth.ClusterProblem(
                 key: "stranger \($0.name)",
                 sentence: "\($0.name) at \($0.endpoint) belongs to another installation: it shares silences, "
-                    + "but no alerts; give each cluster its own --cluster.label", patience: .zero)
+                    + "but no alerts; give each cluster its own --cluster.label", minDuration: .zero)
         }
     }
 
@@ -88,7 +88,7 @@ extension AlertSharing {
                 key: "configuration of \($0.name)",
                 sentence: "the configurations of \(pair[0]) and \(pair[1]) differ: if that is intended, "
                     + "set --no-cluster.share-alerts, or one node's alerts can page the other's receivers",
-                patience: limits.configurationGrace)
+                minDuration: limits.configurationGrace)
         }
     }
 
@@ -109,7 +109,7 @@ extension AlertSharing {
                 ? "the clock of \(clock.name) is \(seconds) s \(direction) the one of \(own)"
                 : "the clock of \(clock.name) is \(seconds) s \(direction) those of the other nodes"
             return ClusterHealth.ClusterProblem(
-                key: "clock of \(clock.name)", sentence: sentence, patience: limits.heartbeat)
+                key: "clock of \(clock.name)", sentence: sentence, minDuration: limits.heartbeat)
         }
     }
 
@@ -123,7 +123,7 @@ extension AlertSharing {
             let reached = node.via.map(\.description).joined(separator: ", ")
             return ClusterHealth.ClusterProblem(
                 key: "senders of \(node.name)",
-                sentence: "\(alerts) \(reached) and not \(node.name)", patience: .minutes(1))
+                sentence: "\(alerts) \(reached) and not \(node.name)", minDuration: .minutes(1))
         }
     }
 }

@@ -47,7 +47,7 @@ extension AlertSharing {
             known[name] = nil
             return
         }
-        if known[name] == nil { makeRoomForPeer() }
+        if known[name] == nil { evictLostPeerIfFull() }
         guard known[name] != nil || known.count < limits.peers else { return }
         known[name, default: PeerKnowledge(at: now.steady)].updateContact(
             wall: isLate ? nil : message.wall, at: Now(wall: time.ownWall, steady: now.steady))

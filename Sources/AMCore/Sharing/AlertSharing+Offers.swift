@@ -43,9 +43,9 @@ extension AlertSharing {
         guard !names.isEmpty else { return }
         // Meanwhile the details may have been sent or replaced by a peer's, or the alert may be gone.
         let slots = all.filter { entries[$0]?.hasDetailsToOffer == true }
-        let most = max(1, limits.messageBytes / PeerMessage.Offer.size)
-        for start in stride(from: 0, to: slots.count, by: most) {
-            let part = Array(slots[start..<min(start + most, slots.count)])
+        let maxOffers = max(1, limits.messageBytes / PeerMessage.Offer.size)
+        for start in stride(from: 0, to: slots.count, by: maxOffers) {
+            let part = Array(slots[start..<min(start + maxOffers, slots.count)])
             var message = header()
             message.offers = part.map { entries[taken: $0].offer }
             message.offerNumber = offers.expect(names, toAnswer: part, by: now.steady + limits.offerRepeat)

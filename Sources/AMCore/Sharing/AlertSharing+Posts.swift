@@ -88,7 +88,7 @@ extension AlertSharing {
         else { return }
         let left = shared - decisionTime
         // No wait if the alert ends earlier than the others know.
-        let longest = end < shared ? .zero : left - limits.shortestLead
+        let maxWait = end < shared ? .zero : left - limits.minRefreshLead
         let untilHalf = left - (end - shared)
         // With new details even the first node waits: a peer that the sender has not reached yet would fetch
         // them with its next comparison.
@@ -96,12 +96,12 @@ extension AlertSharing {
         let stagger = limits.delayPerRank * (waitsForSender ? rank + 1 : rank)
         // If the update itself makes the refresh due, it does so on all nodes, so the stagger counts from the
         // update.
-        let patience = min((hasWaited ? untilHalf : max(untilHalf, .zero)) + stagger, longest)
-        if patience > limits.sweepSpacing {
+        let waitTime = min((hasWaited ? untilHalf : max(untilHalf, .zero)) + stagger, maxWait)
+        if waitTime > limits.sweepSpacing {
             // An earlier update, which extended `endsAt` by less, may have scheduled the refresh for too
             // late.
             let isOvertaken = untilHalf <= limits.sweepSpacing
-            if isOvertaken || !entries[taken: slot].isDelayed { delay(slot, by: patience) }
+            if isOvertaken || !entries[taken: slot].isDelayed { delay(slot, by: waitTime) }
             return
         }
         queue(slot, asNews: false)

@@ -20,10 +20,10 @@ extension AlertSharing {
         // other nodes believe that an alert ended. But a refresh never overtakes a change of the same alert.
         var changes = RecordPacker(header: plainHeader, size: limits.messageBytes)
         var refreshes = RecordPacker(header: plainHeader, size: limits.messageBytes)
-        let room = limits.batchMessages * limits.messageBytes
+        let maxBatchBytes = limits.batchMessages * limits.messageBytes
         let isBlocked = isBlocked
         var remaining: ArraySlice<AlertSlot> = []
-        while changes.bytes + refreshes.bytes < room, let slot = outbox.popFirst() {
+        while changes.bytes + refreshes.bytes < maxBatchBytes, let slot = outbox.popFirst() {
             // It may have been dropped or withheld meanwhile.
             guard entries[slot]?.isWithheld == false, var entry = entries[slot].take() else {
                 continue

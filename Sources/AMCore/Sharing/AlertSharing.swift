@@ -61,7 +61,7 @@ struct AlertSharing: Sendable {
     var isAligned = false
     var health = ClusterHealth()
     /// Why the last unreadable message could not be read.
-    var lastRefusal: PeerMessageError?
+    var lastDecodingError: PeerMessageError?
     /// The number of alerts whose senders reach other nodes but not this one, and the nodes that they reach.
     var missingSenders = 0
     var missingSendersVia: [NodeName] = []
@@ -111,7 +111,7 @@ struct AlertSharing: Sendable {
             installation?.listed = Set(endpoints)
             reviewInstallation(reader, using: &random)
         case .message(let message, let isLate):
-            if installation?.hear(message) == true { reviewInstallation(reader, using: &random) }
+            if installation?.recordMessage(message) == true { reviewInstallation(reader, using: &random) }
             guard installation?.isOwn(message.installation) != false else { break }
             completeEntries(reader)
             mergeAndAnswer(message, reader, isLate: isLate)
@@ -210,7 +210,7 @@ struct AlertSharing: Sendable {
         let fresh = live.filter { !before.contains($0) }
         guard !fresh.isEmpty else { return }
         for name in fresh {
-            if known[name] == nil { makeRoomForPeer() }
+            if known[name] == nil { evictLostPeerIfFull() }
             known[name, default: PeerKnowledge(at: now.steady)].lostAt = nil
             known[name]?.receivedAt = now.steady
         }
@@ -235,7 +235,7 @@ struct AlertSharing: Sendable {
     }
 
     /// Forgets the peer that was heard from least recently among the lost ones, if too many are remembered.
-    mutating func makeRoomForPeer() {
+    mutating func evictLostPeerIfFull() {
         guard known.count >= limits.peers else { return }
         let lost = known.filter { $0.value.lostAt != nil }
         if let oldest = lost.min(by: { a, b in

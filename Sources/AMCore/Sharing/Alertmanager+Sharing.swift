@@ -50,8 +50,8 @@ extension Alertmanager {
             share(.message(message, isLate: cluster?.catchUp != nil))
             if !hasClusterState, message.steps > 0 { pass(.comparedAlerts) }
         } catch {
-            guard sharing?.lastRefusal != error else { return }
-            sharing?.lastRefusal = error
+            guard sharing?.lastDecodingError != error else { return }
+            sharing?.lastDecodingError = error
             let fields = [LogField("err", "\(error)")]
             log(LogLine(.warn, "a message of another node could not be read", component: "cluster", fields))
         }

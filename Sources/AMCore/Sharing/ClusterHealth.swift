@@ -8,7 +8,7 @@ struct ClusterHealth: Sendable {
         var key: String
         var sentence: String
         /// How long the problem must last before it is reported.
-        var patience: GoDuration
+        var minDuration: GoDuration
     }
 
     private struct Case: Sendable {
@@ -37,7 +37,7 @@ struct ClusterHealth: Sendable {
         for problem in problems {
             var known = cases[problem.key] ?? Case(since: now, sentence: problem.sentence)
             known.sentence = problem.sentence
-            if !known.isReported, now - known.since >= problem.patience {
+            if !known.isReported, now - known.since >= problem.minDuration {
                 known.isReported = true
                 result.begun.append(problem.sentence)
             }

@@ -40,14 +40,14 @@ struct Installation: Sendable {
     private var claims: [NodeName: Claim] = [:]
     private var greeted: Set<NodeName> = []
     private let startedAt: Timestamp
-    private let mostNodes: Int
+    private let maxNodes: Int
 
     /// Nil if all nodes belong together, because a label keeps others out or there is no configuration to
     /// compare.
     init?(_ options: EngineOptions, configuration: UInt64, at now: Timestamp) {
         guard options.cluster?.gossip.form.label.isEmpty == true, configuration != 0 else { return nil }
         id = options.installation ?? UInt64(max(1, (now - Timestamp.epoch).nanoseconds))
-        (storedID, startedAt, mostNodes) = (options.installation, now, options.limits.sharing.peers)
+        (storedID, startedAt, maxNodes) = (options.installation, now, options.limits.sharing.peers)
     }
 
     /// The nodes that have sent a message and belong to another installation.
@@ -62,9 +62,9 @@ struct Installation: Sendable {
     }
 
     /// Records a message, and returns whether it may have changed which nodes belong to the installation.
-    mutating func hear(_ message: PeerMessage) -> Bool {
+    mutating func recordMessage(_ message: PeerMessage) -> Bool {
         let isNew = claims[message.from]?.id != message.installation
-        if isNew, claims.count < mostNodes {
+        if isNew, claims.count < maxNodes {
             claims[message.from] = Claim(id: message.installation, firstSentAt: message.wall)
             greeted.remove(message.from)
         }
@@ -86,7 +86,7 @@ struct Installation: Sendable {
     ) {
         for (name, claim) in claims.sorted(by: { $0.key < $1.key }) where !isOwn(claim.id) {
             guard claim.configuration == configuration || isInvited(name, claim) else { continue }
-            formerIDs = formerIDs.suffix(mostNodes) + [max(id, claim.id)]
+            formerIDs = formerIDs.suffix(maxNodes) + [max(id, claim.id)]
             id = min(id, claim.id)
         }
         var peers: [NodeName] = []

@@ -16,20 +16,20 @@ package enum PeerMessageError: Error, Sendable, Equatable {
 
 extension PeerMessage {
     /// The maximum number of names in a message, and the maximum size of a name in bytes.
-    static let mostNames = 1024
-    static let longestName = 1024
+    static let maxNames = 1024
+    static let maxNameLength = 1024
     /// The maximum number of records in a message.
-    static let mostRecords = 65_536
+    static let maxRecords = 65_536
     /// The maximum size of a message in bytes.
-    static let longest = 18 << 20
+    static let maxMessageBytes = 18 << 20
     /// The maximum size of the labels and details of one alert, in bytes.
-    static let longestBody = 16 << 20
+    static let maxBodyBytes = 16 << 20
 
     /// Decodes a message. Unknown fields are skipped. An invalid record is dropped, so that one malformed
     /// alert does not affect the others.
     package init(parsing bytes: [UInt8]) throws(PeerMessageError) {
         self.init(from: NodeName(""))
-        guard bytes.count <= Self.longest else { throw .tooMuch }
+        guard bytes.count <= Self.maxMessageBytes else { throw .tooMuch }
         var version: UInt64 = 0
         var bodies = BodyDifferences.Reader()
         var reader = ProtobufReader(bytes)
@@ -42,9 +42,9 @@ extension PeerMessage {
             throw .malformed
         }
         guard version == Self.version else { throw .version(version) }
-        guard !from.bytes.isEmpty, from.bytes.count <= Self.longestName else { throw .noSender }
-        guard names.count <= Self.mostNames, records.count <= Self.mostRecords,
-            names.allSatisfy({ !$0.bytes.isEmpty && $0.bytes.count <= Self.longestName })
+        guard !from.bytes.isEmpty, from.bytes.count <= Self.maxNameLength else { throw .noSender }
+        guard names.count <= Self.maxNames, records.count <= Self.maxRecords,
+            names.allSatisfy({ !$0.bytes.isEmpty && $0.bytes.count <= Self.maxNameLength })
         else { throw .tooMuch }
         if digest.count != Self.buckets { digest = [] }
         // Origins are positions in `names`, which may come after the records.
@@ -66,9 +66,9 @@ extension PeerMessage {
         case (3, .fixed64(let number)): configuration = number
         case (4, .bytes): wall = try field.timestamp() ?? .epoch
         case (5, .bytes(let inner)): missingSenders = try Self.missingSenders(inner)
-        case (6, .bytes(let name)): if names.count <= Self.mostNames { names.append(NodeName(name)) }
+        case (6, .bytes(let name)): if names.count <= Self.maxNames { names.append(NodeName(name)) }
         case (7, .bytes(let inner)):
-            guard records.count <= Self.mostRecords, let record = try Self.record(inner, &bodies) else {
+            guard records.count <= Self.maxRecords, let record = try Self.record(inner, &bodies) else {
                 return
             }
             records.append(record)
@@ -111,7 +111,7 @@ extension PeerMessage {
             case (1, .varint(let number)): missing.alerts = Int(min(number, 1 << 32))
             case (2, .bytes(let inner)):
                 let origins = Set(try ProtobufReader.numbers(inner))
-                missing.via = origins.filter { $0 < UInt64(mostNames) }.map { Int($0) }.sorted()
+                missing.via = origins.filter { $0 < UInt64(maxNames) }.map { Int($0) }.sorted()
             default: break
             }
         }
@@ -134,7 +134,7 @@ extension PeerMessage {
                 let inner = reader[range]
                 hasBody = true
                 record.body = AlertBody(checking: inner)
-                if bodies.whole.count < mostRecords { bodies.whole.append(inner) }
+                if bodies.whole.count < maxRecords { bodies.whole.append(inner) }
             case (3, .bytes(let range)):
                 guard let register = try register(in: range, &reader),
                     record.registers.count < AlertRegisters.limit

@@ -26,7 +26,7 @@ struct RecordPacker {
     ) {
         var record = PeerMessage.Record(fingerprint: entry.fingerprint, body: body, registers: [])
         let bodyLength = body?.bytes.count ?? 0
-        if bodyLength > PeerMessage.longestBody {
+        if bodyLength > PeerMessage.maxBodyBytes {
             record.body = nil
             tooLong.append(entry.fingerprint)
         }

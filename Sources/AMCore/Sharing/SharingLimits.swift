@@ -17,7 +17,7 @@ package struct SharingLimits: Sendable {
     /// first node may have to wait.
     package var announcementWait: GoDuration = .milliseconds(150)
     /// A refresh is sent at least this long before the `endsAt` that the others know.
-    package var shortestLead: GoDuration = .seconds(2)
+    package var minRefreshLead: GoDuration = .seconds(2)
     /// If all nodes have the same refresh, how long each waits for the one before it to send it.
     package var delayPerRank: GoDuration = .seconds(2)
     /// The minimum time between two checks of delayed refreshes.

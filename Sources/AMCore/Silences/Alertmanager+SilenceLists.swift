@@ -55,7 +55,7 @@ extension Alertmanager {
             .sorted()
         {
             tables.alerts[slot].silences.removeAll { $0 == number }
-            tellOnCall(.alertChanged(slot))
+            sendToOnCall(.alertChanged(slot))
         }
         for slot in matched { tables.alerts[slot].insert(silence: number) }
     }
@@ -97,7 +97,7 @@ extension Alertmanager {
             let list = ContiguousArray(tables.alerts[slot].silences.compactMap { numbers[$0] })
             if list != tables.alerts[slot].silences { tables.alerts[slot].silences = list }
         }
-        tellOnCall(.silencesRenumbered(numbers))
+        sendToOnCall(.silencesRenumbered(numbers))
         followOverrides()
     }
 
@@ -112,7 +112,7 @@ extension Alertmanager {
     mutating func collectExpiredSilenceIDs() {
         let oldest = now.wall - options.retention - options.limits.expiredSilenceIDLife
         for id in tables.silences.expiredIDs.collect(
-            endedUpTo: oldest, most: options.limits.expiredSilenceIDs)
+            endedUpTo: oldest, maxCount: options.limits.expiredSilenceIDs)
         {
             out.changes.append(.dropSilence(id: id))
         }

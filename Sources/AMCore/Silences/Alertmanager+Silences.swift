@@ -84,13 +84,13 @@ extension Alertmanager {
             if let known = tables.silences[silence.id], silence.acknowledgesMore(than: known) {
                 silence.startsAt = now.wall
             }
-            orderAfterKnown(&silence)
+            ensureUpdatedAtIncreases(&silence)
             replace(silence)
             publish(silence, .updated, by: actor)
             return silence
         case .create(let silence, let expired):
             if var expired {
-                orderAfterKnown(&expired)
+                ensureUpdatedAtIncreases(&expired)
                 replace(expired)
                 publish(expired, .expired, by: actor)
             }
@@ -107,7 +107,7 @@ extension Alertmanager {
     }
 
     /// If the clock stepped back, a change must still count as later than the previous one.
-    func orderAfterKnown(_ silence: inout Silence) {
+    func ensureUpdatedAtIncreases(_ silence: inout Silence) {
         guard let known = tables.silences[silence.id], known.updatedAt >= silence.updatedAt else { return }
         // Alertmanager peers with different versions of the same `updatedAt` would each keep their own. So
         // the step differs from node to node, and is longer than the steps of `OnCallAction.amend`.
@@ -139,7 +139,7 @@ extension Alertmanager {
     /// Ends a silence now, unless it has ended.
     mutating func expire(_ silence: Silence, by actor: SilenceEvent.Actor = .server) {
         if var expired = SilenceUpdate.expire(silence, now: now.wall, silenceRules) {
-            orderAfterKnown(&expired)
+            ensureUpdatedAtIncreases(&expired)
             replace(expired)
             publish(expired, .expired, by: actor)
         }
@@ -151,7 +151,7 @@ extension Alertmanager {
         events?.add(.silence(SilenceEvent(action, silence, by: actor)))
         out.changes.append(.silence(silence))
         publishWhenWritten(.silence(silence))
-        tellOnCall(.silenceChanged(silence))
+        sendToOnCall(.silenceChanged(silence))
         if silence.isOverride { followOverrides() }
         if options.logSilences {
             let message =

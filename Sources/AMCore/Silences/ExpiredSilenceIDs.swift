@@ -28,15 +28,15 @@ struct ExpiredSilenceIDs: Sendable {
 
     mutating func remove(_ id: String) { times[id] = nil }
 
-    /// Removes the tombstones that ended up to `oldest`, and the oldest ones beyond `most`. Returns their
+    /// Removes the tombstones that ended up to `oldest`, and the oldest ones beyond `maxCount`. Returns their
     /// ids.
-    mutating func collect(endedUpTo oldest: Timestamp, most: Int) -> [String] {
+    mutating func collect(endedUpTo oldest: Timestamp, maxCount: Int) -> [String] {
         // any order, it is sorted right here
         let all = times.sorted { a, b in
             a.value.endsAt == b.value.endsAt ? a.key.precedesByBytes(b.key) : a.value.endsAt < b.value.endsAt
         }
         let outdated = all.prefix { $0.value.endsAt <= oldest }.count
-        let gone = all.prefix(max(outdated, all.count - most)).map(\.key)
+        let gone = all.prefix(max(outdated, all.count - maxCount)).map(\.key)
         for id in gone { times[id] = nil }
         return gone
     }

@@ -71,7 +71,7 @@ struct SilenceIndex {
         }
     }
     /// A key under which a set could be indexed: a label, or a substring that a pattern requires.
-    private struct Place {
+    private struct IndexKey {
         enum Kind {
             case value(String)
             case pattern(RequiredText)
@@ -112,7 +112,7 @@ struct SilenceIndex {
     private var anywhere: [Anchored] = []
     private var anchors: [Anchored: (anchor: Anchor, places: [UInt64])] = [:]
     /// How many sets could be indexed under each key.
-    private var crowds: [UInt64: Int] = [:]
+    private var setCounts: [UInt64: Int] = [:]
     /// By name number: whether an anchor has ever used that name. This saves the lookup for most labels of an
     /// alert.
     private var anchorNames: [Bool] = []
@@ -122,7 +122,7 @@ struct SilenceIndex {
 
     mutating func reserveCapacity(_ count: Int) {
         anchors.reserveCapacity(count)
-        crowds.reserveCapacity(count)
+        setCounts.reserveCapacity(count)
     }
 
     /// Adds every matcher set of a silence.
@@ -132,7 +132,7 @@ struct SilenceIndex {
             let anchored = Anchored(number: number, set: Int32(i))
             var places: [UInt64] = []
             places.reserveCapacity(set.count)
-            let choice = leastCrowded(of: set, counted: &places)
+            let choice = bestAnchor(of: set, counted: &places)
             if choice == nil { anywhere.append(anchored) }
             anchors[anchored] = (
                 choice.map { add(anchored, by: $0.matcher, under: $0.places, &table) } ?? .none, places
@@ -141,7 +141,7 @@ struct SilenceIndex {
     }
 
     private mutating func add(
-        _ anchored: Anchored, by matcher: Matcher, under places: [Place], _ table: inout LabelTable
+        _ anchored: Anchored, by matcher: Matcher, under places: [IndexKey], _ table: inout LabelTable
     ) -> Anchor {
         guard case .pattern(let text) = places.first?.kind else {
             var elements: [UInt64] = []
@@ -170,7 +170,7 @@ struct SilenceIndex {
         for i in silence.matcherSets.indices {
             let anchored = Anchored(number: number, set: Int32(i))
             guard let (anchor, places) = anchors.removeValue(forKey: anchored) else { continue }
-            for place in places { crowds[place] = crowds[place].flatMap { $0 > 1 ? $0 - 1 : nil } }
+            for place in places { setCounts[place] = setCounts[place].flatMap { $0 > 1 ? $0 - 1 : nil } }
             switch anchor {
             case .elements(let elements):
                 for element in elements {
@@ -237,28 +237,30 @@ struct SilenceIndex {
     }
 
     /// The ways to index a set with this matcher as its anchor, each a list of keys.
-    private static func choices(of matcher: Matcher) -> [[Place]] {
+    private static func choices(of matcher: Matcher) -> [[IndexKey]] {
         guard matcher.op == .equal || matcher.op == .regexp, !matcher.matches("") else { return [] }
-        if let values = matcher.listedValues { return [values.map { Place(name: matcher.name, .value($0)) }] }
-        return matcher.requiredTexts.map { [Place(name: matcher.name, .pattern($0))] }
+        if let values = matcher.listedValues {
+            return [values.map { IndexKey(name: matcher.name, .value($0)) }]
+        }
+        return matcher.requiredTexts.map { [IndexKey(name: matcher.name, .pattern($0))] }
     }
 
     /// The anchor of a set that the fewest other sets share, or nil if it has none. Often many silences share
-    /// one label, which many alerts have too, and differ in another. Also counts the set in `crowds` under
+    /// one label, which many alerts have too, and differ in another. Also counts the set in `setCounts` under
     /// all its possible keys.
-    private mutating func leastCrowded(of set: [SilenceMatcher], counted: inout [UInt64])
-        -> (matcher: Matcher, places: [Place])?
+    private mutating func bestAnchor(of set: [SilenceMatcher], counted: inout [UInt64])
+        -> (matcher: Matcher, places: [IndexKey])?
     {
-        var best: (matcher: Matcher, places: [Place])?
+        var best: (matcher: Matcher, places: [IndexKey])?
         var leastCost = Int.max
         for case .matcher(let matcher) in set {
             for places in Self.choices(of: matcher) {
                 var cost = 0
                 for place in places {
-                    let crowd = crowds[place.hash, default: 0] + 1
-                    crowds[place.hash] = crowd
+                    let setCount = setCounts[place.hash, default: 0] + 1
+                    setCounts[place.hash] = setCount
                     counted.append(place.hash)
-                    cost = max(cost, place.weight * crowd)
+                    cost = max(cost, place.weight * setCount)
                 }
                 if cost < leastCost { (best, leastCost) = ((matcher, places), cost) }
             }

@@ -68,7 +68,7 @@ struct Packer<Index: TableIndex, Element: Packable>: Sendable {
 
     /// The maximum length in bytes of a packed element, so that offsets fit into 16 bits. Longer elements
     /// keep their own block.
-    private static var longest: Int { Int(UInt16.max) / Chunked<Index, Element>.chunk }
+    private static var maxPackedLength: Int { Int(UInt16.max) / Chunked<Index, Element>.chunk }
 
     /// Call after an element was added or removed, or got other bytes.
     mutating func countChange(of index: Index, in table: inout Chunked<Index, Element>) {
@@ -88,7 +88,7 @@ struct Packer<Index: TableIndex, Element: Packable>: Sendable {
         places.reserveCapacity(elements.count)
         for index in elements.indices {
             let bytes = elements[index].unretainedBytes()
-            guard (1...longest).contains(bytes.count) else { continue }
+            guard (1...maxPackedLength).contains(bytes.count) else { continue }
             places.append((index, UInt16(all.count), UInt16(bytes.count)))
             all.append(bytes)
         }

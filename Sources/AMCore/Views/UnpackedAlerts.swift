@@ -32,13 +32,13 @@ package struct UnpackedAlerts: ~Copyable {
     package let texts: ByteBuilder
 
     /// The maximum number of alerts, and the size of `texts` in bytes after which no further alert is added.
-    private static var most: (alerts: Int, bytes: Int) { (32, 64 << 10) }
+    private static var limits: (alerts: Int, bytes: Int) { (32, 64 << 10) }
 
     /// - Parameter slots: Not empty, and none is free.
     /// - Parameter known: Labels whose names and values are left out. The length of this table is a power of
     ///   two, and the low bits of a label's number give its position.
     package init(_ slots: ArraySlice<AlertSlot>, of view: borrowing AlertmanagerView, known: [LabelID]) {
-        let taken = slots.prefix(Self.most.alerts)
+        let taken = slots.prefix(Self.limits.alerts)
         let (alerts, table) = (view.alerts, view.labels)
         var heads = taken.map { Head(alerts[taken: $0], slot: $0) }
         let contents = taken.map { alerts[taken: $0].content.unretained }
@@ -75,7 +75,7 @@ package struct UnpackedAlerts: ~Copyable {
     ) -> Int {
         var first = 0
         for (count, content) in contents.enumerated() {
-            if texts.count >= most.bytes { return count }
+            if texts.count >= limits.bytes { return count }
             content.forEachPiece { texts.append($0) }
             for i in first..<first + content.labels.count where !labels[i].isKnown {
                 let entry = table.entries.address(of: Int(labels[i].id))

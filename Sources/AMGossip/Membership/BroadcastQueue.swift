@@ -36,8 +36,8 @@ struct BroadcastQueue: Sendable {
         }
 
         /// Removes the newest of the longest messages that do not exceed the given length.
-        mutating func takeLongest(_ most: Int) -> UInt64? {
-            let at = Self.position(of: most + 1, in: lengths) - 1
+        mutating func takeLongest(_ maxLength: Int) -> UInt64? {
+            let at = Self.position(of: maxLength + 1, in: lengths) - 1
             guard at >= 0 else { return nil }
             let length = lengths[at]
             let id = stacks[length]?.popLast()
@@ -105,15 +105,16 @@ struct BroadcastQueue: Sendable {
         return id
     }
 
-    /// Picks messages for a packet with `room` free bytes. Each message needs its length plus `overhead`. A
+    /// Picks messages for a packet with `capacity` free bytes. Each message needs its length plus `overhead`. A
     /// message that was sent `limit` times leaves the queue.
     /// - Parameter copies: The number of nodes that get this packet.
-    mutating func pick(room: Int, overhead: Int, limit: Int, copies: Int = 1) -> Picked {
+    mutating func pick(capacity: Int, overhead: Int, limit: Int, copies: Int = 1) -> Picked {
         var picked = Picked()
         var used = 0
         var remaining: [UInt64] = []
         for tier in tiers.indices {
-            while room - used - overhead > 0, let id = tiers[tier].takeLongest(room - used - overhead) {
+            while capacity - used - overhead > 0, let id = tiers[tier].takeLongest(capacity - used - overhead)
+            {
                 guard var entry = entries[id] else {
                     preconditionFailure("a tier lists only existing entries")
                 }

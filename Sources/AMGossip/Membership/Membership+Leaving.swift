@@ -4,7 +4,7 @@ extension Membership {
     mutating func leave(_ step: inout Step) {
         guard !hasLeft, let own = member(settings.name) else { return }
         hasLeft = true
-        takeDead(FailureReport(incarnation: own.incarnation, node: own.name, from: own.name), &step)
+        handleDead(FailureReport(incarnation: own.incarnation, node: own.name, from: own.name), &step)
         // There is no member to notify.
         if liveCount == 0 { finishLeaving(inTime: true, &step) }
     }

@@ -19,16 +19,16 @@ extension Membership {
             let alive = Alive(
                 incarnation: node.incarnation, node: node.name, address: node.address, port: node.port,
                 metadata: node.metadata, versions: node.versions)
-            takeAlive(alive, &step)
+            handleAlive(alive, &step)
         case .left:
-            takeDead(
+            handleDead(
                 FailureReport(incarnation: node.incarnation, node: node.name, from: node.name), &step)
         // A node that is listed as dead only becomes suspect, so that it can refute.
         case .dead, .suspect:
             if node.state == .dead, node.name == settings.name, !hasLeft, node.incarnation >= incarnation {
                 step.actions.append(.notice(.declaredDead))
             }
-            takeSuspect(
+            handleSuspect(
                 FailureReport(incarnation: node.incarnation, node: node.name, from: settings.name), &step)
         case nil: step.log(.warn, "\(node.name) is listed in a state that does not exist")
         }
@@ -56,23 +56,24 @@ extension Membership {
 
     /// The versions that all live nodes support, of the protocol and of the application.
     private struct Range {
-        var protocols: (least: UInt8, most: UInt8) = (0, 255)
-        var delegates: (least: UInt8, most: UInt8) = (0, 255)
+        var protocols: (minVersion: UInt8, maxVersion: UInt8) = (0, 255)
+        var delegates: (minVersion: UInt8, maxVersion: UInt8) = (0, 255)
 
         mutating func narrow(_ versions: [UInt8]) {
-            protocols = (max(protocols.least, versions[0]), min(protocols.most, versions[1]))
-            delegates = (max(delegates.least, versions[3]), min(delegates.most, versions[4]))
+            protocols = (max(protocols.minVersion, versions[0]), min(protocols.maxVersion, versions[1]))
+            delegates = (max(delegates.minVersion, versions[3]), min(delegates.maxVersion, versions[4]))
         }
 
         func mismatch(with versions: [UInt8]) -> String? {
             let (spoken, above) = (versions[2], versions[5])
-            if spoken < protocols.least || spoken > protocols.most {
-                return "protocol version (\(spoken)) is incompatible: [\(protocols.least), \(protocols.most)]"
+            if spoken < protocols.minVersion || spoken > protocols.maxVersion {
+                return
+                    "protocol version (\(spoken)) is incompatible: [\(protocols.minVersion), \(protocols.maxVersion)]"
             }
-            if above < delegates.least || above > delegates.most {
+            if above < delegates.minVersion || above > delegates.maxVersion {
                 return
                     "delegate protocol version (\(above)) is incompatible: "
-                    + "[\(delegates.least), \(delegates.most)]"
+                    + "[\(delegates.minVersion), \(delegates.maxVersion)]"
             }
             return nil
         }

@@ -60,7 +60,7 @@ extension Membership {
     }
 
     /// Handles the response to a ping of a name check.
-    mutating func takeNameAck(_ sequence: UInt32, _ step: inout Step) {
+    mutating func handleNameAck(_ sequence: UInt32, _ step: inout Step) {
         for index in nameChecks.indices where nameChecks[index].take(sequence) {
             if nameChecks[index].isDecided { decide(nameChecks.remove(at: index), &step) }
             return
@@ -94,9 +94,9 @@ extension Membership {
             return conflict(known, claimed, messages: check.count, &step)
         }
         if !known.state.isGone {
-            takeDead(FailureReport(incarnation: known.incarnation, node: name, from: settings.name), &step)
+            handleDead(FailureReport(incarnation: known.incarnation, node: name, from: settings.name), &step)
         }
-        takeAlive(check.claim, isChecked: true, &step)
+        handleAlive(check.claim, isChecked: true, &step)
         handleMove(name, from: known.endpoint, &step)
     }
 

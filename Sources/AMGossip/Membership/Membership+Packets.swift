@@ -2,7 +2,7 @@ import AMBytes
 
 /// Receiving and sending packets. Source: memberlist net.go.
 extension Membership {
-    mutating func takeDatagram(_ bytes: [UInt8], _ from: Endpoint, _ step: inout Step) {
+    mutating func handleDatagram(_ bytes: [UInt8], _ from: Endpoint, _ step: inout Step) {
         let content = Packet.read(bytes[...], label: settings.form.label)
         for fault in content.faults { step.log(.warn, "packet from \(from): \(fault)") }
         for message in withoutStrangers(content.messages, from: from) { take(message, from, &step) }
@@ -23,12 +23,12 @@ extension Membership {
                 send(.dead(message), to: asker, &step)
             }
         case .indirectPing(let ping): relay(ping, from, &step)
-        case .ack(let ack): takeAck(ack.sequence, &step)
+        case .ack(let ack): handleAck(ack.sequence, &step)
         case .nack(let sequence):
             if probe?.sequence == sequence { probe?.nacks += 1 }
-        case .suspect(let report): takeSuspect(report, &step)
-        case .alive(let alive): takeAlive(alive, &step)
-        case .dead(let report): takeDead(report, &step)
+        case .suspect(let report): handleSuspect(report, &step)
+        case .alive(let alive): handleAlive(alive, &step)
+        case .dead(let report): handleDead(report, &step)
         case .user(let bytes): deliver(bytes, &step)
         }
     }
@@ -95,15 +95,15 @@ extension Membership {
     /// application messages.
     /// - Parameter targets: The number of nodes that get this packet.
     private mutating func pickQueued(behind length: Int, targets: Int = 1) -> [QueuedMessage] {
-        let room = settings.packetBudget - length - 2 - settings.form.labelOverhead
+        let capacity = settings.packetBudget - length - 2 - settings.form.labelOverhead
         let limit = BroadcastQueue.transmitLimit(settings.membershipMultiplier, nodes: members.count)
-        let first = membershipQueue.pick(room: room, overhead: 2, limit: limit, copies: targets)
+        let first = membershipQueue.pick(capacity: capacity, overhead: 2, limit: limit, copies: targets)
         var all = zip(first.messages, first.copies).map { QueuedMessage($0, $1) }
-        let rest = room - all.reduce(0) { $0 + $1.message.count + 2 }
+        let rest = capacity - all.reduce(0) { $0 + $1.message.count + 2 }
         // A part of a compound takes two bytes for its length, a user message one more for its type.
         guard rest > 3, !userQueue.isEmpty else { return all }
         let userLimit = BroadcastQueue.userTransmitLimit(settings.userMultiplier, nodes: liveCount)
-        let second = userQueue.pick(room: rest, overhead: 3, limit: userLimit, copies: targets)
+        let second = userQueue.pick(capacity: rest, overhead: 3, limit: userLimit, copies: targets)
         for (message, copies) in zip(second.messages, second.copies) {
             for _ in 0..<copies { counts.updatesSent.add(message.count) }
             all.append((Message.user(message).encoded(settings.form.dialect), copies))

@@ -48,7 +48,7 @@ extension Membership {
             messages, to: target.endpoint, withChecksum: Self.wantsChecksum(target), &step)
     }
 
-    mutating func takeAck(_ sequence: UInt32, _ step: inout Step) {
+    mutating func handleAck(_ sequence: UInt32, _ step: inout Step) {
         if let running = probe, running.sequence == sequence {
             probe = nil
             awareness.apply(-1)
@@ -58,7 +58,7 @@ extension Membership {
         } else if let relay = relays.removeValue(forKey: sequence) {
             send(.ack(Ack(sequence: relay.sequence, payload: nil)), to: relay.asker, &step)
         } else {
-            takeNameAck(sequence, &step)
+            handleNameAck(sequence, &step)
         }
     }
 
@@ -101,7 +101,7 @@ extension Membership {
         // The score rises by the number of missing nacks, or by one if no nacks were expected.
         awareness.apply(running.expectedNacks > 0 ? max(0, running.expectedNacks - running.nacks) : 1)
         step.log(.info, "suspect \(name) has failed, no acks received")
-        takeSuspect(
+        handleSuspect(
             FailureReport(incarnation: running.target.incarnation, node: name, from: settings.name), &step)
     }
 

@@ -7,7 +7,7 @@ extension Membership {
     /// Handles an alive message.
     /// - Parameter isChecked: Whether a name check has found that the node responds at this address, and no
     ///   longer at its old one.
-    mutating func takeAlive(
+    mutating func handleAlive(
         _ message: Alive, isOwnStart: Bool = false, isChecked: Bool = false, _ step: inout Step
     ) {
         var alive = message
@@ -98,7 +98,7 @@ extension Membership {
 
     // MARK: Suspect
 
-    mutating func takeSuspect(_ report: FailureReport, _ step: inout Step) {
+    mutating func handleSuspect(_ report: FailureReport, _ step: inout Step) {
         guard let place = indexes[report.node] else { return }
         guard report.incarnation >= members[place].incarnation else { return }
         if suspicions[report.node] != nil {
@@ -133,7 +133,7 @@ extension Membership {
                 .info,
                 "marking \(name) as failed, suspect timeout reached "
                     + "(\(suspicion.confirmations) peer confirmations)")
-            takeDead(
+            handleDead(
                 FailureReport(incarnation: member.incarnation, node: name, from: settings.name), &step)
         }
         suspicionsEnd = suspicions.values.lazy.map(\.deadline).min() ?? Nanoseconds(.max)
@@ -141,7 +141,7 @@ extension Membership {
 
     // MARK: Dead
 
-    mutating func takeDead(_ report: FailureReport, _ step: inout Step) {
+    mutating func handleDead(_ report: FailureReport, _ step: inout Step) {
         guard let place = indexes[report.node] else { return }
         guard report.incarnation >= members[place].incarnation else { return }
         guard !members[place].state.isGone else { return }

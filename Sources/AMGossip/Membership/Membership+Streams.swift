@@ -56,7 +56,7 @@ extension Membership {
     }
 
     /// Handles the response on a stream that this node opened.
-    mutating func takeAnswer(_ message: StreamMessage, _ id: UInt64, _ step: inout Step) {
+    mutating func handleResponse(_ message: StreamMessage, _ id: UInt64, _ step: inout Step) {
         guard let exchange = outgoingStreams.removeValue(forKey: id) else { return }
         switch (exchange, message) {
         case (.pushPull(let endpoint, let isJoin, _), .pushPull(let theirs))
@@ -74,7 +74,7 @@ extension Membership {
         case (.probe(let sequence), .ack(let ack)) where ack.sequence == sequence:
             if probe?.sequence == sequence { probe?.answeredOnStream = true }
         case (.nameCheck(let sequence), .ack(let ack)) where ack.sequence == sequence:
-            takeNameAck(sequence, &step)
+            handleNameAck(sequence, &step)
         case (.probe, _), (.nameCheck, _):
             step.log(.error, "a ping on a stream was answered with something else")
         case (.reliableSend(let tag), _): endSend(tag, isFailure: false, &step)
@@ -82,7 +82,7 @@ extension Membership {
     }
 
     /// Handles the end of a stream that this node opened, if there was no response.
-    mutating func takeEnd(_ end: StreamEnd, _ id: UInt64, _ step: inout Step) {
+    mutating func handleStreamEnd(_ end: StreamEnd, _ id: UInt64, _ step: inout Step) {
         guard let exchange = outgoingStreams.removeValue(forKey: id) else { return }
         let reason =
             switch end {
@@ -106,7 +106,7 @@ extension Membership {
     // MARK: Incoming
 
     /// Handles the message of another node on its stream.
-    mutating func takeRequest(_ message: StreamMessage, _ id: StreamID, _ step: inout Step) {
+    mutating func handleRequest(_ message: StreamMessage, _ id: StreamID, _ step: inout Step) {
         switch message {
         case .ping(let ping)
         where settings.avoidsStrangers && !isKnown(ping.source.node, at: ping.source.endpoint):
@@ -130,7 +130,7 @@ extension Membership {
 
     /// Handles an incoming stream that carried no valid message. The peer gets the error as a response,
     /// unless it seems to belong to another cluster.
-    mutating func takeBrokenRequest(_ end: StreamEnd, _ id: StreamID, _ step: inout Step) {
+    mutating func handleBrokenRequest(_ end: StreamEnd, _ id: StreamID, _ step: inout Step) {
         switch end {
         case .written: break
         case .failed(let text): step.log(.debug, "a stream failed: \(text)")
@@ -179,7 +179,7 @@ extension Membership {
 
     /// Continues the streams that waited for the application state. A response is written before the received
     /// state is merged.
-    mutating func takeLocalState(_ state: [UInt8], _ step: inout Step) {
+    mutating func handleLocalState(_ state: [UInt8], _ step: inout Step) {
         let waiting = stateRequests
         stateRequests = []
         if state.count > GossipLimits.userState { step.actions.append(.notice(.ownStateTooLong)) }

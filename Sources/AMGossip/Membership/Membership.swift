@@ -108,12 +108,12 @@ package struct Membership: Sendable {
     private mutating func take(_ event: GossipEvent, _ step: inout Step) {
         switch event {
         case .start, .wake: break
-        case .datagram(let from, let bytes): takeDatagram(bytes, from, &step)
-        case .received(.accepted(let id), let message): takeRequest(message, .accepted(id), &step)
-        case .received(.dialled(let id), let message): takeAnswer(message, id, &step)
-        case .ended(.accepted(let id), let end): takeBrokenRequest(end, .accepted(id), &step)
-        case .ended(.dialled(let id), let end): takeEnd(end, id, &step)
-        case .localState(let state): takeLocalState(state, &step)
+        case .datagram(let from, let bytes): handleDatagram(bytes, from, &step)
+        case .received(.accepted(let id), let message): handleRequest(message, .accepted(id), &step)
+        case .received(.dialled(let id), let message): handleResponse(message, id, &step)
+        case .ended(.accepted(let id), let end): handleBrokenRequest(end, .accepted(id), &step)
+        case .ended(.dialled(let id), let end): handleStreamEnd(end, id, &step)
+        case .localState(let state): handleLocalState(state, &step)
         case .broadcast(let message, let subject): queue(message, about: subject)
         case .sendToMembers(let names, let message, let tag, let isCompact):
             startSend(message, to: names, tag, isCompact: isCompact, &step)
@@ -138,7 +138,7 @@ package struct Membership: Sendable {
         let alive = Alive(
             incarnation: incarnation, node: settings.name, address: settings.advertised.address,
             port: settings.advertised.port, metadata: settings.metadata, versions: GossipSettings.versions)
-        takeAlive(alive, isOwnStart: true, &step)
+        handleAlive(alive, isOwnStart: true, &step)
     }
 
     // MARK: Time

@@ -9,8 +9,8 @@ struct Suspicion: Sendable {
     let expected: Int
 
     private var start: Nanoseconds
-    private let least: Nanoseconds
-    private let most: Nanoseconds
+    private let minTimeout: Nanoseconds
+    private let maxTimeout: Nanoseconds
     /// The nodes that have reported the suspicion: at most `expected + 1`.
     private var reporters: Set<NodeName>
 
@@ -21,11 +21,11 @@ struct Suspicion: Sendable {
         expected = nodes - 2 < enough ? 0 : max(0, enough)
         let scale = max(1000, Logarithm.thousandthsOfDecimal(nodes))
         let product = settings.probeInterval * (Int64(settings.suspicionMultiplier) * scale)
-        least = Nanoseconds(product.count / 1000)
-        most = least * Int64(settings.suspicionMaximumMultiplier)
+        minTimeout = Nanoseconds(product.count / 1000)
+        maxTimeout = minTimeout * Int64(settings.suspicionMaximumMultiplier)
         start = now
         reporters = [reporter]
-        deadline = now + (expected < 1 ? least : most)
+        deadline = now + (expected < 1 ? minTimeout : maxTimeout)
     }
 
     /// Extends the deadline.
@@ -40,9 +40,9 @@ struct Suspicion: Sendable {
         confirmations += 1
         let share =
             Logarithm.natural(Double(confirmations + 1)) / Logarithm.natural(Double(expected + 1))
-        let (longest, shortest) = (Double(most.count) / 1e9, Double(least.count) / 1e9)
+        let (longest, shortest) = (Double(maxTimeout.count) / 1e9, Double(minTimeout.count) / 1e9)
         let milliseconds = (1000 * (longest - share * (longest - shortest))).rounded(.down)
-        deadline = start + max(least, .milliseconds(Int64(milliseconds)))
+        deadline = start + max(minTimeout, .milliseconds(Int64(milliseconds)))
         return true
     }
 }

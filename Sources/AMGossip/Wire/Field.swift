@@ -30,8 +30,8 @@ enum Field: String {
 extension MessagePackReader {
     /// The maximum number of pairs in a map, and the maximum size of a skipped value in bytes. They bound the
     /// cost of an incomplete map, which is parsed again whenever more bytes arrive.
-    private static let mostPairs = 64
-    private static let mostSkipped = 4096
+    private static let maxPairs = 64
+    private static let maxSkipped = 4096
 
     /// Reads a map. `take` reads the value of a field that it knows, and returns whether it did. Other values
     /// are skipped.
@@ -40,12 +40,12 @@ extension MessagePackReader {
     ) throws(MessagePackError) {
         let start = offset
         let count = try map()
-        guard count <= Self.mostPairs else { throw MessagePackError(.tooLong, at: start) }
+        guard count <= Self.maxPairs else { throw MessagePackError(.tooLong, at: start) }
         for _ in 0..<count {
-            let key = try raw(limit: Self.mostSkipped) ?? []
+            let key = try raw(limit: Self.maxSkipped) ?? []
             let field = key.count <= 12 ? Field(rawValue: String(decoding: key, as: UTF8.self)) : nil
             if let field, try take(field, &self) { continue }
-            try skip(limit: Self.mostSkipped)
+            try skip(limit: Self.maxSkipped)
         }
     }
 
@@ -58,10 +58,10 @@ extension MessagePackReader {
     }
 
     /// A length or count that Go holds in an `int`.
-    mutating func length(_ most: Int) throws(MessagePackError) -> Int {
+    mutating func length(_ maxValue: Int) throws(MessagePackError) -> Int {
         let start = offset
         let value = try unsigned(UInt64(Int64.max))
-        guard value <= UInt64(most) else { throw MessagePackError(.tooLong, at: start) }
+        guard value <= UInt64(maxValue) else { throw MessagePackError(.tooLong, at: start) }
         return Int(value)
     }
 

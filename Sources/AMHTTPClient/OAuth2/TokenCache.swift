@@ -192,7 +192,7 @@ extension TokenCache {
                 tokenRequest.options, assertion, pem: Array(tokenRequest.secret.utf8), now: now.seconds,
                 number: SignedAssertion.uniqueNumber())
             let body = TokenForm.assertion(text, tokenRequest.options)
-            return try await requestToken(tokenRequest, HTTPFields(), body, isNamed: false, send)
+            return try await requestToken(tokenRequest, HTTPFields(), body, readsErrorCode: false, send)
         }
         let url = tokenRequest.options.tokenURL
         if let style = storage.withLock({ $0.styles[url] }) {
@@ -216,11 +216,12 @@ extension TokenCache {
     ) async throws(TransportFailure) -> TokenResponse.Token {
         let (headers, body) = try TokenForm.credentials(
             tokenRequest.options, secret: tokenRequest.secret, style)
-        return try await requestToken(tokenRequest, headers, body, isNamed: true, send)
+        return try await requestToken(tokenRequest, headers, body, readsErrorCode: true, send)
     }
 
     private func requestToken(
-        _ tokenRequest: TokenRequest, _ headers: HTTPFields, _ body: [UInt8], isNamed: Bool, _ send: Send
+        _ tokenRequest: TokenRequest, _ headers: HTTPFields, _ body: [UInt8], readsErrorCode: Bool,
+        _ send: Send
     ) async throws(TransportFailure) -> TokenResponse.Token {
         var headers = headers
         headers.add("User-Agent", tokenRequest.userAgent)
@@ -245,7 +246,7 @@ extension TokenCache {
             content = plain
         }
         do throws(TokenResponse.TokenError) {
-            return try TokenResponse.token(response, content, isNamed: isNamed)
+            return try TokenResponse.token(response, content, readsErrorCode: readsErrorCode)
         } catch {
             throw TransportFailure(.connection, tokenRequest.redactor(headers, body).hide(error.text))
         }

@@ -19,7 +19,7 @@ struct TokenResponse {
     /// Source: golang.org/x/oauth2 internal/token.go doTokenRoundTrip; RFC 6749 §5.
     /// - Parameter isNamed: Whether to read the error code of the response, as for clients with a secret.
     static func token(
-        _ response: IncomingResponse, _ body: [UInt8], isNamed: Bool
+        _ response: IncomingResponse, _ body: [UInt8], readsErrorCode: Bool
     ) throws(TokenError) -> Token {
         let failed = !(200..<300).contains(response.status)
         let general = TokenError(
@@ -27,9 +27,9 @@ struct TokenResponse {
                 oauth2: cannot fetch token: \(response.status) \(StatusText.of(response.status))
                 Response: \(String(decoding: body, as: UTF8.self))
                 """)
-        if failed && !isNamed { throw general }
+        if failed && !readsErrorCode { throw general }
         let members: [String: Member]
-        if isForm(response), isNamed {
+        if isForm(response), readsErrorCode {
             members = form(body)
         } else {
             do throws(JSONError) {
@@ -37,13 +37,13 @@ struct TokenResponse {
             } catch {
                 if failed { throw general }
                 throw TokenError(
-                    text: isNamed
+                    text: readsErrorCode
                         ? "oauth2: cannot parse json: \(error.text)"
                         : "oauth2: cannot fetch token: \(error.text)")
             }
         }
         let code = members["error"]?.text ?? ""
-        if isNamed, failed || !code.isEmpty {
+        if readsErrorCode, failed || !code.isEmpty {
             throw code.isEmpty ? general : named(code, members)
         }
         guard let token = members["access_token"]?.text, !token.isEmpty else {

@@ -15,7 +15,7 @@ package struct WebSocketHandshake: Sendable {
     private enum Awaited { case socksMethod, socksLogin, socksTunnel, tunnel, upgrade }
 
     /// The maximum size of the head of a response, in bytes.
-    package static let longestHead = 65_536
+    package static let maxHeadBytes = 65_536
     private static let acceptSuffix = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
 
     private let target: TargetURL
@@ -161,10 +161,10 @@ package struct WebSocketHandshake: Sendable {
     /// Consumes the head of a response, or returns nil if it is incomplete.
     /// - Parameter searched: The number of bytes that were already searched for the end of the head.
     private mutating func head(after searched: Int) throws(TransportFailure) -> Head? {
-        let range = received.prefix(Self.longestHead).dropFirst(max(0, searched - 3))
+        let range = received.prefix(Self.maxHeadBytes).dropFirst(max(0, searched - 3))
         guard let end = range.firstRange(of: [0x0D, 0x0A, 0x0D, 0x0A]) else {
-            if received.count < Self.longestHead { return nil }
-            throw TransportFailure(.connection, "the head of the response exceeds \(Self.longestHead) bytes")
+            if received.count < Self.maxHeadBytes { return nil }
+            throw TransportFailure(.connection, "the head of the response exceeds \(Self.maxHeadBytes) bytes")
         }
         defer { received.removeFirst(end.upperBound) }
         let lines = received[..<end.lowerBound].split { $0 == 0x0D || $0 == 0x0A }

@@ -39,9 +39,9 @@ package struct InboundEvent: Sendable {
 /// Why a request body could not be converted to alerts.
 package struct InboundFault: Error, Equatable {
     /// The maximum size of the message, in bytes. The message may quote the body.
-    private static let longest = 1_000
+    private static let maxLength = 1_000
 
     package let text: String
 
-    package init(_ text: String) { self.text = Truncate.bytes(text, Self.longest).text }
+    package init(_ text: String) { self.text = Truncate.bytes(text, Self.maxLength).text }
 }

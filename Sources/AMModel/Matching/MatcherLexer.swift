@@ -67,7 +67,7 @@ struct MatcherLexer {
     }
 
     /// Consumes a token that `peek` returned.
-    mutating func take(_ token: Token) {
+    mutating func consumeToken(_ token: Token) {
         column = token.end
     }
 

@@ -54,7 +54,7 @@ package struct MatcherParser: Sendable {
         do throws(MatcherError) {
             while let token = try lexer.peek() {
                 kinds.append(token.kind)
-                lexer.take(token)
+                lexer.consumeToken(token)
             }
         } catch {
             return false

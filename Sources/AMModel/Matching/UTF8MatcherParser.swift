@@ -45,14 +45,14 @@ struct UTF8MatcherParser {
         var next: MatcherLexer.Token? = first
         if first.kind == .openBrace {
             hasOpenBrace = true
-            lexer.take(first)
+            lexer.consumeToken(first)
             next = try lexer.peek()
         }
         while let token = next, token.kind != .closeBrace {
             matchers.append(try parseMatcher())
             next = try peek(expected: .commaOrBrace) { $0 == .comma || $0 == .closeBrace }
             if let comma = next, comma.kind == .comma {
-                lexer.take(comma)
+                lexer.consumeToken(comma)
                 next = try peek(expected: .matcherOrBrace) {
                     $0 == .closeBrace || $0 == .quoted || $0 == .unquoted
                 }
@@ -63,7 +63,7 @@ struct UTF8MatcherParser {
     }
 
     private mutating func parseEnd(_ brace: MatcherLexer.Token?) throws(MatcherError) {
-        if let brace { lexer.take(brace) }
+        if let brace { lexer.consumeToken(brace) }
         if hasOpenBrace, brace == nil {
             throw MatcherError(text: "0:\(lexer.column): end of input: \(Expected.closeBrace.rawValue)")
         }
@@ -116,7 +116,7 @@ struct UTF8MatcherParser {
         guard let token = try peek(expected: expected, isExpected) else {
             throw MatcherError(text: "end of input: \(expected.rawValue)")
         }
-        lexer.take(token)
+        lexer.consumeToken(token)
         return token
     }
 

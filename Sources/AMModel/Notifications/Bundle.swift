@@ -66,5 +66,5 @@ extension Notification {
     package var parts: [Notification] { bundled.isEmpty ? [self] : bundled }
 
     /// Whether an alert fires that is neither acknowledged nor silenced.
-    package var needsAnswer: Bool { alerts.contains { $0.state == .firing } }
+    package var needsAcknowledgement: Bool { alerts.contains { $0.state == .firing } }
 }

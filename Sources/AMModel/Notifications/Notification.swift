@@ -47,7 +47,7 @@ package struct Notification: Sendable {
     package var deadline: SteadyTime
     /// The notification must not be sent after this time, because another node may have sent it. The decision
     /// is then made again. Nil means no limit.
-    package var latestDeparture: SteadyTime?
+    package var sendDeadline: SteadyTime?
     /// The span around all attempts, or nil if tracing is off.
     package var trace: TraceContext?
     /// The number of the attempt, from 1.
@@ -91,7 +91,7 @@ extension Notification {
 
     /// The outcome of a notification that is too late to be sent, or nil if it may be sent.
     package func outcome(ifTooLateAt now: SteadyTime) -> DeliveryOutcome? {
-        guard let latestDeparture, now > latestDeparture else { return nil }
+        guard let sendDeadline, now > sendDeadline else { return nil }
         let failure = DeliveryOutcome.Result.failed(text: "too late", retry: true, reason: .other)
         var outcome = DeliveryOutcome(id: id, result: failure, seconds: 0)
         outcome.wasTooLate = true

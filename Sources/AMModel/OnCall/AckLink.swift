@@ -54,8 +54,8 @@ package struct AckKeys: Sendable {
     }
 
     /// The minimum length of a key, and the maximum number of keys. Each key costs one HMAC per request.
-    private static let shortest = 32
-    private static let most = 16
+    private static let minKeyLength = 32
+    private static let maxKeyCount = 16
     /// The sizes of a token's fields, in bytes. The signature is followed by the group, the receiver, seconds
     /// and nanoseconds of the latest start, and the time of sending, all little-endian. Seconds are counted
     /// from the year 1. This makes the token end in a letter, which matters because apps drop a trailing `-`
@@ -85,13 +85,13 @@ package struct AckKeys: Sendable {
             if key.isEmpty { continue }
             // A long comment would be a key that is easy to guess.
             if key.hasPrefix("#") { throw Invalid(text: "line \(i + 1): the file cannot have comments") }
-            guard key.count >= Self.shortest else {
-                throw Invalid(text: "line \(i + 1): a key needs at least \(Self.shortest) characters")
+            guard key.count >= Self.minKeyLength else {
+                throw Invalid(text: "line \(i + 1): a key needs at least \(Self.minKeyLength) characters")
             }
             secrets.append(Array(key.utf8))
         }
-        guard (1...Self.most).contains(secrets.count) else {
-            throw Invalid(text: "the file must have 1 to \(Self.most) keys, and has \(secrets.count)")
+        guard (1...Self.maxKeyCount).contains(secrets.count) else {
+            throw Invalid(text: "the file must have 1 to \(Self.maxKeyCount) keys, and has \(secrets.count)")
         }
     }
 

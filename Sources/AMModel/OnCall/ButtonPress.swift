@@ -15,7 +15,7 @@ package struct ButtonPress: Sendable, Equatable {
     /// nothing.
     package static let testToken = "test"
     /// The maximum length of the name of an author, in Unicode scalars.
-    package static let longestName = 100
+    package static let maxNameLength = 100
     package static let defaultDuration = GoDuration.hours(1)
 
     package var token: String
@@ -26,7 +26,7 @@ package struct ButtonPress: Sendable, Equatable {
     package init(token: String, via channel: AckChannel, by author: String = "") {
         self.token = token
         self.channel = channel
-        self.author = Truncate.runes(author.trimmingWhiteSpace(), Self.longestName).text
+        self.author = Truncate.runes(author.trimmingWhiteSpace(), Self.maxNameLength).text
     }
 }
 

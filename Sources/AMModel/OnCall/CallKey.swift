@@ -13,7 +13,7 @@ package enum CallKey: String, Sendable {
 
     /// The time that determines which step a call announces as the next one. The call's token has only whole
     /// seconds, so this rounds up: a step that was due earlier in that second must not count as the next one.
-    package static func promiseTime(ofCallAt sentAt: Timestamp) -> Timestamp {
+    package static func nextStepCutoff(ofCallAt sentAt: Timestamp) -> Timestamp {
         Timestamp(seconds: sentAt.seconds + 1)
     }
 }

@@ -8,10 +8,10 @@ package struct Override: Sendable, Equatable {
     /// The name of the matcher for the person who gives shifts away.
     package static let participantLabel = "amserver_member"
     /// The maximum number of current and future overrides of one schedule.
-    package static let most = 1_000
+    package static let maxCount = 1_000
     /// The limit including past overrides, which show who was on call. Above it, the earliest to end are
     /// dropped.
-    static let mostWithEnded = 2_000
+    static let maxWithEnded = 2_000
 
     /// The ID of the override's silence.
     package var id: String

@@ -60,9 +60,9 @@ extension Schedule {
         var others = all.filter { $0.receiver?.sameBytes(as: name) != false }
         var found = others.filter { $0.concerns(self) }
         others.removeAll { $0.concerns(self) }
-        if found.count > Override.mostWithEnded {
+        if found.count > Override.maxWithEnded {
             found.sort { $0.endsAt == $1.endsAt ? $0.yields(to: $1) : $0.endsAt < $1.endsAt }
-            found.removeFirst(found.count - Override.mostWithEnded)
+            found.removeFirst(found.count - Override.maxWithEnded)
         }
         while let giver = found.popLast() {
             overrides.append(giver)

@@ -23,14 +23,14 @@ package struct RouteTable: Sendable {
         package var usesOnCall = false
         /// Whether one of its recipients has an integration with `after`.
         package var hasDelays = false
-        /// The route's number among the routes that have the same key and for which `keepsTime` is true.
+        /// The route's number among the routes that have the same key and for which `tracksUnacknowledgedTime` is true.
         package var escalationNumber = 0
         /// The receivers that one route with this key notifies directly and another notifies in an escalation
         /// step. The notification log has one entry for both.
         package var sharedReceivers: Set<ByteKey> = []
 
         /// Whether the route's groups track how long their alerts have been unacknowledged.
-        package var keepsTime: Bool { hasDelays || !route.escalation.isEmpty }
+        package var tracksUnacknowledgedTime: Bool { hasDelays || !route.escalation.isEmpty }
 
         /// Whether a failure of its receiver makes a step or an integration due.
         package var followsFailures: Bool {
@@ -69,13 +69,13 @@ package struct RouteTable: Sendable {
         func participants(_ name: String) -> [ByteKey] {
             (settings.schedule(named: name)?.participantsAndStandIns ?? [name]).map(ByteKey.init)
         }
-        guard entries.contains(where: \.keepsTime) else { return }
+        guard entries.contains(where: \.tracksUnacknowledgedTime) else { return }
         let byKey = Dictionary(grouping: entries.indices) { ByteKey(entries[$0].key) }
         // any order, each route is in one list
         for alike in byKey.values where alike.count > 1 {
             var shared = Set<ByteKey>()
             // Routes with steps come first, so that their numbers do not depend on who stands in.
-            let timed = alike.filter { entries[$0].keepsTime }
+            let timed = alike.filter { entries[$0].tracksUnacknowledgedTime }
             let numbered =
                 timed.filter { !entries[$0].route.escalation.isEmpty }
                 + timed.filter { entries[$0].route.escalation.isEmpty }

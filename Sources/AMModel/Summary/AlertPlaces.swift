@@ -15,11 +15,11 @@ package struct AlertPlaces: Sendable {
         var length: Int { Set(values).reduce(name.count) { $0 + 1 + ($1?.count ?? 0) } }
     }
 
-    /// The maximum numbers of compared alerts with one name, of labels, and of labels that may exceed `room`
+    /// The maximum numbers of compared alerts with one name, of labels, and of labels that may exceed `budget`
     /// because they are needed to distinguish alerts.
     private static let limits = (alerts: 30, labels: 100, distinguishing: 3)
     /// The character budget for the initial labels of the page's first alert name, and of each other name.
-    private static let room = (first: 120, other: 40)
+    private static let budget = (first: 120, other: 40)
     /// A call always says the first of these that the alerts have.
     private static let hostLabels: [String] = ["node", "host", "hostname", "instance"]
 
@@ -38,11 +38,11 @@ package struct AlertPlaces: Sendable {
     ) {
         alertCount = kind.alerts.count
         let wording = LabelWording(isSpoken: isSpoken)
-        let named = kind.alerts.prefix(PageSummary.mostNamed).map { (labels: $0.labels, text: text($0)) }
-        let namesakes = kinds.filter { $0.name == kind.name }.flatMap {
-            $0.alerts.prefix(PageSummary.mostNamed)
+        let named = kind.alerts.prefix(PageSummary.maxNamed).map { (labels: $0.labels, text: text($0)) }
+        let sameNameAlerts = kinds.filter { $0.name == kind.name }.flatMap {
+            $0.alerts.prefix(PageSummary.maxNamed)
         }
-        let compared = namesakes.prefix(Self.limits.alerts).map { (labels: $0.labels, prose: $0.prose) }
+        let compared = sameNameAlerts.prefix(Self.limits.alerts).map { (labels: $0.labels, prose: $0.prose) }
         let labelSets = compared.map(\.labels)
         let common = LabelSet(commonTo: kind.alerts.map(\.labels))
         let names = LabelOrder(of: labelSets, shared: pageLabels).names.prefix(Self.limits.labels)
@@ -63,16 +63,16 @@ package struct AlertPlaces: Sendable {
             let column = Column(name: name, values: values, isUniform: common[name] != nil)
             if isInText { lengthInText += column.length } else { columns.append(column) }
         }
-        let room = kinds[0].name == kind.name ? Self.room.first : Self.room.other
+        let budget = kinds[0].name == kind.name ? Self.budget.first : Self.budget.other
         if isSpoken {
             // An annotation that names the pod and its namespace needs few labels after it.
-            showAudible(of: named.map(\.labels), room: room - lengthInText)
+            showAudible(of: named.map(\.labels), budget: budget - lengthInText)
         } else {
-            show(room: room) { column, _ in pageLabels[column.name] == nil }
+            show(budget: budget) { column, _ in pageLabels[column.name] == nil }
         }
         showDistinguishing(labelSets)
         if named[0].text.isEmpty, Self.differOnlyByNumber(labelSets, in: names) {
-            showHeadlines(of: kind, among: namesakes, wording)
+            showHeadlines(of: kind, among: sameNameAlerts, wording)
         }
     }
 
@@ -82,7 +82,7 @@ package struct AlertPlaces: Sendable {
     /// The labels that distinguish the alerts, as in `disk a, b, c and 2 more`. Empty if their annotations do
     /// that.
     package var each: String {
-        let alerts = (0..<min(alertCount, PageSummary.mostNamed)).map { labels(of: $0, isUniform: false) }
+        let alerts = (0..<min(alertCount, PageSummary.maxNamed)).map { labels(of: $0, isUniform: false) }
         guard alerts.contains(where: { !$0.isEmpty }) else { return "" }
         // As in `service cart (cluster eu), search (cluster us)`.
         let names = zip([[]] + alerts, alerts).map { previous, labels -> String in
@@ -110,21 +110,21 @@ package struct AlertPlaces: Sendable {
 
     /// Skips a label that is too long for the remaining space, so that it does not displace shorter ones
     /// after it.
-    private mutating func show(room: Int, where isWanted: (Column, _ shown: [Column]) -> Bool) {
-        var room = room
-        for (index, column) in columns.enumerated() where !column.isShown && column.length <= room {
+    private mutating func show(budget: Int, where isWanted: (Column, _ shown: [Column]) -> Bool) {
+        var budget = budget
+        for (index, column) in columns.enumerated() where !column.isShown && column.length <= budget {
             guard isWanted(column, columns.filter(\.isShown)) else { continue }
             columns[index].isShown = true
-            room -= column.length
+            budget -= column.length
         }
     }
 
     /// Selects all labels for a call: the host, then the labels that a listener can follow. Each value is
     /// said once.
-    private mutating func showAudible(of alerts: [LabelSet], room: Int) {
+    private mutating func showAudible(of alerts: [LabelSet], budget: Int) {
         let host = Self.hostLabels.first { name in alerts.contains { $0[name] != nil } }
         self = showing(host.map { [$0] } ?? [])
-        show(room: columns.filter(\.isShown).reduce(room) { $0 - $1.length }) { column, shown in
+        show(budget: columns.filter(\.isShown).reduce(budget) { $0 - $1.length }) { column, shown in
             !shown.contains { $0.values == column.values }
                 && !alerts.contains { $0[column.name].map(SpokenText.hasID) == true }
         }
@@ -159,14 +159,14 @@ package struct AlertPlaces: Sendable {
     /// Shows headlines for alerts whose labels differ only in numbers. "Shop fails" and "Payments fails" say
     /// more than the IDs of their monitors.
     private mutating func showHeadlines(
-        of kind: PageSummary.Kind, among namesakes: [NotifiedAlert], _ wording: LabelWording
+        of kind: PageSummary.Kind, among sameNameAlerts: [NotifiedAlert], _ wording: LabelWording
     ) {
         func headline(_ alert: NotifiedAlert) -> String {
             let text = wording.shortened(PageSummary.firstLine(alert.headline))
             return text.hasSuffix(".") ? String(text.dropLast()) : text
         }
-        guard Set(namesakes.map { headline($0).filter(\.isLetter) }).count > 1 else { return }
-        let values = kind.alerts.prefix(PageSummary.mostNamed).map(headline).map { $0.isEmpty ? nil : $0 }
+        guard Set(sameNameAlerts.map { headline($0).filter(\.isLetter) }).count > 1 else { return }
+        let values = kind.alerts.prefix(PageSummary.maxNamed).map(headline).map { $0.isEmpty ? nil : $0 }
         columns.insert(Column(name: "", values: values, isUniform: alertCount == 1, isShown: true), at: 0)
     }
 

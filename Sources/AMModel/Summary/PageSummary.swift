@@ -20,7 +20,7 @@ package struct PageSummary: Sendable {
     }
 
     /// The maximum length of a name or a severity in a list, in Unicode scalars.
-    private static let longestName = 60
+    private static let maxNameLength = 60
 
     /// The most urgent comes first.
     package let kinds: [Kind]
@@ -67,11 +67,11 @@ package struct PageSummary: Sendable {
     }
 
     /// The maximum number of items that a list names. The rest are only counted.
-    package static let mostNamed = 3
+    package static let maxNamed = 3
 
     /// Formats the first items of a list, as in `db1, db2, db3 and 17 more`.
     static func list(_ names: [String], of count: Int) -> String {
-        let named = names.prefix(mostNamed)
+        let named = names.prefix(maxNamed)
         return named.joined(separator: ", ") + (count > named.count ? " and \(count - named.count) more" : "")
     }
 
@@ -81,7 +81,7 @@ package struct PageSummary: Sendable {
     /// Puts a string on one line and truncates it with three dots, because `…` would double the price of an
     /// SMS. A URL is kept whole or omitted.
     /// - Parameter urlAllowance: How many scalars of URLs do not count toward the limit.
-    package static func line(_ text: String, limit: Int = longestName, urlAllowance: Int = 0) -> String {
+    package static func line(_ text: String, limit: Int = maxNameLength, urlAllowance: Int = 0) -> String {
         // Only the start of a huge string is read. The last word is extended, so that a truncated URL is too
         // long to be mistaken for a whole one.
         let (scalars, length) = (text.unicodeScalars, 8 * limit + urlAllowance)

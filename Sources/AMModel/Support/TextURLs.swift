@@ -62,18 +62,18 @@ package enum TextURLs {
         text: String, isCut: Bool
     ) {
         guard text.utf8.count > limit else { return (text, false) }
-        var (out, room, allowance) = ("", limit, urlAllowance)
+        var (out, remaining, allowance) = ("", limit, urlAllowance)
         for (piece, isURL) in split(text) {
             let length = piece.unicodeScalars.count
             let free = isURL ? min(length, allowance) : 0
-            if length - free <= room {
+            if length - free <= remaining {
                 out += piece
-                (room, allowance) = (room - (length - free), allowance - free)
-            } else if isURL, room >= 3 {
+                (remaining, allowance) = (remaining - (length - free), allowance - free)
+            } else if isURL, remaining >= 3 {
                 out += "..."
-                room -= 3
+                remaining -= 3
             } else {
-                return (out + (isURL ? "" : String(piece.unicodeScalars.prefix(room))), true)
+                return (out + (isURL ? "" : String(piece.unicodeScalars.prefix(remaining))), true)
             }
         }
         return (out, false)

@@ -10,15 +10,15 @@ final class GossipFrameHandler: ChannelInboundHandler {
     typealias InboundOut = ByteBuffer
 
     private let shared: GossipShared
-    private let saw: (_ isStream: Bool) -> Void
+    private let onFrame: (_ isStream: Bool) -> Void
     /// Nil once a stream has begun or the connection is closed.
     private var reader: GossipFrameReader? = GossipFrameReader()
     private var isBroken = false
 
-    /// `saw` is called for each packet and at the beginning of a stream.
-    init(_ shared: GossipShared, saw: @escaping (_ isStream: Bool) -> Void) {
+    /// `onFrame` is called for each packet and at the beginning of a stream.
+    init(_ shared: GossipShared, onFrame: @escaping (_ isStream: Bool) -> Void) {
         self.shared = shared
-        self.saw = saw
+        self.onFrame = onFrame
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
@@ -32,7 +32,7 @@ final class GossipFrameHandler: ChannelInboundHandler {
                 case .packet(let from, let packet): deliver(packet, from, context)
                 case .stream:
                     shared.tally.add(\.streamsReceived)
-                    saw(true)
+                    onFrame(true)
                     let rest = reader.rest
                     if !rest.isEmpty { context.fireChannelRead(wrapInboundOut(ByteBuffer(bytes: rest))) }
                     return
@@ -48,7 +48,7 @@ final class GossipFrameHandler: ChannelInboundHandler {
     }
 
     private func deliver(_ packet: [UInt8], _ from: String, _ context: ChannelHandlerContext) {
-        saw(false)
+        onFrame(false)
         shared.tally.add(\.packetBytesReceived, packet.count)
         guard let sender = Self.sender(from, context.remoteAddress) else { return }
         shared.deliver(packet, from: sender)

@@ -82,9 +82,9 @@ struct GossipSockets {
             let all = [[UInt8](repeating: 0, count: 16), [0, 0, 0, 0]].compactMap { IPAddress($0) }
             names = all.compactMap { SocketName(Endpoint($0, port), isV6: !$0.isIPv4) }
         }
-        var fault: SocketFault?
+        var fault: SocketCallError?
         for name in names {
-            do throws(SocketFault) {
+            do throws(SocketCallError) {
                 return try ListeningSocket.open(name, isStream: isStream)
             } catch {
                 fault = fault ?? error

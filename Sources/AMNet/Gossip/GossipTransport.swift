@@ -140,7 +140,7 @@ package final class GossipTransport: Sendable {
 
     /// Reports that the receiver has handled the `count` oldest packets (`GossipEvent.datagram`), which frees
     /// capacity for new ones. Without these calls, packets are dropped once the limit is reached.
-    package func tookPackets(_ count: Int) { shared.took(count) }
+    package func didHandlePackets(_ count: Int) { shared.took(count) }
 
     private func onStreams(_ work: @escaping @Sendable (GossipStreams) -> Void) {
         state.withLock { state in

@@ -7,7 +7,7 @@ import NIOCore
 final class KeptStream {
     /// The maximum message size in bytes. A larger message gets a new connection, because on a slow network
     /// its receipt would time out.
-    private static let longest = 256 << 10
+    private static let maxMessageBytes = 256 << 10
 
     private let dial: Dial
     private let streams: GossipStreams
@@ -15,7 +15,7 @@ final class KeptStream {
 
     /// Fails if the stream needs a new connection.
     init?(_ dial: Dial, _ streams: GossipStreams) {
-        guard case .user(let bytes) = dial.message, bytes.count <= Self.longest, !dial.awaitsAnswer,
+        guard case .user(let bytes) = dial.message, bytes.count <= Self.maxMessageBytes, !dial.awaitsAnswer,
             let connection = streams.kept.take(to: dial.to)
         else { return nil }
         self.dial = dial

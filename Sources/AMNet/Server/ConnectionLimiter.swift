@@ -20,13 +20,13 @@ final class ConnectionLimiter: ChannelDuplexHandler {
     private var rounds = 0
     /// Accepting has failed and is tried again after `pause`.
     private var isPaused = false
-    private var pause = ConnectionLimiter.shortestPause
+    private var pause = ConnectionLimiter.minPause
     private var fullNotice = RepeatedNotice()
     private var failureNotice = RepeatedNotice()
 
-    /// The backoff after a failure. It doubles with each failure, up to `longestPause`.
-    private static let shortestPause = TimeAmount.milliseconds(50)
-    private static let longestPause = TimeAmount.seconds(1)
+    /// The backoff after a failure. It doubles with each failure, up to `maxPause`.
+    private static let minPause = TimeAmount.milliseconds(50)
+    private static let maxPause = TimeAmount.seconds(1)
 
     /// `loops` are the event loops that serve the connections.
     init(descriptor: CInt, shared: ServerShared, loops: [NIOLoopBound<ServerLoop>]) {
@@ -41,7 +41,7 @@ final class ConnectionLimiter: ChannelDuplexHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let connection = unwrapInboundIn(data)
-        pause = Self.shortestPause
+        pause = Self.minPause
         shared.counters.connectionAccepted()
         let shared = shared
         connection.closeFuture.whenComplete { _ in shared.connectionClosed() }
@@ -82,7 +82,7 @@ final class ConnectionLimiter: ChannelDuplexHandler {
     private func closeIdleIfNeeded() {
         guard hasWaitingClient else { return checkLater() }
         let limit = shared.configuration.limits.connections
-        if let times = fullNotice.happened(at: .now) {
+        if let times = fullNotice.recordEvent(at: .now) {
             shared.configuration.notice(.connectionLimitReached(limit: limit, times: times))
         }
         let round = rounds
@@ -121,7 +121,7 @@ final class ConnectionLimiter: ChannelDuplexHandler {
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         // The client closed its connection before it was accepted.
         if (error as? IOError)?.errnoCode == ECONNABORTED { return }
-        if let times = failureNotice.happened(at: .now) {
+        if let times = failureNotice.recordEvent(at: .now) {
             let text = (error as? IOError).map { "accept: \(SystemError.text($0.errnoCode))" } ?? "\(error)"
             shared.configuration.notice(.acceptFailed(text: text, times: times))
         }
@@ -137,7 +137,7 @@ final class ConnectionLimiter: ChannelDuplexHandler {
         closeLongestIdle()
         let bound = NIOLoopBound(self, eventLoop: context.eventLoop)
         context.eventLoop.scheduleTask(in: pause) { bound.value.resumeAfterPause() }
-        pause = min(pause * 2, Self.longestPause)
+        pause = min(pause * 2, Self.maxPause)
     }
 
     private func resumeAfterPause() {

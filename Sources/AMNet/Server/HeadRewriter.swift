@@ -58,13 +58,13 @@ struct HeadRewriter {
                 swap(&line, &partial)
                 partial = ByteBuffer()
             }
-            if try take(line.readableBytesView) { return head }
+            if try parseLine(line.readableBytesView) { return head }
         }
         return nil
     }
 
     /// Consumes a line without its LF, and returns whether it ends the section.
-    private mutating func take(_ sent: ByteBufferView) throws(ServerErrorResponse) -> Bool {
+    private mutating func parseLine(_ sent: ByteBufferView) throws(ServerErrorResponse) -> Bool {
         let endsBare = sent.last != .carriageReturn
         let line = endsBare ? sent : sent[..<(sent.endIndex - 1)]
         guard !line.contains(.carriageReturn) else {
@@ -75,11 +75,11 @@ struct HeadRewriter {
         if !endsBare { hasFullEnd = true }
         lastEndedBare = endsBare
         if last == nil {
-            try takeRequestLine(line)
+            try parseRequestLine(line)
         } else if isContinuation {
-            try takeContinuation(Self.trimmed(line))
+            try parseContinuation(Self.trimmed(line))
         } else if !line.isEmpty {
-            try takeField(Self.trimmed(line))
+            try parseField(Self.trimmed(line))
         } else {
             guard length == nil || !hasCoding else {
                 throw .badRequest("both Content-Length and Transfer-Encoding")
@@ -90,7 +90,7 @@ struct HeadRewriter {
         return false
     }
 
-    private mutating func takeRequestLine(_ line: ByteBufferView) throws(ServerErrorResponse) {
+    private mutating func parseRequestLine(_ line: ByteBufferView) throws(ServerErrorResponse) {
         guard line.suffix(9).starts(with: " HTTP/".utf8) else { throw .badRequest("malformed request line") }
         last = .request
         guard line.withUnsafeBytes({ $0.contains { $0 >= 0x80 } }) else { return append(line) }
@@ -104,7 +104,7 @@ struct HeadRewriter {
         }
     }
 
-    private mutating func takeField(_ line: ByteBufferView) throws(ServerErrorResponse) {
+    private mutating func parseField(_ line: ByteBufferView) throws(ServerErrorResponse) {
         last = .field
         if let value = Self.value(of: "content-length:", in: line) {
             last = .framing
@@ -120,7 +120,7 @@ struct HeadRewriter {
         append(line)
     }
 
-    private mutating func takeContinuation(_ text: ByteBufferView) throws(ServerErrorResponse) {
+    private mutating func parseContinuation(_ text: ByteBufferView) throws(ServerErrorResponse) {
         guard last != .request else { throw .badRequest("white space before the first header") }
         // A proxy that does not join lines would find another length of the body.
         guard last != .framing, Self.value(of: "content-length", in: text) == nil,

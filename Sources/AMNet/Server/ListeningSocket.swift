@@ -20,24 +20,28 @@ struct ListeningSocket {
             let shown = address.host == "::" ? "[::]:\(port)" : "\(address.host):\(port)"
             let both = try SocketName.resolve("::", port: port)
             let old = try SocketName.resolve("0.0.0.0", port: port)
-            do throws(SocketFault) {
+            do throws(SocketCallError) {
                 descriptor = try Self.open(both)
             } catch {
                 guard error.code == EAFNOSUPPORT || error.code == EADDRNOTAVAIL else {
                     throw error.shown(shown)
                 }
-                do throws(SocketFault) { descriptor = try Self.open(old) } catch { throw error.shown(shown) }
+                do throws(SocketCallError) { descriptor = try Self.open(old) } catch {
+                    throw error.shown(shown)
+                }
             }
             return
         }
         let target = try SocketName.resolve(address.host, port: port)
-        do throws(SocketFault) { descriptor = try Self.open(target) } catch { throw error.shown(target.text) }
+        do throws(SocketCallError) { descriptor = try Self.open(target) } catch {
+            throw error.shown(target.text)
+        }
     }
 
     /// Listens at `vsock://:PORT`.
     init(vsock text: String) throws(HTTPServerError) {
         let name = try SocketName(vsock: text)
-        do throws(SocketFault) { descriptor = try Self.open(name) } catch {
+        do throws(SocketCallError) { descriptor = try Self.open(name) } catch {
             throw error.shown(text, network: "vsock")
         }
     }
@@ -70,22 +74,22 @@ struct ListeningSocket {
     }
 
     /// A socket that is bound to this address and, for streams, listens.
-    static func open(_ name: SocketName, isStream: Bool = true) throws(SocketFault) -> CInt {
+    static func open(_ name: SocketName, isStream: Bool = true) throws(SocketCallError) -> CInt {
         let form = isStream ? SOCK_STREAM : SOCK_DGRAM
         let kind = CInt(form.rawValue) | CInt(SOCK_CLOEXEC.rawValue) | CInt(SOCK_NONBLOCK.rawValue)
         let descriptor = am_socket(name.family, kind, 0)
-        guard descriptor >= 0 else { throw SocketFault(call: "socket", code: errno) }
+        guard descriptor >= 0 else { throw SocketCallError(call: "socket", code: errno) }
         var on: CInt = 1
         var off: CInt = 0
         let size = socklen_t(MemoryLayout<CInt>.size)
         // For datagrams this option would let two programs bind the same port.
         if isStream { _ = setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &on, size) }
         if name.isAnyV6 { _ = setsockopt(descriptor, CInt(IPPROTO_IPV6), IPV6_V6ONLY, &off, size) }
-        var fault: SocketFault?
+        var fault: SocketCallError?
         if !name.bind(descriptor) {
-            fault = SocketFault(call: "bind", code: errno)
+            fault = SocketCallError(call: "bind", code: errno)
         } else if isStream, listen(descriptor, backlog) != 0 {
-            fault = SocketFault(call: "listen", code: errno)
+            fault = SocketCallError(call: "listen", code: errno)
         }
         if let fault {
             _ = Glibc.close(descriptor)
@@ -96,7 +100,7 @@ struct ListeningSocket {
 }
 
 /// A failed system call on a socket.
-struct SocketFault: Error {
+struct SocketCallError: Error {
     let call: String
     let code: CInt
 

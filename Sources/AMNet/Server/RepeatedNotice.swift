@@ -9,7 +9,7 @@ struct RepeatedNotice {
 
     /// Counts an event.
     /// - Returns: The number of events since the last notice, or nil if no notice is due.
-    mutating func happened(at now: ContinuousClock.Instant) -> Int? {
+    mutating func recordEvent(at now: ContinuousClock.Instant) -> Int? {
         unreported += 1
         if let nextAt, now < nextAt { return nil }
         nextAt = now + Self.interval

@@ -5,7 +5,7 @@ import AMText
 /// Receives requests.
 extension ServerConnection {
     /// Whether the connection accepts input now. If not, the channel should not read.
-    var takesInput: Bool {
+    var acceptsInput: Bool {
         ignoresInput || (waitingInput.isEmpty && pending.count < limits.pipelined)
     }
 
@@ -29,11 +29,11 @@ extension ServerConnection {
     }
 
     mutating func receive(_ input: Input) {
-        if takesInput { take(input) } else { waitingInput.append(input) }
+        if acceptsInput { take(input) } else { waitingInput.append(input) }
     }
 
     /// Processes as much buffered input as possible, and returns whether any was processed.
-    mutating func takeWaitingInput() -> Bool {
+    mutating func processWaitingInput() -> Bool {
         var hasTaken = false
         while pending.count < limits.pipelined, let input = waitingInput.popFirst() {
             take(input)

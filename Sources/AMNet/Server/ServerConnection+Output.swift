@@ -6,9 +6,9 @@ extension ServerConnection {
     /// More is written only while at most this many bytes are unsent. It equals the high watermark of a
     /// SwiftNIO channel, so above it the channel reports a writability change once the client has read
     /// enough.
-    static let mostUnsentBytes = 64 << 10
+    static let maxUnsentBytes = 64 << 10
 
-    private var hasRoom: Bool { unsentBytes <= Self.mostUnsentBytes }
+    private var hasCapacity: Bool { unsentBytes <= Self.maxUnsentBytes }
 
     /// Whether the connection must wait until the client has read more bytes.
     var waitsForClient: Bool {
@@ -41,11 +41,11 @@ extension ServerConnection {
             switch output {
             case .nothing:
                 guard let request = pending.first else { return sendContinue() }
-                guard let response = request.response, hasRoom else { return }
+                guard let response = request.response, hasCapacity else { return }
                 begin(response, to: request)
             case .bytes(let rest, let isLast):
-                guard hasRoom else { return }
-                let slice = rest.prefix(Self.mostUnsentBytes)
+                guard hasCapacity else { return }
+                let slice = rest.prefix(Self.maxUnsentBytes)
                 send(slice)
                 output = .bytes(rest[slice.endIndex...], isLast: isLast)
                 if slice.endIndex == rest.endIndex { finishResponse(isLast: isLast) }
@@ -54,7 +54,7 @@ extension ServerConnection {
                     finish(stream)
                     continue
                 }
-                guard hasRoom, !stream.isProducing else { return }
+                guard hasCapacity, !stream.isProducing else { return }
                 stream.isProducing = true
                 output = .stream(stream)
                 actions.append(stream.next)

@@ -214,7 +214,7 @@ struct ServerConnection {
 
     /// Writes responses and processes buffered input until neither makes progress.
     private mutating func advance() {
-        repeat { write() } while takeWaitingInput()
+        repeat { write() } while processWaitingInput()
     }
 
     /// Closes the connection if no request is in progress.

@@ -150,7 +150,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
     }
 
     func read(context: ChannelHandlerContext) {
-        if connection.takesInput { context.read() } else { readIsHeld = true }
+        if connection.acceptsInput { context.read() } else { readIsHeld = true }
     }
 
     func channelWritabilityChanged(context: ChannelHandlerContext) { performActions() }
@@ -212,7 +212,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
             if connection.waitsForClient { take(.unsent(unsentBytes)) }
         } while !actions.isEmpty
         isPerforming = false
-        if readIsHeld, connection.takesInput {
+        if readIsHeld, connection.acceptsInput {
             readIsHeld = false
             context?.read()
         }

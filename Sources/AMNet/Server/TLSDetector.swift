@@ -13,7 +13,7 @@ final class TLSDetector: ChannelInboundHandler, RemovableChannelHandler {
 
     private let source: ServerTLSSource
     private let handler: ServerConnectionHandler
-    private var seen: ByteBuffer?
+    private var buffered: ByteBuffer?
 
     init(source: ServerTLSSource, handler: ServerConnectionHandler) {
         self.source = source
@@ -22,15 +22,15 @@ final class TLSDetector: ChannelInboundHandler, RemovableChannelHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         var bytes = unwrapInboundIn(data)
-        if var earlier = seen {
+        if var earlier = buffered {
             earlier.writeBuffer(&bytes)
             bytes = earlier
         }
         guard bytes.readableBytes >= 5 else {
-            seen = bytes
+            buffered = bytes
             return
         }
-        seen = nil
+        buffered = nil
         let beginning = bytes.getString(at: bytes.readerIndex, length: 5) ?? ""
         guard !handler.connection.isClosing else { return }
         guard !Self.httpBeginnings.contains(beginning) else { return handler.handle(.plainRequest) }

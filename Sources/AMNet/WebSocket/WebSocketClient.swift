@@ -9,8 +9,8 @@ import NIOWebSocket
 /// Opens WebSockets. It shares the thread of a `MailClient`, and works until that client is stopped.
 package struct WebSocketClient: Sendable {
     /// The maximum size of a message in bytes, and the maximum number of frames that it may come in.
-    package static let longestMessage = 1 << 20
-    private static let mostFragments = 1_024
+    package static let maxMessageBytes = 1 << 20
+    private static let maxFragments = 1_024
 
     private let dialer: StreamDialer
     private let environment: [String: String]
@@ -35,17 +35,17 @@ package struct WebSocketClient: Sendable {
             url, options, environment: environment, nonce: SecureRandom.bytes(16))
         let tls =
             handshake.usesTLS
-            ? try await dialer.context(for: options.tls, within: SecretFiles.longestWait) : nil
+            ? try await dialer.context(for: options.tls, within: SecretFiles.maxWait) : nil
         if let tls { try await dialer.awaitRoots(of: tls) }
         let opened = Promise<TransportFailure?>()
         let channel = try await dial(handshake.firstHop, until: end) { channel in
             try channel.pipeline.syncOperations.addHandlers([
                 WebSocketOpener(handshake, tls, serverName: options.tls.serverName, opened),
                 WebSocketFrameEncoder(),
-                ByteToMessageHandler(WebSocketFrameDecoder(maxFrameSize: Self.longestMessage)),
+                ByteToMessageHandler(WebSocketFrameDecoder(maxFrameSize: Self.maxMessageBytes)),
                 NIOWebSocketFrameAggregator(
-                    minNonFinalFragmentSize: 0, maxAccumulatedFrameCount: Self.mostFragments,
-                    maxAccumulatedFrameSize: Self.longestMessage),
+                    minNonFinalFragmentSize: 0, maxAccumulatedFrameCount: Self.maxFragments,
+                    maxAccumulatedFrameSize: Self.maxMessageBytes),
                 WebSocketReader(report),
             ])
         }

@@ -29,7 +29,7 @@ struct AckButtonKeys: Sendable, Hashable {
 extension Notification {
     /// Whether the integration has `ack_button` set and a firing alert is not acknowledged.
     package var hasButton: Bool {
-        integration.ackDuration != nil && reason != .handover && needsAnswer
+        integration.ackDuration != nil && reason != .handover && needsAcknowledgement
     }
 
     /// The token for this message's button, or nil if the message has no button.

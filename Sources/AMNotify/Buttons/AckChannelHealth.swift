@@ -3,17 +3,17 @@ package import AMText
 /// Tracks whether the button presses of one app, bot or account reach this node, and when to retry.
 package struct AckChannelHealth: Sendable {
     /// The maximum backoff between two attempts, unless the service asks for more.
-    package static let longestPause = GoDuration.minutes(1)
+    package static let maxPause = GoDuration.minutes(1)
     /// How long a channel must be broken before the status shows a warning.
     package static let patience = GoDuration.minutes(1)
     /// The maximum length of an error message, in Unicode scalars.
-    package static let longestCause = 300
+    package static let maxCauseLength = 300
 
     /// The first failure since the last success.
     package private(set) var brokenSince: SteadyTime?
     /// Whether a request has succeeded since the last failure.
     package private(set) var hasSucceeded = false
-    private var pause = GrowingPause()
+    private var pause = ExponentialBackoff()
     /// The last error message. Empty if the channel works.
     package private(set) var cause = ""
 
@@ -35,7 +35,7 @@ package struct AckChannelHealth: Sendable {
         -> GoDuration
     {
         (brokenSince, hasSucceeded) = (brokenSince ?? now, false)
-        self.cause = VisibleText.line(Truncate.runes(cause, Self.longestCause).text)
+        self.cause = VisibleText.line(Truncate.runes(cause, Self.maxCauseLength).text)
         return pause.next(atLeast: retryAfter)
     }
 
@@ -48,12 +48,12 @@ package struct AckChannelHealth: Sendable {
 }
 
 /// Exponential backoff for consecutive failures. It starts at one second and doubles each time.
-struct GrowingPause: Sendable {
+struct ExponentialBackoff: Sendable {
     private var coming = GoDuration.seconds(1)
 
     /// - Parameter asked: The pause that the service has asked for.
     mutating func next(atLeast asked: GoDuration) -> GoDuration {
-        defer { coming = min(coming * 2, AckChannelHealth.longestPause) }
-        return max(coming, min(asked, DeliveryAttempt.longestPause))
+        defer { coming = min(coming * 2, AckChannelHealth.maxPause) }
+        return max(coming, min(asked, DeliveryAttempt.maxPause))
     }
 }

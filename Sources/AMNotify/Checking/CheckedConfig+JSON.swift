@@ -31,7 +31,7 @@ extension CheckedConfig {
                     ])
                 ))
         }
-        if let templatesRefusal { members.append(("templates_error", .string(templatesRefusal))) }
+        if let templatesError { members.append(("templates_error", .string(templatesError))) }
         members.append(("findings", .array(findings.map(Self.json))))
         members.append(("original_refuses", .array(ownKeys.map(Self.json))))
         if !ownInputs.isEmpty { members.append(("original_ignores", .array(ownInputs.map(Self.json)))) }

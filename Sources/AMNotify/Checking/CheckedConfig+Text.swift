@@ -21,7 +21,7 @@ extension CheckedConfig {
 
             """
         if found.templates > 0 {
-            text += templatesRefusal.map { "  FAILED: \($0)\n" } ?? "  SUCCESS\n"
+            text += templatesError.map { "  FAILED: \($0)\n" } ?? "  SUCCESS\n"
         }
         return text + "\n"
     }

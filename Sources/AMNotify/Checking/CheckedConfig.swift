@@ -34,7 +34,7 @@ package struct CheckedConfig: Sendable {
     /// Nil if the file is invalid or is an access file.
     package let found: Found?
     /// Why the template files cannot be used, or nil if they can.
-    package var templatesRefusal: String?
+    package var templatesError: String?
     /// The lines that a server would log while it reads the file.
     package var warnings: [LogLine] = []
     /// The keys that Alertmanager would reject.
@@ -75,7 +75,7 @@ package struct CheckedConfig: Sendable {
     }
 
     /// Whether a server would fail to start with the file.
-    package var isFailed: Bool { refusal != nil || templatesRefusal != nil }
+    package var isFailed: Bool { refusal != nil || templatesError != nil }
 
     /// Whether Alertmanager would reject the file, miss a part of the configuration, or fail with its
     /// templates.

@@ -91,9 +91,9 @@ package struct ConfigCheck: Sendable {
                 foreign.append(TemplateLoading.refusal(path, reason))
             }
         } catch {
-            checked.templatesRefusal = error.text
+            checked.templatesError = error.text
         }
-        checked.templatesRefusal = checked.templatesRefusal ?? foreign.first?.text
+        checked.templatesError = checked.templatesError ?? foreign.first?.text
         if options.explains { explain(&checked, configuration, set, foreign.map(\.text)) }
         return checked
     }
@@ -122,7 +122,7 @@ package struct ConfigCheck: Sendable {
             findings += PayloadCheck(set: set).findings(configuration)
             findings += EscapingCheck(TemplateCache(set)).findings(configuration)
         }
-        let refusals = set == nil ? [checked.templatesRefusal ?? ""] : foreign
+        let refusals = set == nil ? [checked.templatesError ?? ""] : foreign
         findings += refusals.map { refusal in
             ReviewFinding(.error, "template-broken", at: ConfigPath().key("templates"), refusal)
         }

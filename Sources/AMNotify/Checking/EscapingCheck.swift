@@ -9,7 +9,7 @@ package struct EscapingCheck {
     private static let plain = "1"
     private static let special = "1 \"&#\\\n1"
     /// The maximum number of words in a template that are used as label and annotation names of the sample.
-    private static let mostNames = 200
+    private static let maxNames = 200
 
     private let templates: TemplateCache
 
@@ -65,7 +65,7 @@ package struct EscapingCheck {
     private func rendered(_ source: String, labels: String, annotations: String) -> String? {
         let words = source.split { !($0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_")) }.map(
             String.init)
-        let names = Set(words.prefix(Self.mostNames) + ["description", "message", "summary", "instance"])
+        let names = Set(words.prefix(Self.maxNames) + ["description", "message", "summary", "instance"])
             .subtracting(["alertname", "severity"]).sorted()
         let fixed = [Label("alertname", "HighLatency"), Label("severity", "critical")]
         let data = SampleNotification.data(

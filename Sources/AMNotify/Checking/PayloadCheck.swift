@@ -39,7 +39,8 @@ struct PayloadCheck {
             guard
                 let text = try? compiled.render(
                     .pointer(sample.data), at: SampleNotification.moment, limits: limits
-                ).string, !text.isBlank, let form = string.accident(text, readAs: TemplatedYAML.read(text))
+                ).string, !text.isBlank,
+                let form = string.unintendedType(text, readAs: TemplatedYAML.read(text))
             else { continue }
             return (.warning, "is read as YAML, and sent as \(form) instead of its text")
         }

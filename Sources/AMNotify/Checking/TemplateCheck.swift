@@ -82,7 +82,7 @@ package struct TemplateCheck: Sendable {
             if let before = known[key] {
                 result = before
             } else {
-                result = check(template, samples, isAdvised: known.count < Self.mostAdvised)
+                result = check(template, samples, isAdvised: known.count < Self.maxAdvised)
                 known[key] = result
             }
             guard let result else { continue }
@@ -97,7 +97,7 @@ package struct TemplateCheck: Sendable {
     }
 
     /// The maximum number of distinct templates that get "Did you mean" suggestions.
-    private static let mostAdvised = 500
+    private static let maxAdvised = 500
 
     private func check(
         _ template: ConfiguredTemplate, _ samples: [SampleNotification], isAdvised: Bool

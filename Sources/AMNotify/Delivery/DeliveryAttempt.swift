@@ -21,7 +21,7 @@ package enum DeliveryAttempt {
         /// Whether some recipients have the notification although the attempt failed.
         package var hasReachedSome = false
         /// How to query the notification's delivery status, or nil if the service does not report one.
-        package var question: StatusQuestion?
+        package var question: StatusRequest?
 
         package init(result: DeliveryOutcome.Result, retryAfter: GoDuration) {
             self.result = result
@@ -30,10 +30,10 @@ package enum DeliveryAttempt {
     }
 
     /// The maximum `Retry-After` delay. Longer delays are clamped.
-    package static let longestPause = GoDuration.seconds(3_600)
+    package static let maxPause = GoDuration.seconds(3_600)
 
     /// The maximum size of `unreached`, in bytes.
-    package static let longestUnreached = 500
+    package static let maxUnreachedBytes = 500
 
     /// Delivers a notification once.
     /// - Parameter secrets: The configuration's secrets. They are redacted in the result and in the log, as
@@ -45,15 +45,19 @@ package enum DeliveryAttempt {
         let timeout = AttemptTimeout(of: notification, over: context)
         var observed = context
         timeout?.limit(&observed)
-        let last = LastAnswer()
-        let seen = SeenSecrets(secrets, over: observed)
-        seen.observe(&observed)
-        if !notification.ackURL.isEmpty { observed.noteSecret(notification.ackURL) }
-        if let token = notification.buttonToken, token != ButtonPress.testToken { observed.noteSecret(token) }
+        let last = LastResponse()
+        let collector = SecretCollector(secrets, over: observed)
+        collector.observe(&observed)
+        if !notification.ackURL.isEmpty { observed.recordSecret(notification.ackURL) }
+        if let token = notification.buttonToken, token != ButtonPress.testToken {
+            observed.recordSecret(token)
+        }
         let (http, now, kind) = (context.http, context.machine.now, notification.integration.kind)
         let owner = IntegrationID(notification).name
         observed.http = { request in
-            if let late = await seen.note(request) { return .failure(TransportFailure(.setup, late.text)) }
+            if let late = await collector.note(request) {
+                return .failure(TransportFailure(.setup, late.text))
+            }
             var request = request
             request.dialer = kind
             request.owner = owner
@@ -65,9 +69,11 @@ package enum DeliveryAttempt {
             let receipt = try await integration.deliver(notification, over: observed)
             if let lost = last.lostBody(of: integration) { throw lost }
             var ending = Ending(result: .delivered(keep: receipt.keep), retryAfter: .zero)
-            ending.unreached = receipt.unreached.map { Truncate.bytes(seen.hide($0), longestUnreached).text }
+            ending.unreached = receipt.unreached.map {
+                Truncate.bytes(collector.hide($0), maxUnreachedBytes).text
+            }
             ending.question = receipt.question
-            ending.question?.hide = { seen.hide($0) }
+            ending.question?.hide = { collector.hide($0) }
             ending.question?.request.dialer = kind
             // Owners are served round-robin, so status requests that hang delay no notification.
             ending.question?.request.owner = "status of " + owner
@@ -76,9 +82,9 @@ package enum DeliveryAttempt {
             let (failure, answer) = (
                 last.lostBody(of: integration) ?? timeout?.explaining(error) ?? error, last.answer
             )
-            let text = seen.hide(failure.text)
+            let text = collector.hide(failure.text)
             let result = DeliveryOutcome.Result.failed(
-                text: failure.longestText.map { Truncate.runes(text, $0).text } ?? text,
+                text: failure.maxTextLength.map { Truncate.runes(text, $0).text } ?? text,
                 retry: failure.mayRetry || answer.status == 429, reason: failure.reason)
             let wait = answer.retryAfter > .zero ? answer.retryAfter : failure.retryAfter
             var ending = Ending(result: result, retryAfter: wait)
@@ -93,18 +99,18 @@ package enum DeliveryAttempt {
         guard answer.status == 429 || answer.status == 503 else { return .zero }
         // Discord's `Retry-After` may count milliseconds. This header always counts seconds, with a fraction.
         if let text = answer.headers["X-RateLimit-Reset-After"], let seconds = Double(text), seconds >= 0 {
-            return min(GoDuration(nanoseconds: Int64(min(seconds, 3_600) * 1e9)), longestPause)
+            return min(GoDuration(nanoseconds: Int64(min(seconds, 3_600) * 1e9)), maxPause)
         }
         guard let text = answer.headers["Retry-After"]?.trimmingWhiteSpace(), !text.isEmpty
         else { return .zero }
         if text.utf8.allSatisfy({ $0 >= 0x30 && $0 <= 0x39 }) {
             // A longer number may not fit, and exceeds the longest pause anyway.
             let seconds = text.utf8.count > 9 ? Int64.max : Int64(text) ?? 0
-            return seconds > 3_600 ? longestPause : .seconds(seconds)
+            return seconds > 3_600 ? maxPause : .seconds(seconds)
         }
         do throws(TimeError) {
             let end = try GoTimeLayout("Mon, 02 Jan 2006 15:04:05 GMT").parse(text)
-            return min(max(.zero, end.moment - now), longestPause)
+            return min(max(.zero, end.moment - now), maxPause)
         } catch {
             // A header that cannot be read is ignored.
             return .zero
@@ -113,7 +119,7 @@ package enum DeliveryAttempt {
 }
 
 /// The last response during one attempt.
-private final class LastAnswer: Sendable {
+private final class LastResponse: Sendable {
     private let kept = Mutex((status: 0, retryAfter: GoDuration.zero))
     private let hasLostBody = Atomic(false)
 

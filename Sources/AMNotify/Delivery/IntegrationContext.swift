@@ -20,11 +20,11 @@ package struct IntegrationContext: Sendable {
     /// The server's time zone, for templates.
     @Indirect package var localZone = Zone.utc
     /// Reports a field whose template failed, although its message is sent.
-    package var noteTemplateFailure: @Sendable (Notification, TemplateFailure) -> Void = { _, _ in }
+    package var reportTemplateFailure: @Sendable (Notification, TemplateFailure) -> Void = { _, _ in }
     /// Reports a recipient that the SMTP server rejected, and the server's reply, when others got the email.
-    package var noteRefusedRecipient: @Sendable (Notification, String, String) -> Void = { _, _, _ in }
+    package var reportRejectedRecipient: @Sendable (Notification, String, String) -> Void = { _, _, _ in }
     /// Registers a secret that was obtained during the attempt, so that logs and dry runs redact it.
-    package var noteSecret: @Sendable (String) -> Void = { _ in }
+    package var recordSecret: @Sendable (String) -> Void = { _ in }
     @Indirect package var machine: Machine
 
     /// What a few integrations need from the machine that the server runs on.

@@ -40,13 +40,13 @@ enum SecretURL {
             let decoded = URLEscape.decodePathSegment(value.replacing("+", with: " ")) ?? value
             texts += forms(value, decoded, after: equals == nil ? "" : "=")
         }
-        return texts.filter { $0.utf8.count >= Secret.shortestHidden }
+        return texts.filter { $0.utf8.count >= Secret.minRedactedLength }
     }
 
     /// Returns a URL part as sent, decoded, and re-escaped in the ways that `SecretRedactor` does not cover.
     /// - Parameter mark: The prefix that is required if the part is a plain lowercase word.
     private static func forms(_ sent: String, _ decoded: String, after mark: String) -> [String] {
-        guard sent.utf8.count >= Secret.shortestHidden, !usualWords.contains(sent) else { return [] }
+        guard sent.utf8.count >= Secret.minRedactedLength, !usualWords.contains(sent) else { return [] }
         if sent.utf8.allSatisfy({ (UInt8(ascii: "a")...UInt8(ascii: "z")).contains($0) }) {
             return [mark + sent]
         }

@@ -17,17 +17,17 @@ package enum MessageStatus: Sendable, Equatable {
 }
 
 /// A request for the delivery status of one call or message.
-package struct StatusQuestion: Sendable {
+package struct StatusRequest: Sendable {
     var request: OutgoingRequest
     var read: @Sendable (IncomingResponse) -> MessageStatus
     /// Hides the secrets of the attempt.
     var hide: @Sendable (String) -> String = { $0 }
 
     /// The maximum length of an error message, in Unicode scalars.
-    private static let longestText = 500
+    private static let maxTextLength = 500
 
     package func ask(over context: IntegrationContext) async -> MessageStatus {
-        func shown(_ text: String) -> String { Truncate.runes(hide(text), Self.longestText).text }
+        func shown(_ text: String) -> String { Truncate.runes(hide(text), Self.maxTextLength).text }
         switch await context.http(request).map(read) {
         case .success(.failed(let text)): return .failed(shown(text))
         case .success(.unknown(let text)): return .unknown(shown(text))
@@ -43,7 +43,7 @@ package struct StatusInquiry: Sendable {
     /// The polling interval, which is also the timeout of each request.
     package static let interval = GoDuration.seconds(5)
     /// The maximum duration of polling. Twilio lets a phone ring for one minute.
-    package static let longest = GoDuration.minutes(2)
+    package static let maxDuration = GoDuration.minutes(2)
 
     /// When to poll next, or nil if polling has finished.
     package private(set) var nextAt: SteadyTime?
@@ -52,7 +52,7 @@ package struct StatusInquiry: Sendable {
     private let end: SteadyTime
 
     /// - Parameter acceptedAt: When the service accepted the message.
-    package init(acceptedAt: SteadyTime, for limit: GoDuration = longest) {
+    package init(acceptedAt: SteadyTime, for limit: GoDuration = maxDuration) {
         end = acceptedAt + limit
         nextAt = Self.interval <= limit ? acceptedAt + Self.interval : nil
     }
@@ -68,7 +68,7 @@ package struct StatusInquiry: Sendable {
         case .failed(let text): .failed(text)
         case .unanswered(let word): .unanswered(word)
         case .pending(let word) where Self.words.unsent.contains(word):
-            .failed("still \(word) after \(Self.longest.prometheusText)")
+            .failed("still \(word) after \(Self.maxDuration.prometheusText)")
         case .pending, .unknown: nil
         }
     }

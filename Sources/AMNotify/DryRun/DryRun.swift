@@ -65,7 +65,7 @@ package final class DryRun: Sendable {
             if isSecret, let value { hide(value) }
             return value
         }
-        copy.noteSecret = { [self] in hide($0) }
+        copy.recordSecret = { [self] in hide($0) }
         return copy
     }
 

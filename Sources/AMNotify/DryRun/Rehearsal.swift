@@ -43,7 +43,7 @@ private final class RehearsalNotes: Sendable {
 
     func observing(_ context: IntegrationContext, missingFilesHold content: String) -> IntegrationContext {
         var copy = context
-        copy.noteTemplateFailure = { [self] _, failure in add(failure.description) }
+        copy.reportTemplateFailure = { [self] _, failure in add(failure.description) }
         // The log lines would only be about the canned responses.
         copy.log = { _ in }
         copy.readFile = { [self] path in

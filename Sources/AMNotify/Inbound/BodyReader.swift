@@ -64,7 +64,7 @@ final class BodyReader {
         do throws(JSONError) {
             return .success(try read(bytes))
         } catch {
-            if let mended = PastedTexts.escaped(bytes) {
+            if let mended = JSONRepair.escaped(bytes) {
                 valuesLeft = before
                 if let value = try? read(mended) { return .success(value) }
             }

@@ -8,7 +8,7 @@ enum FormFields {
     typealias Field = (name: String, value: String)
 
     /// A form may have as many fields as a query may have parameters.
-    private static let most = 10_000
+    private static let maxCount = 10_000
 
     static func isWhiteSpace(_ byte: UInt8) -> Bool { byte == 0x20 || (0x09...0x0D).contains(byte) }
 
@@ -17,13 +17,15 @@ enum FormFields {
         let start = body.firstIndex { !isWhiteSpace($0) } ?? 0
         let text = body[start..<(body.lastIndex { !isWhiteSpace($0) } ?? -1) + 1]
         let fields = isBody && text.starts(with: "--".utf8) ? parts(text) : encoded(text)
-        if let fields, fields.count > most { throw InboundFault("the form has more than \(most) fields") }
+        if let fields, fields.count > maxCount {
+            throw InboundFault("the form has more than \(maxCount) fields")
+        }
         return fields
     }
 
     private static func encoded(_ text: ArraySlice<UInt8>) -> [Field] {
         guard text.contains(UInt8(ascii: "=")) else { return [] }
-        return text.split(separator: UInt8(ascii: "&"), maxSplits: most).map { pair in
+        return text.split(separator: UInt8(ascii: "&"), maxSplits: maxCount).map { pair in
             let equals = pair.firstIndex(of: UInt8(ascii: "=")) ?? pair.endIndex
             return (unescaped(pair[..<equals]), unescaped(pair[equals...].dropFirst()))
         }
@@ -51,7 +53,7 @@ enum FormFields {
         let boundary = nextLine(&rest)
         let lastBoundary = boundary + "--".utf8
         var fields: [Field] = []
-        while fields.count <= most {
+        while fields.count <= maxCount {
             var name = ""
             while case let header = nextLine(&rest), !header.isEmpty { name = self.name(in: header) ?? name }
             let start = rest.startIndex

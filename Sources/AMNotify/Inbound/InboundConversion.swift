@@ -89,7 +89,7 @@ struct InboundConversion {
     private mutating func add(_ dot: TemplateValue) throws(InboundFault) {
         var (event, shape) = try event(of: dot)
         if shape == .known { return post.events.append(event) }
-        let bytes = webhook.listPath == nil ? sent : GoFormat.sprint([dot], limit: UnknownBody.longest).bytes
+        let bytes = webhook.listPath == nil ? sent : GoFormat.sprint([dot], limit: UnknownBody.maxBytes).bytes
         if shape == .unknown { return try addUnknown(bytes, labels: event.alert.labels) }
         let body = UnknownBody(bytes)
         try charge(body.start.utf8.count, for: "labels")
@@ -136,7 +136,9 @@ struct InboundConversion {
                 endsAt: isResolved ? context.now : context.now + lasts, generatorURL: try generatorURL(dot)))
         (event.identity, event.time) = (webhook.identity(among: all), try eventTime(dot))
         guard areSound else { return (event, .unknown) }
-        if ofLabels.found > 0 || ofLabels.missing == 0 || all != labelsOfNothing() { return (event, .known) }
+        if ofLabels.found > 0 || ofLabels.missing == 0 || all != labelsForEmptyBody() {
+            return (event, .known)
+        }
         return (
             event, (isResolved ? isEndRead : context.fields.found > ofLabels.found) ? .doubtful : .unknown
         )
@@ -144,7 +146,7 @@ struct InboundConversion {
 
     /// Renders the labels for an empty body. A label can depend on an object without reading any of its
     /// fields, which shows only in a comparison with this result.
-    private func labelsOfNothing() -> [Label] {
+    private func labelsForEmptyBody() -> [Label] {
         webhook.labels.map {
             Label(
                 $0.name, (try? $0.compiled.render(.text(""), root: .text(""), within: context).string) ?? "")

@@ -5,13 +5,13 @@ internal import AMText
 /// it becomes an alert for a person to read.
 struct UnknownBody {
     /// The maximum size of the part that is shown, in bytes.
-    static let longest = 2_048
+    static let maxBytes = 2_048
 
     /// The beginning of the body, on one line.
     let start: String
 
     init(_ bytes: [UInt8]) {
-        let words = bytes.prefix(Self.longest).split(whereSeparator: FormFields.isWhiteSpace)
+        let words = bytes.prefix(Self.maxBytes).split(whereSeparator: FormFields.isWhiteSpace)
         start = GoUTF8.string(Array(words.joined(separator: [UInt8(ascii: " ")])))
     }
 

@@ -40,14 +40,14 @@ enum SecretAddress: Sendable {
     func current(
         _ context: IntegrationContext, key: String = "webhook_url_file"
     ) async throws(DeliveryFailure) -> String {
-        try await current(context, refusal: "read \(key): ")
+        try await current(context, errorPrefix: "read \(key): ")
     }
 
     /// - Parameter refusal: The beginning of the error message.
-    func current(_ context: IntegrationContext, refusal: String) async throws(DeliveryFailure) -> String {
+    func current(_ context: IntegrationContext, errorPrefix: String) async throws(DeliveryFailure) -> String {
         switch self {
         case .url(let url): url
-        case .file(let path): try await context.secret(of: path, refusal: refusal)
+        case .file(let path): try await context.secret(of: path, errorPrefix: errorPrefix)
         }
     }
 }

@@ -19,13 +19,13 @@ enum SecretText: Sendable {
     /// The current template.
     /// - Parameter refusal: The beginning of the error message if the file cannot be read.
     /// - Throws: An error if the file cannot be read. Only a timeout is retryable.
-    func template(_ context: IntegrationContext, refusal: String) async throws(DeliveryFailure)
+    func template(_ context: IntegrationContext, errorPrefix: String) async throws(DeliveryFailure)
         -> MessageTemplate
     {
         switch self {
         case .text(let template): return template
         case .file(let path, let set):
-            let content = try await context.secret(of: path, refusal: refusal)
+            let content = try await context.secret(of: path, errorPrefix: errorPrefix)
             return MessageTemplate(content, as: .text, in: set).asSecret()
         }
     }
@@ -35,10 +35,11 @@ extension IntegrationContext {
     /// Reads a secret from a file.
     /// - Parameter refusal: The beginning of the error message.
     /// - Throws: An error if the file cannot be read. Only a timeout is retryable.
-    func secret(of path: String, refusal: String) async throws(DeliveryFailure) -> String {
+    func secret(of path: String, errorPrefix: String) async throws(DeliveryFailure) -> String {
         switch await readFile(path) {
         case .success(let bytes): return SecretFileText.secret(in: bytes)
-        case .failure(let failure): throw DeliveryFailure(refusal + failure.text, mayRetry: failure.isTimeout)
+        case .failure(let failure):
+            throw DeliveryFailure(errorPrefix + failure.text, mayRetry: failure.isTimeout)
         }
     }
 }

@@ -5,7 +5,7 @@ internal import AMText
 /// Keeps messages within the limits of Microsoft Teams, for connectors and workflows.
 enum TeamsCard {
     /// The maximum request size, in bytes. Teams rejects messages of about 28 KB.
-    static let largest = 28_000
+    static let maxRequestBytes = 28_000
 
     /// A request whose text lists as many alerts as Teams accepts.
     /// - Parameter body: Makes the request from a title and a text.
@@ -13,8 +13,8 @@ enum TeamsCard {
         _ rendering: Rendering, title: String, text: MessageTemplate, _ body: (String, String) -> [UInt8]
     ) -> [UInt8] {
         // A title is too large only if labels of the group are. It must leave space for the text.
-        let short = body(title, "").count > largest / 2 ? Truncate.runes(title, 1_000).text : title
-        let text = rendering.message(text, "text") { body(short, $0).count <= largest }
+        let short = body(title, "").count > maxRequestBytes / 2 ? Truncate.runes(title, 1_000).text : title
+        let text = rendering.message(text, "text") { body(short, $0).count <= maxRequestBytes }
         // Teams rejects a card without any text.
         return body(short.isBlank && text.isBlank ? rendering.plainTitle : short, text)
     }

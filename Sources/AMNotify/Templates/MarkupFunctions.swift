@@ -23,7 +23,7 @@ enum MarkupFunctions {
     }
 
     /// The maximum input size, in bytes. Escaping can make a string several times as long.
-    private static let longest = 8 << 20
+    private static let maxBytes = 8 << 20
 
     private static func function(
         _ name: String, _ markup: @escaping @Sendable (RenderContext) -> TextMarkup
@@ -32,8 +32,8 @@ enum MarkupFunctions {
             (arguments, context) throws(TemplateCallError) in
             let markup = markup(context)
             guard markup != .none, case .string(let text, _) = arguments[0] else { return arguments[0] }
-            if text.count > longest {
-                throw TemplateCallError("exceeded maximum size of texts to escape (\(longest) bytes)")
+            if text.count > maxBytes {
+                throw TemplateCallError("exceeded maximum size of texts to escape (\(maxBytes) bytes)")
             }
             return .text(TemplateText(markup.escape(text.bytes)))
         }

@@ -18,12 +18,12 @@ final class PatternCache: Sendable {
     /// The maximum number of patterns that are kept.
     static let capacity = 64
     /// The maximum size of a pattern that is kept, in bytes.
-    static let longestPattern = 1024
+    static let maxPatternBytes = 1024
 
     private let state = Mutex(State())
 
     func regexp(_ pattern: TemplateText) throws(RegexpError) -> Regexp {
-        guard pattern.count <= Self.longestPattern else { return try Regexp(pattern.string) }
+        guard pattern.count <= Self.maxPatternBytes else { return try Regexp(pattern.string) }
         let known = state.withLock { state -> Regexp? in
             guard let index = state.entries.index(forKey: pattern) else { return nil }
             state.uses += 1

@@ -63,7 +63,7 @@ extension Rendering {
 
     /// Reports that a field's template failed.
     func note(_ error: String, in field: String, isReplaced: Bool = false) {
-        context.noteTemplateFailure(
+        context.reportTemplateFailure(
             notification, TemplateFailure(field: field, error: error, isReplaced: isReplaced))
     }
 

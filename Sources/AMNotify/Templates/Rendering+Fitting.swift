@@ -26,7 +26,7 @@ extension Rendering {
     var withoutReports: Rendering {
         var copy = self
         copy.context.log = { _ in }
-        copy.context.noteTemplateFailure = { _, _ in }
+        copy.context.reportTemplateFailure = { _, _ in }
         return copy
     }
 
@@ -81,7 +81,7 @@ extension Rendering {
         copy.data = data.listing(shown, localZone: context.localZone)
         copy.listed = shown
         // Failures were reported for the whole message.
-        copy.context.noteTemplateFailure = { _, _ in }
+        copy.context.reportTemplateFailure = { _, _ in }
         return copy
     }
 

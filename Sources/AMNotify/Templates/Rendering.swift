@@ -51,7 +51,7 @@ package struct Rendering: Sendable {
 
     private func raw(_ template: MessageTemplate) throws(DeliveryFailure) -> TemplateText {
         let result = try executed(template)
-        if template.isSecret { context.noteSecret(result.string) }
+        if template.isSecret { context.recordSecret(result.string) }
         return result
     }
 

@@ -13,7 +13,7 @@ final class RouteLabelScope {
     private var path: [TemplateText] = []
 
     /// The maximum length of a chain of labels.
-    private static let longestPath = 100
+    private static let maxChainLength = 100
 
     /// - Parameter labels: Their values are templates.
     init(_ labels: TemplateMap, template: @escaping (TemplateText) -> MessageTemplate) {
@@ -27,7 +27,7 @@ final class RouteLabelScope {
     {
         if let done = rendered[name] { return done }
         guard case .string(let source, _) = labels.value(name) else { return "" }
-        if path.contains(name) || path.count >= Self.longestPath {
+        if path.contains(name) || path.count >= Self.maxChainLength {
             let chain = (path + [name]).map(\.string).joined(separator: " -> ")
             throw TemplateCallError("route label cycle detected: \(chain)")
         }

@@ -87,23 +87,23 @@ private struct JSONMembers {
 
     func text(_ key: String) throws(TextFailure) -> TemplateValue {
         guard let value = member(key) else { return .text("") }
-        guard let text = value.string else { throw refusal(value, key, "string") }
+        guard let text = value.string else { throw typeMismatch(value, key, "string") }
         return .text(text)
     }
 
     func list(_ key: String, of listType: String) throws(TextFailure) -> [JSONValue]? {
         guard let value = member(key) else { return nil }
-        guard let list = value.array else { throw refusal(value, key, "template." + listType) }
+        guard let list = value.array else { throw typeMismatch(value, key, "template." + listType) }
         return list
     }
 
     func labels(_ key: String) throws(TextFailure) -> TemplateValue {
         guard let value = member(key) else { return KeyValues.type.zero }
-        guard let members = value.object else { throw refusal(value, key, "template.KV") }
+        guard let members = value.object else { throw typeMismatch(value, key, "template.KV") }
         var labels: [Label] = []
         for (name, value) in members {
             guard let text = value.isNull ? "" : value.string else {
-                throw refusal(value, key, "string")
+                throw typeMismatch(value, key, "string")
             }
             labels.append(Label(name, text))
         }
@@ -128,7 +128,7 @@ private struct JSONMembers {
     }
 
     /// Source: Go encoding/json UnmarshalTypeError.
-    private func refusal(_ value: JSONValue, _ key: String, _ wanted: String) -> TextFailure {
+    private func typeMismatch(_ value: JSONValue, _ key: String, _ wanted: String) -> TextFailure {
         let kind =
             switch value {
             case .null: "null"

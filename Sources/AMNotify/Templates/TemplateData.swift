@@ -23,10 +23,10 @@ package final class TemplateData: TemplateObject {
             TemplateField("routeLabelsRendered", json: nil),
         ], methods: methods)
 
-    private static let alertsPlace = 2
-    private static let commonLabelsPlace = 5
-    private static let commonAnnotationsPlace = 6
-    private static let routeLabelsPlace = 7
+    private static let alertsIndex = 2
+    private static let commonLabelsIndex = 5
+    private static let commonAnnotationsIndex = 6
+    private static let routeLabelsIndex = 7
 
     /// In the order of the type's fields.
     private let fields: [TemplateValue]
@@ -51,7 +51,7 @@ package final class TemplateData: TemplateObject {
     /// The same data with other alerts in the list. The status and the common labels stay.
     func listing(_ alerts: [NotifiedAlert], localZone: Zone) -> TemplateData {
         var fields = Array(fields.dropLast())
-        fields[Self.alertsPlace] = Self.list(alerts, GoLocation.local(localZone), subject.externalURL)
+        fields[Self.alertsIndex] = Self.list(alerts, GoLocation.local(localZone), subject.externalURL)
         return TemplateData(fields, about: subject, routeLabelsAreRendered: true, common: common)
     }
 
@@ -74,7 +74,7 @@ package final class TemplateData: TemplateObject {
 
     /// The labels of the route, rendered or not.
     var routeLabels: TemplateMap? {
-        if case .map(let map) = fields[Self.routeLabelsPlace] { map } else { nil }
+        if case .map(let map) = fields[Self.routeLabelsIndex] { map } else { nil }
     }
 }
 
@@ -101,8 +101,8 @@ extension TemplateData {
         let isFiring = alerts.contains { !$0.isResolved }
         let local = GoLocation.local(sources.localZone)
         let common = [
-            Self.commonLabelsPlace: LazyValue { KeyValues.value(CommonLabels.labels(of: alerts)) },
-            Self.commonAnnotationsPlace: LazyValue { KeyValues.value(CommonLabels.annotations(of: alerts)) },
+            Self.commonLabelsIndex: LazyValue { KeyValues.value(CommonLabels.labels(of: alerts)) },
+            Self.commonAnnotationsIndex: LazyValue { KeyValues.value(CommonLabels.annotations(of: alerts)) },
         ]
         let unset = KeyValues.value(LabelSet())
         self.init(

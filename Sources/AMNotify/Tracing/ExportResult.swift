@@ -13,15 +13,15 @@ package enum ExportResult: Equatable, Sendable {
     case deferred(String, pause: GoDuration)
 
     /// The maximum size of a message from the collector, in bytes.
-    package static let longestMessage = 500
-    package static let longestPause = GoDuration.hours(1)
+    package static let maxMessageLength = 500
+    package static let maxPause = GoDuration.hours(1)
 
     private static let retryableStatuses = [429, 502, 503, 504]
     private static let retryableCodes = ["1", "4", "10", "11", "14", "15"]
     /// gRPC's RESOURCE_EXHAUSTED, which is retryable only if the collector gives a retry delay.
     private static let resourceExhausted = "8"
     /// The maximum size of a compressed response, in bytes.
-    private static let largestResponse = 1 << 20
+    private static let maxResponseBytes = 1 << 20
 
     /// - Parameter now: when the response came.
     package init(_ outcome: Result<IncomingResponse, TransportFailure>, usesGRPC: Bool, at now: Timestamp) {
@@ -31,7 +31,7 @@ package enum ExportResult: Equatable, Sendable {
             self = mayPass ? .deferred(failure.text, pause: .zero) : .refused(failure.text)
         case .success(let response) where response.status / 100 != 2:
             let text = "unexpected status code \(response.status)"
-            let pause = min(DeliveryAttempt.pause(response, at: now), Self.longestPause)
+            let pause = min(DeliveryAttempt.pause(response, at: now), Self.maxPause)
             self =
                 Self.retryableStatuses.contains(response.status)
                 ? .deferred(text, pause: pause) : .refused(text)
@@ -52,7 +52,7 @@ package enum ExportResult: Equatable, Sendable {
             // A message follows a byte that says whether it is compressed, and four bytes of length.
             let message = response.body.dropFirst(5)
             guard response.body.first == 1 else { return success(message) }
-            return success(Gzip.decompress(Array(message), limit: largestResponse)?[...] ?? [])
+            return success(Gzip.decompress(Array(message), limit: maxResponseBytes)?[...] ?? [])
         }
         let message = response.headers["grpc-message"].map { ": " + (URLEscape.decodePathSegment($0) ?? $0) }
         let text = "gRPC status " + bounded(Array((code + (message ?? "")).utf8)[...])
@@ -77,15 +77,15 @@ package enum ExportResult: Equatable, Sendable {
         for detail in Fields(status[...]).bytes(3).map(Fields.init) {
             guard detail.bytes(1).last?.suffix(name.count).elementsEqual(name) == true else { continue }
             let delay = Fields(Fields(detail.bytes(2).last ?? []).bytes(1).last ?? [])
-            let seconds = min(max(0, delay.int(1)), longestPause.nanoseconds / 1_000_000_000)
+            let seconds = min(max(0, delay.int(1)), maxPause.nanoseconds / 1_000_000_000)
             let nanoseconds = min(max(0, delay.int(2)), 999_999_999)
-            return min(GoDuration(nanoseconds: seconds * 1_000_000_000 + nanoseconds), longestPause)
+            return min(GoDuration(nanoseconds: seconds * 1_000_000_000 + nanoseconds), maxPause)
         }
         return nil
     }
 
     private static func bounded(_ text: ArraySlice<UInt8>) -> String {
-        String(decoding: text.prefix(longestMessage), as: UTF8.self)
+        String(decoding: text.prefix(maxMessageLength), as: UTF8.self)
     }
 }
 

@@ -44,7 +44,7 @@ struct AckChannelContext: Sendable {
     /// Logs that the reply to a press could not be sent. The press remains valid, but the user does not see
     /// its result.
     func answerFailed(_ cause: String) {
-        let cause = Truncate.runes(connection.hidingSecrets(in: cause), AckChannelHealth.longestCause).text
+        let cause = Truncate.runes(connection.hidingSecrets(in: cause), AckChannelHealth.maxCauseLength).text
         let fields = [LogField("integration", name), LogField("err", cause)]
         log(LogLine(.warn, "The press of a button could not be answered", fields))
     }

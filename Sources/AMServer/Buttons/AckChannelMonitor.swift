@@ -55,7 +55,7 @@ final class AckChannelMonitor: Sendable {
     func failed(_ handle: Handle, _ cause: String, retryAfter: GoDuration = .zero) -> GoDuration {
         let now = SystemClock.steady()
         let (pause, line) = state.withLock { state -> (GoDuration, LogLine?) in
-            guard var entry = state.entries[handle] else { return (AckChannelHealth.longestPause, nil) }
+            guard var entry = state.entries[handle] else { return (AckChannelHealth.maxPause, nil) }
             let before = entry.health.cause
             let pause = entry.health.failed(cause, at: now, retryAfter: retryAfter)
             state.entries[handle] = entry

@@ -46,7 +46,7 @@ final class AckChannels: Sendable {
             else { return }
             state.supervisor?.cancel()
             state.supervisor = sources.isEmpty ? nil : Tasks.start { await self.supervise(sources) }
-            if sources.isEmpty { hold([], &state) }
+            if sources.isEmpty { reconcile([], &state) }
         }
     }
 
@@ -54,7 +54,7 @@ final class AckChannels: Sendable {
         state.withLock { state in
             state.isStopped = true
             state.supervisor?.cancel()
-            hold([], &state)
+            reconcile([], &state)
         }
     }
 
@@ -68,7 +68,7 @@ final class AckChannels: Sendable {
                 let wanted = sources.wanted(hasSettled: fetchers.hasSettled, fetches: fetchers.isOwn)
                 // The task is cancelled under the same lock, so an old configuration cannot undo a newer one.
                 let handles = state.withLock { state in
-                    if !Task.isCancelled { hold(wanted, &state) }
+                    if !Task.isCancelled { reconcile(wanted, &state) }
                     return wanted.compactMap { state.running[$0.connection]?.handle }
                 }
                 // If the engine is too busy to accept the input, the next check submits it again.
@@ -87,7 +87,7 @@ final class AckChannels: Sendable {
         return await acknowledger.view().map { PressFetchers($0, at: SystemClock.wall()) }
     }
 
-    private func hold(_ wanted: [AckSources.Wanted], _ state: inout State) {
+    private func reconcile(_ wanted: [AckSources.Wanted], _ state: inout State) {
         var others = state.running
         state.running = [:]
         for one in wanted {

@@ -5,7 +5,7 @@ import AMText
 /// Submits button presses from external services to the engine as acknowledgements.
 struct Acknowledger: Sendable {
     /// The timeout for the engine's reply, which includes the write to disk.
-    private static let patience = GoDuration.seconds(30)
+    private static let timeout = GoDuration.seconds(30)
 
     private let views: ViewPublisher
     private let inbox: Inbox
@@ -22,7 +22,7 @@ struct Acknowledger: Sendable {
     func view() async -> AlertmanagerView? {
         let view = Promise<AlertmanagerView>()
         views.read { view.fulfil($0) }
-        return await view.value(until: SystemClock.steady() + Self.patience)
+        return await view.value(until: SystemClock.steady() + Self.timeout)
     }
 
     /// Acknowledges a press. Returns when the acknowledgement is on disk, or when it has failed.
@@ -46,7 +46,7 @@ struct Acknowledger: Sendable {
     func submit(_ draft: SilenceDraft) async -> PressResult {
         let promise = Promise<Reply>()
         guard inbox.submit({ .setSilence(draft, $0) }, reply: { promise.fulfil($0) }),
-            let reply = await promise.value(until: SystemClock.steady() + Self.patience)
+            let reply = await promise.value(until: SystemClock.steady() + Self.timeout)
         else { return Self.busy }
         return PressResult(reply, to: draft)
     }

@@ -8,7 +8,7 @@ import AMText
 struct TelegramListener {
     /// The minimum duration of a poll that brings no updates. Prevents a busy loop if the server responds at
     /// once instead of long polling.
-    private static let shortestIdleRound = GoDuration.seconds(1)
+    private static let minIdlePollDuration = GoDuration.seconds(1)
 
     let context: AckChannelContext
 
@@ -20,7 +20,7 @@ struct TelegramListener {
                 try await round(&poll)
                 context.works()
                 guard poll.offset == offset else { continue }
-                await Tasks.sleep(for: begin + Self.shortestIdleRound - SystemClock.steady())
+                await Tasks.sleep(for: begin + Self.minIdlePollDuration - SystemClock.steady())
             } catch {
                 await Tasks.sleep(for: context.failed(error))
             }

@@ -12,7 +12,7 @@ import Synchronization
 final class ClusterConnection: Sendable {
     /// The maximum total size of the peer states that wait to be decoded, in bytes. A state that is dropped
     /// is exchanged again a minute later.
-    private static let mostWaitingBytes = 64 << 20
+    private static let maxWaitingBytes = 64 << 20
 
     private let transport: GossipTransport
     private let options: Options
@@ -55,7 +55,7 @@ final class ClusterConnection: Sendable {
     func perform(_ action: GossipAction) { transport.perform(action) }
 
     /// Reports to the transport that the engine has handled `count` more packets.
-    func tookPackets(_ count: Int) { transport.tookPackets(count) }
+    func didHandlePackets(_ count: Int) { transport.didHandlePackets(count) }
 
     /// The counters of gossip over TLS, or nil if TLS is not used.
     var gossipTLS: GossipTLSSnapshot? { options.usesTLS ? GossipTLSSnapshot(transport.counts) : nil }
@@ -87,7 +87,7 @@ final class ClusterConnection: Sendable {
     /// Decodes the full state of a peer.
     func decode(_ bytes: [UInt8], isJoin: Bool) {
         let isAccepted = waitingBytes.withLock { waiting in
-            guard waiting == 0 || waiting + bytes.count <= Self.mostWaitingBytes else { return false }
+            guard waiting == 0 || waiting + bytes.count <= Self.maxWaitingBytes else { return false }
             waiting += bytes.count
             return true
         }

@@ -48,7 +48,7 @@ struct ClusterSetup {
             var gossip = GossipSettings(name: name(options, started), advertised: advertised)
             gossip.bindPort = transport.boundEndpoint.port
             gossip.form = WireForm(label: label)
-            gossip.take(options)
+            gossip.apply(options)
             return ClusterSetup(
                 connection: ClusterConnection(
                     transport,
@@ -146,7 +146,7 @@ struct ClusterSetup {
 }
 
 extension GossipSettings {
-    fileprivate mutating func take(_ options: ClusterOptions) {
+    fileprivate mutating func apply(_ options: ClusterOptions) {
         gossipInterval = Nanoseconds(options.gossipInterval.nanoseconds)
         pushPullInterval = Nanoseconds(options.pushPullInterval.nanoseconds)
         streamTimeout = Nanoseconds(options.tcpTimeout.nanoseconds)

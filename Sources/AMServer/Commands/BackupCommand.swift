@@ -50,7 +50,7 @@ struct BackupCommand {
     }
 
     func run() -> Outcome {
-        if let mistake { return Outcome(lines: ["error: " + mistake], code: 1) }
+        if let usageError { return Outcome(lines: ["error: " + usageError], code: 1) }
         do throws(FileFailure) {
             let backup = try Backup(of: options.storagePath)
             let report =
@@ -68,7 +68,7 @@ struct BackupCommand {
         }
     }
 
-    private var mistake: String? {
+    private var usageError: String? {
         if options.target.isEmpty != options.writesArchive { return "give either a folder or --stdout" }
         if !options.writesArchive {
             return options.temporaryPath.isEmpty ? nil : "--temp.path is only for --stdout"

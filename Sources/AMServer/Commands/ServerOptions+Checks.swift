@@ -12,7 +12,7 @@ extension ServerOptions {
     var hasCluster: Bool { !cluster.listenAddress.isEmpty }
 
     /// Alertmanager's error for invalid `--auto-gomemlimit.*` flags, or nil if they are valid.
-    var goMemoryFault: String? {
+    var goMemoryError: String? {
         guard memoryRatio > 0, memoryRatio <= 1 else {
             return "--auto-gomemlimit.ratio must be greater than 0 and less than or equal to 1."
         }
@@ -21,10 +21,11 @@ extension ServerOptions {
 
     /// Rejects a limit on open files that is too low to run or even to start.
     func checkDescriptors() throws(StartFailure) {
-        let least = DescriptorBudget.least(hasPeers: hasCluster)
+        let minDescriptors = DescriptorBudget.minDescriptors(hasPeers: hasCluster)
         let allowed = DescriptorBudget.allowed
-        guard allowed < least else { return }
-        throw StartFailure("the limit on open files (ulimit -n) is \(allowed), and must be at least \(least)")
+        guard allowed < minDescriptors else { return }
+        throw StartFailure(
+            "the limit on open files (ulimit -n) is \(allowed), and must be at least \(minDescriptors)")
     }
 
     func checkIntervals() throws(StartFailure) {

@@ -120,11 +120,11 @@ extension ServerOptions {
     private static func int(
         _ name: String, _ path: WritableKeyPath<ServerOptions, Int>, _ text: String, _ help: String
     ) -> Flag<ServerOptions> {
-        .value(name, path, default: text, help: help) { try whole($0, name) }
+        .value(name, path, default: text, help: help) { try parseInteger($0, name) }
     }
 
     /// Parses an integer. A fraction is truncated, as in Alertmanager.
-    private static func whole(_ text: String, _ name: String) throws(FlagError) -> Int {
+    private static func parseInteger(_ text: String, _ name: String) throws(FlagError) -> Int {
         let value: Double
         do throws(GoNumber.Failure) {
             value = try GoNumber.parse(text)
@@ -271,7 +271,7 @@ extension ServerOptions {
                 help: "The maximum size of a request body; larger ones get status 413. 0: no limit."
                     + FlagHelp.own
             ) { text in
-                let bytes = try whole(text, "web.max-body-bytes")
+                let bytes = try parseInteger(text, "web.max-body-bytes")
                 guard 0...(1 << 40) ~= bytes else {
                     throw FlagError("--web.max-body-bytes must be between 0 and \(1 << 40)")
                 }

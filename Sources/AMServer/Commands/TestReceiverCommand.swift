@@ -43,7 +43,7 @@ struct TestReceiverCommand {
     /// How long after the timeout an outcome is still awaited.
     private static let grace = GoDuration.seconds(2)
     /// How long to poll for the delivery status of a call or an SMS. Carriers reject most within seconds.
-    private static let longestInquiry = GoDuration.seconds(10)
+    private static let maxInquiryDuration = GoDuration.seconds(10)
 
     static func flagSet(program: String) -> FlagSet<Options> {
         var command = Command<Options>(
@@ -216,7 +216,7 @@ extension TestReceiverCommand {
         var dryRun: DryRun?
         /// The delivery status query. Set once a service that supports such queries has accepted the
         /// notification.
-        let question = ConditionLock<StatusQuestion?>(nil)
+        let question = ConditionLock<StatusRequest?>(nil)
 
         var isReported: Bool {
             notification.integration.sendResolved || !notification.alerts.allSatisfy(\.isResolved)
@@ -251,7 +251,7 @@ extension TestReceiverCommand {
     private func inquire(_ runs: [Run], in context: IntegrationContext, until end: SteadyTime)
         -> [DeliveryID: MessageStatus]
     {
-        let limit = min(end - environment.now().steady, Self.longestInquiry)
+        let limit = min(end - environment.now().steady, Self.maxInquiryDuration)
         let questions = runs.filter { $0.dryRun == nil }.compactMap { run in
             run.question.withLock { $0 }.map { (run.notification.id, $0) }
         }

@@ -79,7 +79,7 @@ struct ConfigurationFile: Sendable {
         }
         if options.isShadow { warnOfUnreadable(configuration.namedFiles + [options.ackKeyFile]) }
         let ackKeys = options.isShadow ? try ackKeysOfShadow() : try readAckKeys()
-        if ackKeys == nil { try refuseButtons(configuration.settings) }
+        if ackKeys == nil { try rejectButtons(configuration.settings) }
         let collector = try collector(options.isShadow ? nil : configuration.tracing)
         let problems = logProblems(of: configuration, templates)
         let loaded: LoadedConfiguration
@@ -174,7 +174,7 @@ struct ConfigurationFile: Sendable {
     }
 
     /// Rejects a configuration with `ack_button`. Call this if there are no keys to sign the button's token.
-    private func refuseButtons(_ settings: Settings) throws(LoadFailure) {
+    private func rejectButtons(_ settings: Settings) throws(LoadFailure) {
         for receiver in settings.receivers {
             guard let entry = receiver.integrations.first(where: { $0.ackDuration != nil }) else { continue }
             let name = IntegrationID(receiver: receiver.name, kind: entry.kind, index: entry.index).name

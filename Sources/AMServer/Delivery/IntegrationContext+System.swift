@@ -47,8 +47,8 @@ extension IntegrationContext {
                 pause: { await Tasks.sleep(for: .milliseconds(Int64($0))) }))
         self.ackBaseURL = ackBaseURL ?? externalURL
         localZone = zone
-        noteTemplateFailure = { fallbacks.note($0, $1) }
-        noteRefusedRecipient = { refusedRecipients.note($0, $1, $2) }
+        reportTemplateFailure = { fallbacks.note($0, $1) }
+        reportRejectedRecipient = { refusedRecipients.note($0, $1, $2) }
         if let clients { mail = clients.mailConnector(zone) }
     }
 }

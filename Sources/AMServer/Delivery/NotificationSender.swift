@@ -26,14 +26,14 @@ final class NotificationSender: Sendable {
     private let context: IntegrationContext
     private let spans: SpanExporter?
     private let attempt: Attempt
-    private let follow: @Sendable (StatusQuestion, Notification) -> Void
+    private let follow: @Sendable (StatusRequest, Notification) -> Void
     private let report: @Sendable (DeliveryOutcome) -> Void
 
     /// - Parameter follow: Called with each accepted notification whose service can report a delivery status.
     init(
         _ configurations: ConfigurationStore, in context: IntegrationContext, spans: SpanExporter? = nil,
         attempt: Attempt? = nil,
-        follow: @escaping @Sendable (StatusQuestion, Notification) -> Void = { _, _ in },
+        follow: @escaping @Sendable (StatusRequest, Notification) -> Void = { _, _ in },
         report: @escaping @Sendable (DeliveryOutcome) -> Void
     ) {
         self.configurations = configurations

@@ -8,7 +8,7 @@ import Synchronization
 final class StatusInquiries: Sendable {
     /// The maximum number of concurrent inquiries for each integration. A burst of SMS then neither floods
     /// the service with requests nor prevents inquiries about the calls of another integration.
-    static let mostAtOnce = 32
+    static let maxAtOnce = 32
 
     /// Nil if the server has stopped.
     private let tasks = Mutex<[IntegrationID: [DeliveryID: Task<Void, Never>]]?>([:])
@@ -20,14 +20,14 @@ final class StatusInquiries: Sendable {
         self.report = report
     }
 
-    func start(_ question: StatusQuestion, about sent: Notification) {
+    func start(_ question: StatusRequest, about sent: Notification) {
         let integration = IntegrationID(sent)
         let isFull = tasks.withLock { tasks in
-            guard tasks?[integration]?.count ?? 0 < Self.mostAtOnce else { return true }
+            guard tasks?[integration]?.count ?? 0 < Self.maxAtOnce else { return true }
             tasks?[integration, default: [:]][sent.id] = Tasks.start { await self.follow(question, sent) }
             return false
         }
-        if isFull { warn(sent, "\(Self.mostAtOnce) earlier ones of this integration are still under way") }
+        if isFull { warn(sent, "\(Self.maxAtOnce) earlier ones of this integration are still under way") }
     }
 
     func stop() {
@@ -37,7 +37,7 @@ final class StatusInquiries: Sendable {
 
     /// Polls the status of several notifications concurrently. Blocks the calling thread.
     static func wait(
-        for questions: [(DeliveryID, StatusQuestion)], over context: IntegrationContext,
+        for questions: [(DeliveryID, StatusRequest)], over context: IntegrationContext,
         atMost limit: GoDuration
     ) -> [DeliveryID: MessageStatus] {
         let statuses = ConditionLock<[DeliveryID: MessageStatus]>([:])
@@ -52,8 +52,8 @@ final class StatusInquiries: Sendable {
 
     /// Polls until the inquiry is finished or the task is cancelled.
     private static func inquire(
-        _ question: StatusQuestion, over context: IntegrationContext,
-        for limit: GoDuration = StatusInquiry.longest
+        _ question: StatusRequest, over context: IntegrationContext,
+        for limit: GoDuration = StatusInquiry.maxDuration
     ) async -> StatusInquiry {
         var inquiry = StatusInquiry(acceptedAt: SystemClock.steady(), for: limit)
         while let due = inquiry.nextAt {
@@ -64,7 +64,7 @@ final class StatusInquiries: Sendable {
         return inquiry
     }
 
-    private func follow(_ question: StatusQuestion, _ sent: Notification) async {
+    private func follow(_ question: StatusRequest, _ sent: Notification) async {
         let (integration, begun) = (IntegrationID(sent), SystemClock.steady())
         let inquiry = await Self.inquire(question, over: context)
         tasks.withLock { tasks in

@@ -8,7 +8,7 @@ struct CommitDeadline {
     static let rowsOfWholeState = 100_000
     /// If the deadline is noticed later than this, the whole process was probably paused, including the
     /// writer. The deadline is then extended once.
-    private static let standstill = GoDuration.seconds(1)
+    private static let pauseThreshold = GoDuration.seconds(1)
 
     private let usual: GoDuration
     private var submitted: UInt64 = 0
@@ -47,8 +47,8 @@ struct CommitDeadline {
 
     mutating func hasPassed(at now: SteadyTime) -> Bool {
         guard let due = dueAt, due <= now else { return false }
-        guard now - due > Self.standstill, !isExtended else { return true }
-        (dueAt, isExtended) = (now + Self.standstill, true)
+        guard now - due > Self.pauseThreshold, !isExtended else { return true }
+        (dueAt, isExtended) = (now + Self.pauseThreshold, true)
         return false
     }
 

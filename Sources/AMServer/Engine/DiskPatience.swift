@@ -23,7 +23,7 @@ struct DiskPatience {
     private var arrears = GoDuration.zero
     private var countedAt = SteadyTime(nanoseconds: 0)
     private var hasWaitingSender = false
-    private var respiteEnd = SteadyTime(nanoseconds: 0)
+    private var catchUpEnd = SteadyTime(nanoseconds: 0)
     private var wasSlow = false
     private(set) var lag = DiskLag.nothing
 
@@ -60,14 +60,14 @@ struct DiskPatience {
     /// - Returns: The new lag, or nil if it is the same.
     mutating func review(at now: SteadyTime) -> DiskLag? {
         count(until: now)
-        if arrears >= Self.ofPosts { (arrears, respiteEnd, wasSlow) = (.zero, now + Self.respite, true) }
+        if arrears >= Self.ofPosts { (arrears, catchUpEnd, wasSlow) = (.zero, now + Self.respite, true) }
         let isOverdue = overdueAt.map { $0 <= now } ?? false
-        let found: DiskLag = now < respiteEnd ? .posts : isOverdue ? .notifications : .nothing
+        let found: DiskLag = now < catchUpEnd ? .posts : isOverdue ? .notifications : .nothing
         return exchange(&lag, with: found) == found ? nil : found
     }
 
     /// Returns whether the disk has been slow since the last call.
-    mutating func takeFinding() -> Bool { exchange(&wasSlow, with: false) }
+    mutating func takeWasSlow() -> Bool { exchange(&wasSlow, with: false) }
 
     /// Updates `arrears`. A sender may be busy between two requests, so only half of that time reduces its
     /// delay.

@@ -20,10 +20,10 @@ final class EngineLoop {
 
     /// The timeout for leaving the cluster, slightly longer than the cluster's own timeout. After it, the
     /// loop ends anyway.
-    private static let longestGoodbye = GoDuration.seconds(12)
+    private static let leaveTimeout = GoDuration.seconds(12)
     /// The maximum number of parts of large requests that wait for the disk at a time, so that the changes of
     /// a small request need not wait for all of a large one.
-    private static let mostUnwrittenParts = 3
+    private static let maxUnwrittenParts = 3
 
     init(_ value: Alertmanager, _ engine: RunningEngine) {
         self.value = value
@@ -39,14 +39,14 @@ final class EngineLoop {
         while !hasLeft, !SystemClock.isDue(end) {
             let inputs = engine.inbox.next(
                 until: [end, wakeAt, deadline.dueAt].lazy.compactMap { $0 }.min(),
-                withPart: unwrittenParts.count < Self.mostUnwrittenParts || patience.lag != .nothing)
+                withPart: unwrittenParts.count < Self.maxUnwrittenParts || patience.lag != .nothing)
             let hasWork = !inputs.isEmpty || engine.inbox.written.turn > durableUpTo
             if hasWork || SystemClock.isDue(wakeAt) { wakeAt = turn(inputs) }
             if engine.inbox.written.turn == durableUpTo, deadline.hasPassed(at: SystemClock.steady()) {
                 wakeAt = stopWaiting()
             }
             if engine.views.hasReaders { engine.views.publish(value.view()) }
-            if inputs.contains(where: { $0.isStop }) { end = SystemClock.now().steady + Self.longestGoodbye }
+            if inputs.contains(where: { $0.isStop }) { end = SystemClock.now().steady + Self.leaveTimeout }
         }
         finish()
     }
@@ -70,7 +70,7 @@ final class EngineLoop {
             deadline.cancel()
             patience.advance(to: .max, at: now)
         }
-        if patience.takeFinding() { engine.journal.reportSlowness() }
+        if patience.takeWasSlow() { engine.journal.reportSlowness() }
         var isTaken = true
         if !turn.changes.isEmpty {
             deadline.submit(turn.changes, turn: turn.number, at: now)
@@ -90,7 +90,7 @@ final class EngineLoop {
         if tookPart, !turn.changes.isEmpty { unwrittenParts.append(turn.number) }
         engine.inbox.finishTurn()
         let packets = inputs.count { $0.isPacket }
-        if packets > 0 { engine.cluster?.tookPackets(packets) }
+        if packets > 0 { engine.cluster?.didHandlePackets(packets) }
         guard isTaken else { return stopWaiting() }
         return patience.dueAt.map { min($0, turn.wakeAt ?? $0) } ?? turn.wakeAt
     }
@@ -103,27 +103,29 @@ final class EngineLoop {
     /// Writes the pending changes, closes the journal and performs the last effects. If the disk does not
     /// respond, the files are left as they would be after SIGKILL.
     private func finish() {
-        var answers = engine.journal.settle(until: endOfPatience)
+        var isResponsive = engine.journal.settle(until: shutdownDeadline)
         // A disk that failed a moment ago may work again without anyone having noticed.
-        if answers, engine.journal.needsWholeState(isFromMemory: value.journalFailure != nil) {
+        if isResponsive, engine.journal.needsWholeState(isFromMemory: value.journalFailure != nil) {
             turn([.journal(failure: nil)])
         }
         // The effect that writes the files waits for the last commit.
-        if answers { turn([]) }
-        if answers, engine.exporter.finish(until: endOfPatience), let files = engine.exporter.unreported {
+        if isResponsive { turn([]) }
+        if isResponsive, engine.exporter.finish(until: shutdownDeadline),
+            let files = engine.exporter.unreported
+        {
             turn([.stateFiles(files)])
         }
-        answers = engine.journal.close(until: answers ? endOfPatience : SystemClock.steady())
+        isResponsive = engine.journal.close(until: isResponsive ? shutdownDeadline : SystemClock.steady())
         // What is not on disk by now never will be.
         turn([.journal(failure: "the journal is closed")])
         // If the disk was slow, the last files are only written now.
-        engine.exporter.close(until: answers ? endOfPatience : SystemClock.steady())
+        engine.exporter.close(until: isResponsive ? shutdownDeadline : SystemClock.steady())
         engine.views.publish(value.view())
         engine.inbox.close()
     }
 
     /// The deadline for a wait for the disk that starts now, during shutdown.
-    private var endOfPatience: SteadyTime { SystemClock.steady() + deadline.time * 2 }
+    private var shutdownDeadline: SteadyTime { SystemClock.steady() + deadline.time * 2 }
 
     private func perform(_ effect: Effect) {
         switch effect {

@@ -54,7 +54,7 @@ final class JournalMonitor: Sendable {
         writer = JournalWriter(journal, log: log) { [state] turn, result in
             Self.ended(turn, result, state, inbox, log)
         }
-        if let failure { goOnFromMemory(failure) }
+        if let failure { continueFromMemory(failure) }
         SystemThread.detached { [self] in run(isBroken: failure != nil) }
     }
 
@@ -191,8 +191,8 @@ final class JournalMonitor: Sendable {
     private func run(isBroken: Bool) {
         var nextTry = SteadyTime(nanoseconds: 0)
         if isBroken { recover(&nextTry) }
-        while let trouble = nextTrouble() {
-            guard case .failure(let cause, let isOfWholeState) = trouble else {
+        while let problem = nextProblem() {
+            guard case .failure(let cause, let isOfWholeState) = problem else {
                 recover(&nextTry)
                 continue
             }
@@ -214,20 +214,20 @@ final class JournalMonitor: Sendable {
                 }
                 failure = other
             }
-            goOnFromMemory(failure)
+            continueFromMemory(failure)
             recover(&nextTry)
         }
     }
 
-    private enum Trouble {
+    private enum Problem {
         case failure(JournalFailure, isOfWholeState: Bool)
         /// The engine has timed out and already runs from memory.
         case overdue
     }
 
     /// Waits for the next failure. Returns nil if the journal is closed.
-    private func nextTrouble() -> Trouble? {
-        state.wait { state -> Trouble?? in
+    private func nextProblem() -> Problem? {
+        state.wait { state -> Problem?? in
             if state.isClosing { return .some(nil) }
             if state.isOverdue { return .some(.overdue) }
             return state.failure.take().map { .some(.failure($0.cause, isOfWholeState: $0.isOfWholeState)) }
@@ -235,7 +235,7 @@ final class JournalMonitor: Sendable {
     }
 
     /// Reports a failure to the engine. From then on nothing waits for the disk.
-    private func goOnFromMemory(_ failure: JournalFailure) {
+    private func continueFromMemory(_ failure: JournalFailure) {
         if state.withLock({ $0.isClosing }) { return }
         inbox.submit(.journal(failure: failure.text))
         report(failure)
@@ -271,7 +271,7 @@ final class JournalMonitor: Sendable {
             nextTry = SystemClock.now().steady + retryInterval
             guard let failure = result else { break }
             // The cause may have changed, and with it the remedy.
-            if state.withLock({ $0.logged }) != failure.text { goOnFromMemory(failure) }
+            if state.withLock({ $0.logged }) != failure.text { continueFromMemory(failure) }
         }
         if let missed = writer.takeMissed() { submit(missed: missed) }
         resume()

@@ -101,7 +101,7 @@ final class RunningEngine: Sendable {
         let recovery = Recovery(
             options: options, settings: settings, randomSource: SeededRandom(seed: system.next()),
             now: SystemClock.now(),
-            shortStarts: database.countStart(lasting: options.limits.overload.lastingRun))
+            shortStarts: database.countStart(lasting: options.limits.overload.minSuccessfulRun))
         let value = recovery.engine(from: database)
         for line in database.takeNotices() { log(line) }
         return value

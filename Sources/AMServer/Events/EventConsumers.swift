@@ -71,7 +71,7 @@ extension ServerOptions {
                 help: "The maximum size of history.db; the oldest records are deleted first. 0: no limit."
                     + FlagHelp.own
             ) { text in
-                guard let bytes = size(text), bytes == 0 || bytes >= HistoryOptions.leastBytes else {
+                guard let bytes = size(text), bytes == 0 || bytes >= HistoryOptions.minBytes else {
                     throw FlagError(
                         "--history.max-bytes must be a size such as 256MiB or 2GiB, at least 1MiB, not "
                             + Quote.quote(text))

@@ -32,10 +32,10 @@ struct EventQueue: Sendable {
 
     /// The maximum memory of all events, in bytes.
     static let room = 64 << 20
-    /// The bytes of frequent events that are kept for longer than `longestBurst`, as when an output is down.
+    /// The bytes of frequent events that are kept for longer than `maxBurstDuration`, as when an output is down.
     /// During a burst, they may use the whole capacity.
-    static let lastingRoom = 8 << 20
-    static let longestBurst = GoDuration.seconds(30)
+    static let sustainedCapacity = 8 << 20
+    static let maxBurstDuration = GoDuration.seconds(30)
     /// How long a rare event waits for earlier frequent ones.
     static let patience = GoDuration.seconds(1)
 
@@ -67,7 +67,7 @@ struct EventQueue: Sendable {
     mutating func next(at now: SteadyTime) -> QueuedEvent? {
         guard let first = rare.entries.first else { return frequent.popFirst() }
         let isOldest = frequent.entries.first.map { first.number < $0.number } ?? true
-        let isUrgent = first.since + Self.patience <= now || rare.bytes >= Self.lastingRoom
+        let isUrgent = first.since + Self.patience <= now || rare.bytes >= Self.sustainedCapacity
         return isOldest || isUrgent ? rare.popFirst() : frequent.popFirst()
     }
 
@@ -84,7 +84,9 @@ struct EventQueue: Sendable {
     }
 
     private func hasStaleEvents(at now: SteadyTime) -> Bool {
-        guard frequent.bytes > Self.lastingRoom, let oldest = frequent.entries.first else { return false }
-        return oldest.since + Self.longestBurst <= now
+        guard frequent.bytes > Self.sustainedCapacity, let oldest = frequent.entries.first else {
+            return false
+        }
+        return oldest.since + Self.maxBurstDuration <= now
     }
 }

@@ -16,11 +16,11 @@ final class KafkaEventOutput: EventOutput {
     /// Alertmanager's client buffers this many events in addition to `buffer_size`.
     private static let clientBuffer = 10_000
     /// The maximum size of the events that wait, in bytes.
-    private static let mostWaiting = 32 << 20
+    private static let maxWaiting = 32 << 20
     /// The maximum size of a batch with more than one event. Brokers accept 1 MiB by default.
-    private static let largestBatch = (events: 4096, bytes: 512 << 10)
+    private static let maxBatch = (events: 4096, bytes: 512 << 10)
     /// The maximum size of one event, in bytes. The broker's own limit also applies.
-    private static let largestEvent = 64 << 20
+    private static let maxEventBytes = 64 << 20
     private static let deliveryTime = GoDuration.minutes(5)
     /// The interval for checking the files of `tls_config`, and for replacing a producer that keeps failing.
     static let renewalPause = GoDuration.seconds(5)
@@ -69,7 +69,7 @@ final class KafkaEventOutput: EventOutput {
 
     var hasRoom: Bool {
         let buffer = settings.bufferSize > 0 ? Int(settings.bufferSize) : 1024
-        return waiting.count - Self.clientBuffer < buffer && waitingBytes < Self.mostWaiting
+        return waiting.count - Self.clientBuffer < buffer && waitingBytes < Self.maxWaiting
     }
 
     func send(_ event: RecordedEvent) -> Int {
@@ -103,8 +103,8 @@ final class KafkaEventOutput: EventOutput {
 
     private func beginBatch(at now: SteadyTime) {
         var bytes = 0
-        while let value = waiting.first, batch.count < Self.largestBatch.events,
-            batch.isEmpty || bytes + value.count <= Self.largestBatch.bytes
+        while let value = waiting.first, batch.count < Self.maxBatch.events,
+            batch.isEmpty || bytes + value.count <= Self.maxBatch.bytes
         {
             _ = waiting.popFirst()
             batch.append(value)
@@ -173,8 +173,8 @@ final class KafkaEventOutput: EventOutput {
         properties["compression.codec"] = settings.compression.isEmpty ? "none" : settings.compression
         properties["allow.auto.create.topics"] = "false"
         properties["message.timeout.ms"] = String(Self.deliveryTime.nanoseconds / 1_000_000)
-        properties["message.max.bytes"] = String(Self.largestEvent)
-        properties["batch.size"] = String(Self.largestEvent)
+        properties["message.max.bytes"] = String(Self.maxEventBytes)
+        properties["batch.size"] = String(Self.maxEventBytes)
         // No part of a batch leaves before `KafkaProducer.poll` sends all of it.
         properties["linger.ms"] = "1000"
         properties["max.in.flight"] = "1"

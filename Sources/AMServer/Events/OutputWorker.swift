@@ -12,7 +12,7 @@ final class OutputWorker: Sendable {
         /// The event that follows all others.
         var last: QueuedEvent?
         /// The kind of the event that the thread is handing over.
-        var inHand: RecordedEvent.Kind?
+        var inFlight: RecordedEvent.Kind?
         /// The result of the latest attempt to create the output, or nil until the first attempt ends.
         var creation: Result<Void, TextFailure>?
         /// When the output has to be closed, or nil if it is in use.
@@ -120,7 +120,7 @@ final class OutputWorker: Sendable {
             let pollAt = SystemClock.steady() + Self.pollInterval
             while output.hasRoom, !SystemClock.isDue(pollAt), let event = next() { send(event, to: output) }
             let (end, isEmpty) = state.withLock { state in
-                state.inHand = nil
+                state.inFlight = nil
                 return (state.end, state.isEmpty)
             }
             let dueAt = output.poll(at: SystemClock.steady())
@@ -138,7 +138,7 @@ final class OutputWorker: Sendable {
             let isNearEnd = state.end.map { $0 <= now + Self.reserve } ?? false
             let lost = isNearEnd ? state.queue.dropFrequent() : [:]
             let event = state.queue.next(at: now) ?? state.last.take()
-            state.inHand = event?.kind
+            state.inFlight = event?.kind
             return (event, lost)
         }
         report.drop(lost, because: Self.closed)
@@ -166,7 +166,7 @@ final class OutputWorker: Sendable {
         let lost: EventQueue.Losses = state.withLock { state in
             state.takesEvents = false
             var lost = state.queue.dropAll()
-            if let kind = state.inHand.take() { lost[kind, default: 0] += 1 }
+            if let kind = state.inFlight.take() { lost[kind, default: 0] += 1 }
             if let last = state.last.take() { lost[last.kind, default: 0] += 1 }
             return lost
         }

@@ -91,7 +91,7 @@ private final class EventPoster: Sendable {
         var nextWorker = 0
     }
 
-    private static let longestBackoff = GoDuration.seconds(30)
+    private static let maxBackoff = GoDuration.seconds(30)
 
     private let state = Mutex(State())
     private let request: OutgoingRequest
@@ -161,7 +161,7 @@ private final class EventPoster: Sendable {
     private func post(_ body: Body) async -> String? {
         var request = request
         request.body = body.bytes
-        var backoff = min(settings.retryBackoff, Self.longestBackoff)
+        var backoff = min(settings.retryBackoff, Self.maxBackoff)
         var attemptsLeft = settings.maxRetries
         while !Task.isCancelled {
             guard let failure = await attempt(request) else { return nil }
@@ -169,7 +169,7 @@ private final class EventPoster: Sendable {
             if attemptsLeft == 0 { return failure }
             report.warn("Posting events failed and is tried again", failure)
             await Tasks.sleep(for: backoff)
-            backoff = min(backoff * 2, Self.longestBackoff)
+            backoff = min(backoff * 2, Self.maxBackoff)
         }
         return "the output was closed"
     }

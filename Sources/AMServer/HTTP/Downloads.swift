@@ -63,12 +63,12 @@ final class Downloads: Sendable {
         let entry = Permit { [self] in remove(number) }
         return { [self] in
             let piece = withExtendedLifetime(entry) { next() }
-            noteProgress(of: number)
+            recordProgress(of: number)
             return piece
         }
     }
 
-    private func noteProgress(of number: Int) {
+    private func recordProgress(of number: Int) {
         let now = clock()
         state.withLock { state in
             guard let index = state.downloads.firstIndex(where: { $0.number == number }) else { return }

@@ -1,9 +1,9 @@
 /// One slot of a concurrency limit. The slot is freed when this object is deallocated. That may start other
 /// work, so do not release a permit while holding a lock.
 final class Permit: Sendable {
-    private let giveBack: @Sendable () -> Void
+    private let release: @Sendable () -> Void
 
-    init(giveBack: @escaping @Sendable () -> Void) { self.giveBack = giveBack }
+    init(release: @escaping @Sendable () -> Void) { self.release = release }
 
-    deinit { giveBack() }
+    deinit { release() }
 }

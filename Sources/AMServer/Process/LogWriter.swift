@@ -35,9 +35,9 @@ final class LogWriter: Sendable {
     static let queueBytes = 4 << 20
 
     /// How long `flush` waits for a reader that reads nothing.
-    private static let patience = GoDuration.seconds(2)
+    private static let stallTimeout = GoDuration.seconds(2)
     /// How long `flush` waits for a reader that reads slowly.
-    private static let longestFlush = GoDuration.seconds(10)
+    private static let flushTimeout = GoDuration.seconds(10)
 
     private struct State {
         var lines = FIFOQueue<[UInt8]>()
@@ -92,10 +92,11 @@ final class LogWriter: Sendable {
     /// Waits until everything is written, for ten seconds at most, and only while the reader reads something
     /// every two seconds.
     func flush() {
-        let end = SystemClock.now().steady + Self.longestFlush
+        let end = SystemClock.now().steady + Self.flushTimeout
         var seen = state.withLock { $0.progress }
         while true {
-            let progress = state.wait(until: min(SystemClock.now().steady + Self.patience, end)) { state in
+            let progress = state.wait(until: min(SystemClock.now().steady + Self.stallTimeout, end)) {
+                state in
                 state.isDone || state.progress != seen ? state.progress : nil
             }
             guard let progress, progress != seen, !SystemClock.isDue(end) else { return }

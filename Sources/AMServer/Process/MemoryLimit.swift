@@ -7,11 +7,11 @@ enum MemoryLimit {
     /// limit's reserve. This is less than Alertmanager needs, so any alert storm that Alertmanager would
     /// survive is accepted.
     static let perAlert = 2560
-    static let fewestAlerts = 2000
+    static let minAlerts = 2000
 
     /// Returns the maximum number of alerts for a memory limit, or 0 (unlimited) if `bytes` is nil.
     static func alerts(within bytes: Int?) -> Int {
-        bytes.map { max(($0 - base) / perAlert, fewestAlerts) } ?? 0
+        bytes.map { max(($0 - base) / perAlert, minAlerts) } ?? 0
     }
 
     /// Returns the machine's total memory in bytes. Source: proc_meminfo(5), whose first line has it in KiB.

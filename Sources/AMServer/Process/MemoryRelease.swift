@@ -9,7 +9,7 @@ struct MemoryRelease {
     /// A second is quiet if the process uses less CPU time than this.
     private static let quiet = GoDuration.milliseconds(20)
     /// The CPU time between two releases is at least this, and twenty times what the last one took.
-    private static let leastWork = GoDuration.milliseconds(100)
+    private static let minWork = GoDuration.milliseconds(100)
     private static let idleSeconds: UInt32 = 4
 
     private var lastUsed = GoDuration.zero
@@ -25,7 +25,7 @@ struct MemoryRelease {
     /// Call this after a release.
     mutating func released(used: GoDuration) {
         let took = GoDuration(nanoseconds: used.nanoseconds - lastUsed.nanoseconds)
-        dueAt = used + max(Self.leastWork, took * 20)
+        dueAt = used + max(Self.minWork, took * 20)
     }
 
     /// Runs until the process ends.

@@ -14,7 +14,7 @@ final class ShadowStorage: Sendable {
 
     /// The pause after a write, and after one that has failed.
     private static let pauses = (success: GoDuration.milliseconds(200), failure: GoDuration.seconds(5))
-    private static let longestStop = GoDuration.seconds(5)
+    private static let shutdownTimeout = GoDuration.seconds(5)
 
     private let state = ConditionLock(State())
     private let file: ShadowFile
@@ -49,7 +49,9 @@ final class ShadowStorage: Sendable {
     /// Waits for the last result to be written.
     func close() {
         state.change { $0.isClosed = true }
-        if state.wait(until: SystemClock.steady() + Self.longestStop, { $0.isRunning ? nil : true }) == nil {
+        if state.wait(until: SystemClock.steady() + Self.shutdownTimeout, { $0.isRunning ? nil : true })
+            == nil
+        {
             note(.error, "The disk does not answer: the result of the shadow is not up to date")
         }
     }

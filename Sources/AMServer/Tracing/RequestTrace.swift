@@ -20,7 +20,7 @@ struct RequestTrace: Sendable {
     ]
 
     /// The maximum length of a client-supplied string in a span, in bytes.
-    private static let longestText = 512
+    private static let maxTextLength = 512
 
     private let exporter: SpanExporter
     private var server: TraceSpan
@@ -66,7 +66,7 @@ struct RequestTrace: Sendable {
     }
 
     private static func bounded(_ text: String) -> String {
-        String(decoding: text.utf8.prefix(longestText), as: UTF8.self)
+        String(decoding: text.utf8.prefix(maxTextLength), as: UTF8.self)
     }
 
     /// The same action with spans for its steps. Posted alerts take the trace with them into the engine.

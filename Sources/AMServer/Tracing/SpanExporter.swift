@@ -30,7 +30,7 @@ final class SpanExporter: Sendable {
     /// How long a batch that is not full waits for more spans.
     private static let batchDelay = GoDuration.seconds(1)
     private static let retryPauses: [GoDuration] = [.seconds(1), .seconds(5), .seconds(15)]
-    private static let longestStop = GoDuration.seconds(5)
+    private static let shutdownTimeout = GoDuration.seconds(5)
 
     private let state = ConditionLock(State())
     private let send: Send
@@ -78,7 +78,7 @@ final class SpanExporter: Sendable {
     /// Sends what waits, for at most five seconds.
     func stop() {
         state.change { $0.isStopping = true }
-        _ = state.wait(until: SystemClock.steady() + Self.longestStop) { $0.isRunning ? nil : true }
+        _ = state.wait(until: SystemClock.steady() + Self.shutdownTimeout) { $0.isRunning ? nil : true }
         let left = state.withLock { exchange(&$0.waiting, with: []).count + exchange(&$0.dropped, with: 0) }
         reportLoss(left, "the server is stopping")
     }

@@ -4,14 +4,14 @@ internal import AMText
 /// Durability: what a node acknowledged survives a crash, and stays until it expires.
 extension Checkers {
     /// Records that a node confirmed a silence to a client.
-    mutating func keeps(_ silence: Silence, on machine: Int) {
+    mutating func recordConfirmed(_ silence: Silence, on machine: Int) {
         machines[machine].silences[silence.id] = silence
         machines[machine].answeredVersions[silence.id] = silence.updatedAt
     }
 
     /// Records that a node confirmed the expiry of a silence to a client.
-    mutating func keepsEnd(of id: String, on machine: Int) {
-        if let silence = machines[machine].silences[id] { keeps(silence, on: machine) }
+    mutating func recordConfirmedExpiry(of id: String, on machine: Int) {
+        if let silence = machines[machine].silences[id] { recordConfirmed(silence, on: machine) }
     }
 
     /// Records a request to expire a silence. Whatever the response, nodes may now delete the silence
@@ -24,12 +24,12 @@ extension Checkers {
     }
 
     /// Records that a node confirmed alerts to a sender.
-    mutating func keeps(_ alerts: [PostedAlert], on machine: Int) {
+    mutating func recordConfirmed(_ alerts: [PostedAlert], on machine: Int) {
         for alert in alerts { machines[machine].alerts[alert.fingerprint] = alert.times.endsAt }
     }
 
     /// Records a machine's wall clock in a turn, and the time that its node actually used.
-    mutating func noteTime(_ wall: Timestamp, inUse: Timestamp, on machine: Int, at second: Double) {
+    mutating func recordTime(_ wall: Timestamp, inUse: Timestamp, on machine: Int, at second: Double) {
         let error = wall - World.moment(second)
         if machine < clockLeads.count { clockLeads[machine] = max(clockLeads[machine], error) }
         if error > .milliseconds(100) { furthestWrongTime = max(furthestWrongTime, wall) }

@@ -8,12 +8,12 @@ extension Checkers {
     /// only needs a reason from its own node's point of view.
     /// - Parameter strictly: The time within which notifications may cross, or nil outside the strict phase.
     mutating func accepted(
-        _ notification: Notification, from process: ProcessID, at second: Double, ownsAnswer: Bool,
-        strictly: Double?
+        _ notification: Notification, from process: ProcessID, at second: Double, getsResponse: Bool,
+        crossingWindow: Double?
     ) {
         accepted += 1
         if followsOnCall { return }
-        if strictly != nil { strictlyAccepted += 1 }
+        if crossingWindow != nil { strictlyAccepted += 1 }
         let target = GroupReceiver(
             receiver: notification.receiver, integration: notification.integration.index,
             groupKey: notification.groupKey)
@@ -25,13 +25,13 @@ extension Checkers {
         var history = received[target] ?? ReceivedMessages(last: summary)
         let isFirst = received[target] == nil
         if !isFirst {
-            if !ownsAnswer, let latest = history.latest[process.machine],
+            if !getsResponse, let latest = history.latest[process.machine],
                 (process.life, notification.id) < (latest.life, latest.id)
             {
                 // The node abandoned this notification, and a later one overtook it. It cannot be recalled.
                 return markUnsure(summary, at: target)
             }
-            if !hasCause(notification, summary, history, process.machine, strictly) {
+            if !hasCause(notification, summary, history, process.machine, crossingWindow) {
                 let counts =
                     "\(history.last.firing.count)+\(history.last.resolved.count) then "
                     + "\(summary.firing.count)+\(summary.resolved.count)"
@@ -44,8 +44,8 @@ extension Checkers {
             }
         }
         for (all, state) in [(summary.firing, KnownAlertState.firing), (summary.resolved, .over)] {
-            for one in all where ownsAnswer || history.known[one] != state {
-                history.known[one] = ownsAnswer ? state : .unsure
+            for one in all where getsResponse || history.known[one] != state {
+                history.known[one] = getsResponse ? state : .unsure
             }
         }
         history.excused.remove(process.machine)
@@ -53,8 +53,8 @@ extension Checkers {
         // The logs of other nodes may be out of date for this receiver from now on.
         // any order, each is checked on its own
         for (machine, own) in history.byMachine where machine != process.machine && !own.isSame(as: summary) {
-            if let strictly {
-                if second - own.at < strictly { history.crossedByLast.append(own) }
+            if let crossingWindow {
+                if second - own.at < crossingWindow { history.crossedByLast.append(own) }
                 continue
             }
             history.excused.insert(machine)
@@ -64,7 +64,7 @@ extension Checkers {
                 machines[machine].clockError.inSeconds - machines[process.machine].clockError.inSeconds
             if second - own.at < min(lead, 120) { history.excused.insert(process.machine) }
         }
-        if !ownsAnswer { history.excused = Set(machines.indices) }
+        if !getsResponse { history.excused = Set(machines.indices) }
         history.last = summary
         history.byMachine[process.machine] = summary
         history.latest[process.machine] = (process.life, notification.id)
@@ -73,7 +73,7 @@ extension Checkers {
 
     private mutating func hasCause(
         _ notification: Notification, _ summary: MessageSummary, _ history: ReceivedMessages, _ machine: Int,
-        _ strictly: Double?
+        _ crossingWindow: Double?
     ) -> Bool {
         func mayRepeat(_ before: MessageSummary) -> Bool {
             summary.hasChanges(after: before) || hasNewIncident(notification, since: before.at, machine)
@@ -90,10 +90,10 @@ extension Checkers {
         {
             return true
         }
-        if let strictly {
+        if let crossingWindow {
             let sender = history.byMachine.filter { $0.value.at == history.last.at }.keys.min()
             if !areInStep(summary, history.last) { crossed += 1 }
-            return sender != machine && summary.at - history.last.at < strictly
+            return sender != machine && summary.at - history.last.at < crossingWindow
         }
         guard let own = history.byMachine[machine] else { return true }
         // A node whose clock is corrected, or that adopts the time of the majority, may repeat early.

@@ -62,7 +62,9 @@ struct HeartbeatChecks {
                 }
             }
             let gaps = gaps(of: heartbeat)
-            let faults = [untrue(messages, gaps), late(messages, gaps), wronglyListed(fingerprint, gaps)]
+            let faults = [
+                incorrectMessages(messages, gaps), late(messages, gaps), wronglyListed(fingerprint, gaps),
+            ]
             return faults.flatMap { $0.prefix(2) }.map { "\($0): \(heartbeat.name)" }
         }
     }
@@ -78,7 +80,7 @@ struct HeartbeatChecks {
 
     /// Checks that each message is correct, and that a firing alert starts at the deadline, whichever node
     /// sends it.
-    private func untrue(_ messages: [Message], _ gaps: [Range<Double>]) -> [String] {
+    private func incorrectMessages(_ messages: [Message], _ gaps: [Range<Double>]) -> [String] {
         messages.indices.compactMap { i -> String? in
             let (second, alert, start) = (messages[i].second, messages[i].alert, messages[i].start)
             guard !doubtful.contains(second) else { return nil }
@@ -86,7 +88,7 @@ struct HeartbeatChecks {
                 let isMissing = gaps.contains {
                     $0.lowerBound + Self.gossip < second && second < $0.upperBound
                 }
-                let isOwed = isOwedEnd(messages[i], after: messages[..<i], gaps)
+                let isOwed = isOverdueResolution(messages[i], after: messages[..<i], gaps)
                 return isMissing && !isOwed ? "resolved while it is missing at \(second)" : nil
             }
             guard let gap = gap(reportedBy: messages[i], after: messages[..<i], gaps) else {
@@ -99,7 +101,9 @@ struct HeartbeatChecks {
 
     /// Whether this is an overdue resolved notification from a server that ran alone: a beat had resolved the
     /// alert, the server failed before the next flush, and it notifies as soon as it is back.
-    private func isOwedEnd(_ end: Message, after earlier: ArraySlice<Message>, _ gaps: [Range<Double>])
+    private func isOverdueResolution(
+        _ end: Message, after earlier: ArraySlice<Message>, _ gaps: [Range<Double>]
+    )
         -> Bool
     {
         guard let open = earlier.last, !open.alert.isResolved,
@@ -125,7 +129,7 @@ struct HeartbeatChecks {
         }
         let isHandled = earlier.contains {
             abs($0.start - gap.lowerBound) <= Self.precision && $0.second < page.second - troubles.race
-                && !troubles.wasUnderWay($0.received)
+                && !troubles.wasInFlight($0.received)
         }
         return isHandled ? nil : gap
     }

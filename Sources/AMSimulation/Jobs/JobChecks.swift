@@ -22,9 +22,9 @@ struct JobChecks {
                 faults.append("not listed as firing at \(message.second.shown): \(sender.labels)")
             }
             // Next to an unconfirmed alert, the flapping one counts as new, as in a restarted Alertmanager.
-            let calm = sender == .once ? plan.forgetful.ranges.first : plan.troubles.first?.span
+            let calm = sender == .once ? plan.stateLossTimes.ranges.first : plan.troubles.first?.span
             let chat = messages.filter {
-                $0.notification.integration.index == 1 && !plan.wasUnderWay($0)
+                $0.notification.integration.index == 1 && !plan.wasInFlight($0)
                     && $0.second < min(calm?.lowerBound ?? end, TroublePlan.phases.end)
             }
             if zip(chat, chat.dropFirst()).count(where: { $1.second - $0.second > plan.race }) > 1 {

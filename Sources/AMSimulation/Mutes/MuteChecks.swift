@@ -18,7 +18,7 @@ struct MuteChecks {
         (self.run, self.site, plan) = (run, site, site.plan)
         messages = run.own(site.world.notifications)
         let others = Double(plan.cluster.nodes) * plan.cluster.peerTimeout + plan.cluster.pushPullInterval
-        slack = TroublePlan.longestRestart + 5 + (plan.cluster.nodes > 1 ? others : 0)
+        slack = TroublePlan.maxRestartDuration + 5 + (plan.cluster.nodes > 1 ? others : 0)
         flushTime = (run.route.groupWait + run.route.groupInterval).inSeconds + slack
         for message in messages { checkReason(message) }
         checkEnds()

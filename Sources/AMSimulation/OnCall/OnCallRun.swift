@@ -15,12 +15,14 @@ package struct OnCallRun {
     ///   - spoilDraft: The same for the silences that users and clients post.
     package init(
         seed: UInt64, nodes: Int? = nil, switches: Set<Switch>? = nil, injectedBug: InjectedBug? = nil,
-        spoil: (inout Settings) -> Void = { _ in },
-        spoilDraft: @escaping (inout SilenceDraft) -> Void = { _ in }
+        mutateSettings: (inout Settings) -> Void = { _ in },
+        mutateDraft: @escaping (inout SilenceDraft) -> Void = { _ in }
     ) {
         let plan = TroublePlan(seed: seed, nodes: nodes, switches ?? Switch.draw(seed: seed))
         let features = Switch.features.filter(plan.switches.contains).map { Self.feature($0, plan, seed) }
-        var configurations = (0...plan.configurations.count).map { Self.settings(features, $0, spoil) }
+        var configurations = (0...plan.configurations.count).map {
+            Self.settings(features, $0, mutateSettings)
+        }
         configurations.append(Self.atRest(configurations[configurations.count - 1]))
         var workload = Workload(configurations[0], stories: features.flatMap(\.timelines))
         (workload.settings, workload.senders, workload.resend) = (configurations, 0, Prometheus.resend)
@@ -33,9 +35,9 @@ package struct OnCallRun {
         world.outages = features.flatMap(\.outages)
         world.originals = Set([plan.original].compactMap(\.self))
         // The Alertmanager node routes all alerts to a receiver without integrations.
-        world.originalSettings = Self.settings([], 0, spoil)
+        world.originalSettings = Self.settings([], 0, mutateSettings)
         (site, self.features) = (Site(plan, world: world), features)
-        site.spoilDraft = spoilDraft
+        site.mutateDraft = mutateDraft
     }
 
     /// Runs the simulation. Returns the result, and all events if `isTraced`.
@@ -83,12 +85,12 @@ package struct OnCallRun {
 
     /// One configuration with a child route for each feature.
     private static func settings(
-        _ features: [any Feature], _ generation: Int, _ spoil: (inout Settings) -> Void
+        _ features: [any Feature], _ generation: Int, _ mutateSettings: (inout Settings) -> Void
     ) -> Settings {
         var all = Settings(route: Route(receiver: "nobody"), receivers: [Receiver(name: "nobody")])
         for feature in features {
             var part = feature.settings(generation: generation)
-            spoil(&part)
+            mutateSettings(&part)
             part.route.matchers = Matcher.list(
                 "alertname", .regexp, feature.alertNames.joined(separator: "|"))
             all.route.children.append(part.route)

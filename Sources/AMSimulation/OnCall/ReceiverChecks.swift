@@ -6,7 +6,7 @@ internal import AMText
 /// All times are in seconds of the run.
 struct ReceiverChecks {
     /// How long after its last update an alert that nobody was notified of is still sent.
-    private static let longestOwed = 3_600.0
+    private static let maxNotificationDelay = 3_600.0
 
     private(set) var faults: [String] = []
     private let plan: TroublePlan
@@ -77,12 +77,12 @@ struct ReceiverChecks {
         let earlier = messages[truth.fingerprint, default: []].dropLast().filter {
             IntegrationID($0.notification) == IntegrationID(message.notification)
                 && period.lowerBound < $0.second
-                && !plan.wasUnderWay($0)
+                && !plan.wasInFlight($0)
         }
         let hasGotEnd = earlier.contains {
             end < $0.flushSecond && $0.second < decided - plan.race && truth.alert(in: $0)?.isResolved == true
         }
-        if hasGotEnd, !plan.forgetful.contains(decided) { return true }
+        if hasGotEnd, !plan.stateLossTimes.contains(decided) { return true }
         // The last update that the node got determines how long the alert fires.
         if decided < end + Prometheus.alertLife { return false }
         return !missing.contains { stop in
@@ -93,7 +93,8 @@ struct ReceiverChecks {
                 return told.isResolved
                     || World.moment($0.second) < truth.alert(in: message)?.startsAt ?? .zero
             }
-            return decided < min(end + Self.longestOwed, plan.unconfirmedUntil(after: stop)) && isOwed ?? true
+            return decided < min(end + Self.maxNotificationDelay, plan.unconfirmedUntil(after: stop))
+                && isOwed ?? true
         }
     }
 
@@ -129,8 +130,8 @@ struct ReceiverChecks {
         }
         guard let last, message.notification.reason == .allAlertsResolved else { return false }
         return start < last.flushSecond && last.second < message.flushSecond - plan.race
-            && truth.alert(in: last)?.isResolved == false && !plan.wasUnderWay(last)
-            && !plan.forgetful.touches(from: last.second, to: message.second)
+            && truth.alert(in: last)?.isResolved == false && !plan.wasInFlight(last)
+            && !plan.stateLossTimes.touches(from: last.second, to: message.second)
     }
 
     // MARK: A page for each new incident
@@ -179,7 +180,7 @@ struct ReceiverChecks {
         for period in truth.timeline.firing {
             let gap = lastEnd..<period.lowerBound
             if flushed(in: seeing.intersection(RangeSet(gap))) != nil,
-                !plan.losesMutedEnd(in: gap, muted: truth.muted)
+                !plan.losesMutedResolution(in: gap, muted: truth.muted)
             {
                 incident = period.lowerBound
             }

@@ -15,7 +15,7 @@ final class Site {
     var world: World
     var senders: [Prometheus] = []
     /// Changes what users and clients post, to show that the checks notice it.
-    var spoilDraft: (inout SilenceDraft) -> Void = { _ in }
+    var mutateDraft: (inout SilenceDraft) -> Void = { _ in }
     private(set) var postedSilences: [PostedSilence] = []
     private var schedule = TimeOrderedQueue<Int64, () -> Void>()
     private var random: SeededRandom
@@ -70,7 +70,7 @@ final class Site {
     /// - Returns: The silence's id, or nil if the request was rejected or got no response.
     func post(_ draft: SilenceDraft, on machine: Int) -> String? {
         var posted = draft
-        spoilDraft(&posted)
+        mutateDraft(&posted)
         let (request, start) = (world.setSilence(posted, on: machine), second)
         while world.reply(request) == nil, second < start + 5 { world.run(until: second + 0.021) }
         let id: String? =
@@ -90,7 +90,7 @@ final class Site {
         let mayReturn = plan.troubles.contains {
             $0.backupAt ?? .infinity < second + 5 && second < $0.span.upperBound
         }
-        guard plan.isCalm(at: second), !plan.forgetful.contains(second), !mayReturn else { return }
+        guard plan.isCalm(at: second), !plan.stateLossTimes.contains(second), !mayReturn else { return }
         for i in postedSilences.indices
         where postedSilences[i].id == id && postedSilences[i].span.contains(second) {
             postedSilences[i].span = postedSilences[i].span.lowerBound..<second

@@ -21,7 +21,7 @@ extension TroublePlan {
         troubles.filter(\.endsProcess).map { trouble in
             var restart = trouble
             let start = trouble.span.lowerBound
-            if trouble.kind == .absence { restart.span = start..<start + Self.longestRestart }
+            if trouble.kind == .absence { restart.span = start..<start + Self.maxRestartDuration }
             return restart
         }
     }
@@ -40,7 +40,7 @@ extension TroublePlan {
 
     /// The times at which a node may not know what was sent, acknowledged or silenced. Restoring a backup
     /// loses that permanently, unless a peer has it.
-    var forgetful: RangeSet<Double> {
+    var stateLossTimes: RangeSet<Double> {
         var times = RangeSet(unknown)
         for trouble in troubles {
             let (start, end) = (trouble.span.lowerBound, trouble.span.upperBound + Self.recovery)
@@ -56,7 +56,7 @@ extension TroublePlan {
     /// The upsets: times at which the timing of notifications is not guaranteed. Notifications must still be
     /// correct, and overdue ones must follow later.
     var upsets: RangeSet<Double> {
-        var times = forgetful
+        var times = stateLossTimes
         for trouble in troubles where [.stop, .standstill, .absence].contains(trouble.kind) {
             let start = trouble.kind == .absence ? trouble.span.upperBound : trouble.span.lowerBound
             times.insert(contentsOf: start..<trouble.span.upperBound + Self.recovery)
@@ -81,7 +81,7 @@ extension TroublePlan {
             times.insert(contentsOf: trouble.span.lowerBound..<max(posted, ready))
         }
         let losesLog = troubles.contains { $0.kind == .partition || $0.backupAt != nil }
-        return adding(missedPostsOf: timelines, to: losesLog ? times.union(forgetful) : times)
+        return adding(missedPostsOf: timelines, to: losesLog ? times.union(stateLossTimes) : times)
     }
 
     /// Returns until when an alert that timed out during a trouble stays unconfirmed: three times
@@ -99,7 +99,7 @@ extension TroublePlan {
         -> RangeSet<Double>
     {
         var times = others
-        for trouble in troubles where trouble.missesEnds {
+        for trouble in troubles where trouble.missesResolutions {
             let (from, back) = (trouble.knownUntil, trouble.span.upperBound)
             for timeline in timelines {
                 guard let last = timeline.firing.last(where: { $0.lowerBound < back }),
@@ -157,7 +157,7 @@ extension TroublePlan {
         guard !sharesAlerts,
             let end = timeline.firing.last(where: { $0.lowerBound < message.second })?.upperBound
         else { return false }
-        let away = troubles.filter { $0.missesEnds && $0.span.contains(end) }
+        let away = troubles.filter { $0.missesResolutions && $0.span.contains(end) }
         // A node that shuts down gracefully accepts updates for a moment longer.
         let deaf = away.filter { $0.isKilled || $0.span.lowerBound + 1 < end }
         return Set(deaf.map(\.machine)).count < cluster.nodes
@@ -167,7 +167,7 @@ extension TroublePlan {
     /// Whether an alert resolved while muted, and no node that saw this is left after the mute. Alertmanager
     /// does not record such resolutions.
     /// - Parameter gap: The time from the resolution until the alert fires again.
-    func losesMutedEnd(in gap: Range<Double>, muted: RangeSet<Double>) -> Bool {
+    func losesMutedResolution(in gap: Range<Double>, muted: RangeSet<Double>) -> Bool {
         guard original != nil, cluster.nodes == 2, let mute = muted.ranges.last(where: gap.overlaps) else {
             return false
         }
@@ -187,7 +187,7 @@ extension TroublePlan {
     }
 
     /// Whether the sending node abandoned a message, or stopped before it could log it or inform its peers.
-    func wasUnderWay(_ message: ReceivedNotification) -> Bool {
+    func wasInFlight(_ message: ReceivedNotification) -> Bool {
         !message.isAnswered
             || restarts.contains {
                 $0.machine == message.machine && abs($0.span.lowerBound - message.second) < race + 0.3
@@ -198,7 +198,7 @@ extension TroublePlan {
     /// is cancelled at the deadline of its flush may arrive after that of the next flush.
     /// - Parameter first: The one that arrived first.
     func wasInterrupted(_ first: ReceivedNotification, _ second: ReceivedNotification) -> Bool {
-        wasUnderWay(first) || second.wasOvertaken(by: first)
+        wasInFlight(first) || second.wasOvertaken(by: first)
     }
 
     /// Returns the time from a message until its group must have been reported as resolved.
@@ -218,8 +218,9 @@ extension TroublePlan {
     /// Whether the nodes may have lost a message's log entry during its incident, and so do not know that a
     /// resolved notification is due.
     func mayForget(_ message: ReceivedNotification, among timelines: [Workload.AlertTimeline]) -> Bool {
-        wasUnderWay(message)
-            || forgetful.touches(from: message.second, to: incident(of: message, among: timelines).upperBound)
+        wasInFlight(message)
+            || stateLossTimes.touches(
+                from: message.second, to: incident(of: message, among: timelines).upperBound)
     }
 
     /// Whether two nodes sent at once because they were out of their order: a node restarted, the

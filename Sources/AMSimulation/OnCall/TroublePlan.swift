@@ -32,7 +32,7 @@ struct TroublePlan {
         /// The time up to which the returning node knows the senders' updates.
         var knownUntil: Double { backupStaleSince ?? backupAt ?? span.lowerBound }
         /// Whether Prometheus may stop repeating a resolved alert before the node has received it.
-        var missesEnds: Bool {
+        var missesResolutions: Bool {
             backupAt != nil
                 || span.upperBound - span.lowerBound > Workload.resolvedRetention - Prometheus.resend
         }
@@ -49,7 +49,7 @@ struct TroublePlan {
     /// When the random faults end, when the alerts and troubles are over, and when the last notifications
     /// have arrived.
     static let phases = (calm: 600.0, over: 2_400.0, end: 3_000.0)
-    static let longestRestart = 20.0
+    static let maxRestartDuration = 20.0
 
     let switches: Set<Switch>
     private(set) var cluster = ClusterPlan()
@@ -89,7 +89,7 @@ struct TroublePlan {
     /// received.
     var end: Double {
         if let backAfterDays { return backAfterDays + 2_000 }
-        return troubles.filter(\.missesEnds).map { unconfirmedUntil(after: $0) + 400 }.reduce(
+        return troubles.filter(\.missesResolutions).map { unconfirmedUntil(after: $0) + 400 }.reduce(
             Self.phases.end, max)
     }
     /// The machines that run AMServer.
@@ -156,7 +156,7 @@ struct TroublePlan {
         let machine = random.pick(ours)
         switch kind {
         case .crashes, .backups:
-            var crash = trouble(.restart, machine, at, for: 2..<Self.longestRestart)
+            var crash = trouble(.restart, machine, at, for: 2..<Self.maxRestartDuration)
             if kind == .backups { crash.restoreBackup(madeAt: random.draw(30..<at), after: troubles) }
             troubles.append(crash)
         case .rollouts: addRollout(at: at)
@@ -178,7 +178,7 @@ struct TroublePlan {
         }
         let (kind, after) = (random.pick([Trouble.Kind.restart, .standstill]), random.draw(15..<120))
         troubles.append(
-            trouble(kind, last.machine, last.span.upperBound + after, for: 5..<Self.longestRestart))
+            trouble(kind, last.machine, last.span.upperBound + after, for: 5..<Self.maxRestartDuration))
     }
 
     /// Plans a rolling replacement. Each node stops only after the previous one has had time to join.
@@ -186,7 +186,7 @@ struct TroublePlan {
         if switches.contains(.renames), random.chance(0.3) { configurations.append((start, false)) }
         var at = start
         for machine in Array(0..<cluster.nodes).shuffled(using: &random) {
-            var replacement = trouble(.restart, machine, at, for: 5..<Self.longestRestart)
+            var replacement = trouble(.restart, machine, at, for: 5..<Self.maxRestartDuration)
             (replacement.isEmpty, replacement.isKilled) = (true, random.chance(0.3))
             troubles.append(replacement)
             at = replacement.span.upperBound + random.draw(30..<80)

@@ -123,7 +123,7 @@ struct OverrideChecks {
             since in
             let span = since...(since + delays[0])
             return since
-                + delays[truth.isBackupSpent(in: span) && !ShiftTruth().isBackupSpent(in: span) ? 0 : 1]
+                + delays[truth.wasBackupOnCall(in: span) && !ShiftTruth().wasBackupOnCall(in: span) ? 0 : 1]
         }
         guard let soonest = dueTimes.min(), let due = dueTimes.max() else { return [] }
         let sentAt = pages.first { $0.notification.receiver == OverridePlan.everyone }?.second

@@ -30,7 +30,8 @@ final class OverridesFeature: Feature {
     func begin(in site: Site) {
         var last = 0.0
         for (at, action) in plan.actions.sorted(by: { $0.at < $1.at })
-        where at > last + OverrideChecks.lag && site.plan.isCalm(at: at) && !site.plan.forgetful.contains(at)
+        where at > last + OverrideChecks.lag && site.plan.isCalm(at: at)
+            && !site.plan.stateLossTimes.contains(at)
         {
             last = at
             site.schedule(at: at) {
@@ -43,7 +44,7 @@ final class OverridesFeature: Feature {
         var checks = OverrideChecks(plan, shifts, raceWindow: site.world.raceWindow)
         for alert in plan.timelines { checks.check(alert, site.world.notifications) }
         // After days, the overrides are past their retention.
-        let keepsOverrides = site.plan.backAfterDays == nil && !site.plan.forgetful.contains(site.second)
+        let keepsOverrides = site.plan.backAfterDays == nil && !site.plan.stateLossTimes.contains(site.second)
         for machine in site.readyMachines where keepsOverrides {
             let schedules = site.world.view(machine)?.settings.schedules ?? []
             checks.check(

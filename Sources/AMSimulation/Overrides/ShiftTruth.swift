@@ -64,7 +64,7 @@ struct ShiftTruth {
     }
 
     /// Whether the backup participant at the end of a span has already been on call during the span.
-    func isBackupSpent(in span: ClosedRange<Double>) -> Bool {
+    func wasBackupOnCall(in span: ClosedRange<Double>) -> Bool {
         participants(of: OverridePlan.onCall, in: span).contains(
             participant(of: OverridePlan.backup, at: span.upperBound))
     }

@@ -5,8 +5,8 @@ internal import AMText
 /// after a push message, neither early nor late, and only once. All times are in seconds of the run.
 struct CallChecks {
     /// After this time an attempt without a response counts as failed.
-    private static let patience = 20.0
-    private static let longestRetry = 90.0
+    private static let responseTimeout = 20.0
+    private static let maxRetryDelay = 90.0
 
     /// One participant's part of a time in which an alert is free.
     private struct Duty {
@@ -78,8 +78,9 @@ struct CallChecks {
         }
         let open = participantWithOpenAlert(at: free)
         let start = (
-            earliest: open == nil ? earliestCount(firstAttempt ?? first, in: free) : free.span.lowerBound,
-            latest: latestCount(first, in: free)
+            earliest: open == nil
+                ? earliestTimerStart(firstAttempt ?? first, in: free) : free.span.lowerBound,
+            latest: latestTimerStart(first, in: free)
         )
         let offsets = plan.settings.route.escalation.isEmpty ? [0] : [0, plan.delays.step]
         return zip(plan.rosters, offsets).flatMap { roster, offset in
@@ -112,14 +113,14 @@ struct CallChecks {
 
     /// Returns the earliest start of the call timer, which is the first attempt. A node may have started the
     /// timer and stopped before it sent anything.
-    private func earliestCount(_ first: ReceivedNotification, in free: PagingPlan.FreeSpan) -> Double {
+    private func earliestTimerStart(_ first: ReceivedNotification, in free: PagingPlan.FreeSpan) -> Double {
         let stop = record.troubles.restarts.map(\.span.lowerBound).first {
             free.span.lowerBound < $0 && $0 < first.second
         }
         return max(free.span.lowerBound, min(stop ?? first.second, first.second) - PagingRecord.travel)
     }
 
-    private func latestCount(_ first: ReceivedNotification, in free: PagingPlan.FreeSpan) -> Double? {
+    private func latestTimerStart(_ first: ReceivedNotification, in free: PagingPlan.FreeSpan) -> Double? {
         let told = record.accepted.first { $0.second > first.second && $0.isPage(about: free.group) }
         let knownFrom = (told?.second ?? .infinity) + record.troubles.race + PagingRecord.travel
         // Until a delivery, each node counts from its own first attempt.
@@ -142,7 +143,7 @@ struct CallChecks {
         return record.attempts.filter { isPush($0) && $0.second > delivered }.compactMap { attempt in
             record.outage(of: attempt).map { outage in
                 outage.kind == .hangs
-                    ? min(attempt.second + Self.patience, outage.span.upperBound) : attempt.second
+                    ? min(attempt.second + Self.responseTimeout, outage.span.upperBound) : attempt.second
             }
         }.filter { $0 <= moment }.min()
     }
@@ -156,7 +157,7 @@ struct CallChecks {
                 && ($0.isPage(about: duty.group) || record.outage(of: $0)?.kind == .hangs)
         }
         guard let last, let outage = record.outage(of: last), outage.kind != .refuses else { return nil }
-        let end = outage.kind == .hangs ? outage.span.upperBound : last.second + Self.longestRetry
+        let end = outage.kind == .hangs ? outage.span.upperBound : last.second + Self.maxRetryDelay
         return duty.came.earliest < end ? outage : nil
     }
 
@@ -235,7 +236,7 @@ struct CallChecks {
         // A node that takes over must first fail by itself.
         if let failed = failure(in: duty, at: latest, ignoringDeliveriesFrom: latest),
             !record.troubles.restarts.contains(where: {
-                $0.span.overlaps(failed - Self.patience..<record.troubles.deadline(failed))
+                $0.span.overlaps(failed - Self.responseTimeout..<record.troubles.deadline(failed))
             })
         {
             latest = min(latest, deadline(failed, in: duty))

@@ -12,14 +12,14 @@ struct NoticeChecks {
 
     init(_ record: PagingRecord) {
         self.record = record
-        let (upsets, forgetful) = (record.troubles.upsets, record.troubles.forgetful)
+        let (upsets, stateLossTimes) = (record.troubles.upsets, record.troubles.stateLossTimes)
         for roster in record.plan.rosters {
             let shifts = roster.shifts
             let isNotice = { (one: ReceivedNotification) in
                 one.notification.groupKey == "oncall/\(roster.name)"
             }
             for attempt in record.attempts.filter(isNotice)
-            where attempt.second < TroublePlan.phases.end && !forgetful.contains(attempt.second) {
+            where attempt.second < TroublePlan.phases.end && !stateLossTimes.contains(attempt.second) {
                 checkTruth(attempt, shifts)
             }
             for shift in shifts where !upsets.touches(from: shift.span.lowerBound, to: shift.span.upperBound)
@@ -74,7 +74,7 @@ struct NoticeChecks {
         }
         for (first, second) in zip(told, told.dropFirst())
         where !record.mayRepeat(first, second, dueAt: shift.span.lowerBound)
-            && !record.troubles.forgetful.touches(from: first.second, to: second.second)
+            && !record.troubles.stateLossTimes.touches(from: first.second, to: second.second)
         {
             faults.append("\(text) was sent twice: at \(first.second.shown) and \(second.second.shown)")
         }

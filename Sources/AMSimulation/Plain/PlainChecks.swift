@@ -7,7 +7,7 @@ internal import AMText
 struct PlainChecks {
     /// The time within which a new description reaches every node.
     /// Source: docs/guides/clustering.md, "Where to send alerts".
-    private static let spreading = 7.0
+    private static let propagationDelay = 7.0
     /// Posts within this time may arrive in any order.
     private static let transit = 0.1
 
@@ -45,7 +45,7 @@ struct PlainChecks {
         guard content(first) == content(second),
             second.second - first.second < feature.route.repeatInterval.inSeconds - 1,
             !plan.wasInterrupted(first, second),
-            !plan.forgetful.touches(from: first.second, to: second.second),
+            !plan.stateLossTimes.touches(from: first.second, to: second.second),
             first.machine == second.machine || second.second - first.second > plan.race
         else { return }
         faults.append(
@@ -87,7 +87,8 @@ struct PlainChecks {
     private mutating func checkValues(_ truth: AlertTruth, _ values: [(second: Double, text: String)]) {
         for message in messages {
             guard let alert = truth.alert(in: message), !alert.isResolved,
-                let newest = values.last(where: { $0.second < message.flushSecond - Self.spreading })?.second,
+                let newest = values.last(where: { $0.second < message.flushSecond - Self.propagationDelay })?
+                    .second,
                 !truth.upsets.touches(from: newest, to: message.second),
                 !plan.restarts.contains(where: {
                     $0.span.overlaps(newest - TroublePlan.joining..<message.second)

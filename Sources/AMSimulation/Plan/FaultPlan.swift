@@ -17,7 +17,7 @@ package struct FaultPlan: Sendable, Equatable {
     /// The mean time between two pauses of a process or of its machine, or zero for none.
     package var standstills: Double = 0
     /// The longest pause.
-    package var longestStandstill: Double = 60
+    package var maxStandstillDuration: Double = 60
     /// The probability that a pause also stops the clocks, as for a virtual machine.
     package var frozenClocks = 0.0
     /// The longest duration of a commit.
@@ -47,7 +47,7 @@ package struct FaultPlan: Sendable, Equatable {
         clockJumps = maybe(2_000)
         reloads = maybe(700)
         standstills = maybe(700)
-        longestStandstill = random.fraction() < 0.7 ? 40 : 600
+        maxStandstillDuration = random.fraction() < 0.7 ? 40 : 600
         frozenClocks = random.fraction() < 0.5 ? 0 : 0.5
         slowestCommit = random.fraction() < 0.8 ? 0.02 : 3
         serverErrors = maybe(0.3)

@@ -13,7 +13,7 @@ package struct NetworkFaultPlan: Sendable, Equatable {
     /// The mean time between two partitions, or zero for none.
     package var partitions = 0.0
     /// The longest partition.
-    package var longestPartition = 300.0
+    package var maxPartitionDuration = 300.0
     /// The probability that a partition affects only one direction.
     package var oneWay = 0.0
     /// The largest error of a node's clock at its start.
@@ -44,7 +44,7 @@ package struct NetworkFaultPlan: Sendable, Equatable {
         duplication = maybe(0.1)
         reordering = maybe(0.1)
         partitions = maybe(800)
-        longestPartition = random.fraction() < 0.7 ? 60 : 900
+        maxPartitionDuration = random.fraction() < 0.7 ? 60 : 900
         oneWay = random.fraction() < 0.5 ? 0 : 0.5
         clockSkew = random.fraction() < 0.7 ? 0 : maybe(1_800)
         staleness = maybe(60)

@@ -19,8 +19,8 @@ struct BundleChecks {
 
     private mutating func checkPace(_ calls: [ReceivedNotification]) {
         for (first, second) in zip(calls, calls.dropFirst())
-        where second.second - first.second < CallsFeature.pause - 0.5 && !plan.wasUnderWay(first)
-            && !plan.forgetful.touches(from: first.second, to: second.second)
+        where second.second - first.second < CallsFeature.pause - 0.5 && !plan.wasInFlight(first)
+            && !plan.stateLossTimes.touches(from: first.second, to: second.second)
             && !plan.mayCross(first, second, dueSince: timersSetAt(first, second))
             && !isForgotten(first, byNodeOf: second)
         {

@@ -30,7 +30,7 @@ struct StormChecks {
 
     private mutating func checkPace(_ world: World) {
         // Partitioned nodes each apply the rate limit separately.
-        for second in world.robot?.blocks ?? [] where !plan.forgetful.contains(second) {
+        for second in world.robot?.blocks ?? [] where !plan.stateLossTimes.contains(second) {
             faults.append("the robot was blocked at \(second)")
         }
         for machine in world.clusterNodes {
@@ -39,7 +39,7 @@ struct StormChecks {
             }
             // An attempt waits for the disk, and a new process does not know its predecessor's last attempt.
             let early = zip(starts, starts.dropFirst()).first { first, second in
-                second.second - first.second < StormFeature.pause - 0.1 && !plan.wasUnderWay(first)
+                second.second - first.second < StormFeature.pause - 0.1 && !plan.wasInFlight(first)
                     && !upsets.contains(second.second) && !isForgottenFailure(first, before: second)
             }
             if let early { faults.append("the pause was not kept by \(machine) at \(early.1.second)") }
@@ -63,10 +63,12 @@ struct StormChecks {
         let starts = all.filter { !$0.notification.alerts.allSatisfy(\.isResolved) }
         // The robot may be blocked, and the log may lack what was sent, while this alert waits or is notified.
         let last = ends.last?.second ?? plan.end
-        guard !plan.forgetful.touches(from: StormFeature.phases.storm, to: max(last, all.last?.second ?? 0))
+        guard
+            !plan.stateLossTimes.touches(
+                from: StormFeature.phases.storm, to: max(last, all.last?.second ?? 0))
         else { return }
         for same in [starts, ends]
-        where same.count(where: { !plan.wasUnderWay($0) && $0.second < TroublePlan.phases.end }) > 1 {
+        where same.count(where: { !plan.wasInFlight($0) && $0.second < TroublePlan.phases.end }) > 1 {
             if same.count == 2, plan.mayCross(same[0], same[1], dueSince: StormFeature.phases.storm) {
                 continue
             }
@@ -108,7 +110,8 @@ struct StormChecks {
         }
         // A rejection counts as the failure of one message only, until the robot has accepted none for a
         // while.
-        let patience = run.outages[0].kind == .refuses ? Limits().refusalPatience : Limits().unansweredAttempt
+        let patience =
+            run.outages[0].kind == .refuses ? Limits().rejectionTimeout : Limits().unansweredAttempt
         let due =
             StormFeature.phases.storm + Self.firstFlush + patience.inSeconds + StormFeature.fallbackAfter
         // A node that takes over must first fail by itself.

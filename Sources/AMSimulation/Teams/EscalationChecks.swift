@@ -5,14 +5,14 @@ internal import AMText
 /// All times are in seconds of the run.
 struct EscalationChecks {
     /// After this time an attempt without a response counts as failed.
-    private static let patience = 20.0
+    private static let responseTimeout = 20.0
 
     private(set) var faults: [String] = []
     private let group: PagedGroup
     /// When an escalation timer must run, and when one may: the first line was paged for an alert that is
     /// still free.
-    private var surelyCounted = RangeSet<Double>()
-    private var possiblyCounted = RangeSet<Double>()
+    private var certainTimerSpans = RangeSet<Double>()
+    private var possibleTimerSpans = RangeSet<Double>()
 
     init(_ group: PagedGroup) {
         self.group = group
@@ -22,15 +22,16 @@ struct EscalationChecks {
             if let first = paged.intersection(RangeSet(firing.span)).ranges.first {
                 paged.insert(contentsOf: first.lowerBound..<Double.infinity)
             }
-            possiblyCounted.formUnion(firing.possiblyFree.intersection(paged))
+            possibleTimerSpans.formUnion(firing.possiblyFree.intersection(paged))
             for free in firing.surelyFree.ranges {
                 guard let page = pages(for: firing, in: free).first else { continue }
                 // Without a disk write to wait for, a page is sent at the same instant as the event that
                 // causes it.
-                surelyCounted.insert(contentsOf: min(page.second + 0.001, free.upperBound)..<free.upperBound)
+                certainTimerSpans.insert(
+                    contentsOf: min(page.second + 0.001, free.upperBound)..<free.upperBound)
             }
         }
-        continueCounts()
+        continueTimers()
         for step in group.team.route.escalation {
             for firing in group.firings {
                 for free in firing.surelyFree.ranges { checkReached(step, by: firing, in: free) }
@@ -43,7 +44,7 @@ struct EscalationChecks {
 
     /// Extends the timers. If an alert resolves, or is muted or acknowledged before the first line has got
     /// it, its timer keeps running for the alerts that still wait for their first page.
-    private mutating func continueCounts() {
+    private mutating func continueTimers() {
         let exits = group.firings.flatMap { firing in
             firing.possiblyFree.ranges.compactMap { free -> Range<Double>? in
                 let end = firing.span.upperBound
@@ -58,9 +59,9 @@ struct EscalationChecks {
             }
         }
         for exit in exits.sorted(by: { $0.lowerBound < $1.lowerBound })
-        where !possiblyCounted.isDisjoint(RangeSet(exit)) {
+        where !possibleTimerSpans.isDisjoint(RangeSet(exit)) {
             for free in group.firings.flatMap(\.possiblyFree.ranges) where free.overlaps(exit) {
-                possiblyCounted.insert(contentsOf: max(exit.lowerBound, free.lowerBound)..<free.upperBound)
+                possibleTimerSpans.insert(contentsOf: max(exit.lowerBound, free.lowerBound)..<free.upperBound)
             }
         }
     }
@@ -148,7 +149,7 @@ struct EscalationChecks {
     /// cancelled it.
     private func failure(of attempt: ReceivedNotification) -> Double? {
         guard let outage = group.outage(of: attempt) else { return nil }
-        let end = attempt.second + (outage.kind == .hangs ? Self.patience : 0)
+        let end = attempt.second + (outage.kind == .hangs ? Self.responseTimeout : 0)
         let stops = group.restarts.filter { $0.machine == attempt.machine }.map(\.span.lowerBound)
         // Nodes reload within 3 seconds.
         let mayBeCancelled =
@@ -163,8 +164,8 @@ struct EscalationChecks {
         guard let start = latestStart(of: step, firing, in: free) else { return }
         let latest = deadline(start + step.after.inSeconds, for: [step.receiver])
         guard latest < free.upperBound, !isUnknownToNewNode(step, from: start, until: latest) else { return }
-        if step.condition == .failed, hasRecovered(in: (start - Self.patience)...latest) { return }
-        let since = possiblyCounted.ranges.first { $0.contains(latest) }?.lowerBound ?? free.lowerBound
+        if step.condition == .failed, hasRecovered(in: (start - Self.responseTimeout)...latest) { return }
+        let since = possibleTimerSpans.ranges.first { $0.contains(latest) }?.lowerBound ?? free.lowerBound
         let text = "\(firing.name), free since \(free.lowerBound.shown), counted since \(start.shown)"
         // If an earlier timer kept running, the receiver gets the alert as a new one, without another step.
         let paged = group.messages.filter { message in
@@ -208,17 +209,17 @@ struct EscalationChecks {
         let sentMeanwhile = group.messages.filter {
             (start...max(start, message.second)).contains($0.second)
         }
-        guard !group.plan.troubles.forgetful.touches(from: start, to: decided),
+        guard !group.plan.troubles.stateLossTimes.touches(from: start, to: decided),
             !sentMeanwhile.contains(where: knowsOneSender)
         else { return }
         // A page does not end a failure if its node was interrupted before it could record the response.
         let hasFailed = group.pages.contains { attempt in
             attempt.second <= start + 0.1 && group.outage(of: attempt) != nil
                 && !group.deliveredPages(in: attempt.second...Double.infinity).contains {
-                    $0.second < decided - group.raceWindow - 1 && !group.plan.troubles.wasUnderWay($0)
+                    $0.second < decided - group.raceWindow - 1 && !group.plan.troubles.wasInFlight($0)
                 }
         }
-        if !possiblyCounted.covers(start..<decided) || step.condition == .failed && !hasFailed {
+        if !possibleTimerSpans.covers(start..<decided) || step.condition == .failed && !hasFailed {
             faults.append(
                 "\(name(of: step)) was sent too early at \(message.second.shown) by node \(message.machine)")
         }
@@ -262,7 +263,9 @@ struct EscalationChecks {
         // The second message needs its own timer, which starts after the first timer has stopped.
         let from = min(first.flushSecond, second.flushSecond) - group.raceWindow - 1
         let span = from..<max(from + 0.1, second.flushSecond - step.after.inSeconds + 0.1)
-        guard surelyCounted.covers(span), !group.upsets.touches(from: from, to: second.second) else { return }
+        guard certainTimerSpans.covers(span), !group.upsets.touches(from: from, to: second.second) else {
+            return
+        }
         if step.condition == .failed, hasRecovered(in: from...second.second) { return }
         let wasLost = group.plan.troubles.wasInterrupted(first, second)
         // A reload that replaces the group cancels the attempt, whose response then counts for nothing.

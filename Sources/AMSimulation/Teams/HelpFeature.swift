@@ -111,7 +111,7 @@ final class HelpFeature: Feature {
         let request = EscalationRequest(
             view.slotsByGroup(slots), by: "asker", in: view, at: site.world.now(machine).wall)
         incidents[i].request = (site.second, request.receivers.first ?? "nobody")
-        incidents[i].keepsRequest = !site.plan.forgetful.touches(from: site.second, to: .infinity)
+        incidents[i].keepsRequest = !site.plan.stateLossTimes.touches(from: site.second, to: .infinity)
         site.world.ask(machine, .anything) { .escalate(request, $0) }
         if hasStandIn { site.schedule(at: site.second + 30) { self.handOver(site) } }
     }
@@ -148,11 +148,11 @@ final class HelpFeature: Feature {
             upset?.lowerBound ?? .infinity, handover ?? .infinity, incident.timelines[0].firing[0].upperBound)
         guard askedAt < end else { return [] }
         let pages = own(site.world.notifications).filter {
-            $0.notification.groupLabels["service"] == incident.service && $0.notification.needsAnswer
+            $0.notification.groupLabels["service"] == incident.service && $0.notification.needsAcknowledgement
                 && $0.second < end
         }
         let awake = Set(
-            pages.filter { $0.second < askedAt && !plan.wasUnderWay($0) }.map(\.notification.receiver))
+            pages.filter { $0.second < askedAt && !plan.wasInFlight($0) }.map(\.notification.receiver))
         let laterPages = pages.filter { $0.flushSecond > acknowledgedAt + plan.race }
         let due = [promised: askedAt].merging(
             [Self.people[2]: askedAt + Self.after.expert], uniquingKeysWith: min)

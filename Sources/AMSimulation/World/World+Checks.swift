@@ -13,7 +13,7 @@ extension World {
     }
 
     /// The time after the last fault in which the nodes find each other and send what is due, in seconds.
-    var settling: Double { bound + longestFlush + 180 }
+    var settling: Double { bound + maxFlushDuration + 180 }
 
     mutating func checkEnd() {
         let deadline = seconds - bound

@@ -59,16 +59,16 @@ extension World {
         limit += faultPlan.lostAnswers
         // A response after the deadline counts as lost.
         let isInTime = now.steady + GoDuration(nanoseconds: Int64(latency * 1e9)) < notification.deadline
-        let ownsAnswer = draw >= limit && isInTime
+        let getsResponse = draw >= limit && isInTime
         let isFirst = notification.id.number == 1
         let isLost =
             injectedBug == .losesNotifications || injectedBug == .losesFirstNotification && isFirst
             || injectedBug == .losesEnds && notification.alerts.allSatisfy(\.isResolved)
-        if !isLost { after(latency / 2, .accepted(process, notification, ownsAnswer: ownsAnswer)) }
+        if !isLost { after(latency / 2, .accepted(process, notification, getsResponse: getsResponse)) }
         if injectedBug == .doublesNotifications || injectedBug == .doublesFirstNotification && isFirst {
-            after(latency * 0.7, .accepted(process, notification, ownsAnswer: ownsAnswer))
+            after(latency * 0.7, .accepted(process, notification, getsResponse: getsResponse))
         }
-        if !ownsAnswer { return fail(notification, process, latency, retry: true) }
+        if !getsResponse { return fail(notification, process, latency, retry: true) }
         let outcome = DeliveryOutcome(id: notification.id, result: .delivered(keep: nil), seconds: latency)
         after(latency, .outcome(process, outcome, of: notification))
     }
@@ -89,28 +89,28 @@ extension World {
         after(latency, .outcome(process, outcome, of: notification))
     }
 
-    mutating func accept(_ notification: Notification, _ process: ProcessID, ownsAnswer: Bool) {
+    mutating func accept(_ notification: Notification, _ process: ProcessID, getsResponse: Bool) {
         digest.add(UInt64(time) &* 31 ^ notification.id.number)
         let isCancelled = cancelled[process]?.contains(notification.id) ?? false
         let description = "\(notification.receiver) \(notification.groupKey)"
         trace(
-            "\(description): accepted \(notification.id.number) of \(process), answered \(ownsAnswer), cancelled \(isCancelled)"
+            "\(description): accepted \(notification.id.number) of \(process), answered \(getsResponse), cancelled \(isCancelled)"
         )
         if keepsNotifications {
             notifications.append(
                 ReceivedNotification(
                     second: second, machine: process.machine, notification: notification,
-                    isAnswered: ownsAnswer && !isCancelled))
+                    isAnswered: getsResponse && !isCancelled))
         }
         if isStrict, !checkers.followsOnCall { checkTruth(notification, from: process.machine) }
         // A paused node cannot inform its peers, and may abandon the attempt before it reads the response. A
         // reload that moves alerts also abandons it, although the cancellation may still wait for the disk.
         let machine = machines[process.machine]
         let isMoved = workload.moves && notification.generation != machine.node?.value.generation
-        let isAnswerReceived = ownsAnswer && !isCancelled && machine.standstill == nil && !isMoved
+        let isAnswerReceived = getsResponse && !isCancelled && machine.standstill == nil && !isMoved
         checkers.accepted(
-            notification, from: process, at: second, ownsAnswer: isAnswerReceived,
-            strictly: isStrict ? (isCluster ? raceWindow : 0) : nil)
+            notification, from: process, at: second, getsResponse: isAnswerReceived,
+            crossingWindow: isStrict ? (isCluster ? raceWindow : 0) : nil)
     }
 
     /// Order: no node notifies before the nodes ahead of it have had their time.
@@ -138,14 +138,14 @@ extension World {
         else { return false }
         return [machines[1].lastPause, machines[1].lastDowntime].contains { gap in
             min(second, gap.upperBound) - gap.lowerBound >= 3 * workload.resend
-                && second < gap.upperBound + longestFlush
+                && second < gap.upperBound + maxFlushDuration
         }
     }
 
     /// Correctness: no notification has a firing alert as resolved, or a long resolved one as firing.
     private mutating func checkTruth(_ notification: Notification, from machine: Int) {
         guard isCluster else { return }
-        let window = longestFlush + 3 * workload.resend
+        let window = maxFlushDuration + 3 * workload.resend
         for alert in notification.alerts {
             for timeline in workload.timelines where Fingerprint(of: timeline.labels) == alert.fingerprint {
                 let fires = timeline.firing.contains {
@@ -166,7 +166,7 @@ extension World {
     }
 
     /// The longest time from the timer of a flush to its last attempt, in seconds.
-    var longestFlush: Double {
+    var maxFlushDuration: Double {
         let interval = workload.settings[0].route.groupInterval.inSeconds
         return max(interval, 10) + Double(clusterNodes.count - 1) * plan.cluster.peerTimeout
     }

@@ -12,8 +12,8 @@ extension World {
         case .network(let event): handle(event)
         case .post(let sender): post(sender)
         case .arrive(let machine, let posted): arrive(posted, machine)
-        case .accepted(let process, let notification, let ownsAnswer):
-            accept(notification, process, ownsAnswer: ownsAnswer && isRunning(process))
+        case .accepted(let process, let notification, let getsResponse):
+            accept(notification, process, getsResponse: getsResponse && isRunning(process))
         case .outcome(let process, let outcome, let notification):
             if isRunning(process) { ended(notification, outcome, process) }
         case .crash: crashAny()
@@ -32,7 +32,7 @@ extension World {
         case .partition: partition()
         case .heal(let number): if connections.partition == number { heal() }
         case .publish(let records): names.records.merge(records) { _, new in new }
-        case .stranger: strangerComes()
+        case .stranger: startStranger()
         case .endFaults: endFaults()
         case .strict: strict()
         }
@@ -216,7 +216,7 @@ extension World {
         let draft = SilenceDraft(
             matchers: [planned.matcher], startsAt: begin,
             endsAt: begin + GoDuration(nanoseconds: Int64(planned.lasts * 1e9)))
-        ask(machine, .silence(hush: i)) { .setSilence(draft, $0) }
+        ask(machine, .silence(workloadIndex: i)) { .setSilence(draft, $0) }
     }
 
     private mutating func endSilence(_ i: Int) {
@@ -225,7 +225,7 @@ extension World {
         // The clock of this node may be ahead of the clock of the node that created the silence.
         checkers.mayEnd(id, forgottenAt: now(machine).wall + plan.cluster.retention)
         if isCluster, machines[machine].node == nil { return after(20, .endSilence(i)) }
-        ask(machine, .endOfSilence(hush: i)) { .expireSilence(id: id, $0) }
+        ask(machine, .endOfSilence(workloadIndex: i)) { .expireSilence(id: id, $0) }
     }
 
     mutating func answered(_ id: RequestID, _ reply: Reply) {
@@ -234,15 +234,15 @@ extension World {
         switch (asked, reply) {
         case (.alerts(let alerts), .alerts):
             if machines[process.machine].node?.value.journalFailure == nil {
-                checkers.keeps(alerts, on: process.machine)
+                checkers.recordConfirmed(alerts, on: process.machine)
             }
         case (.silence(let index), .silence(let id)):
             silenceIDs[index] = id
             if let silence = silence(id, on: process.machine) {
-                checkers.keeps(silence, on: process.machine)
+                checkers.recordConfirmed(silence, on: process.machine)
             }
         case (.endOfSilence(let index), .done):
-            if let id = silenceIDs[index] { checkers.keepsEnd(of: id, on: process.machine) }
+            if let id = silenceIDs[index] { checkers.recordConfirmedExpiry(of: id, on: process.machine) }
         case (.endOfSilence(let index), .notFound):
             guard isCluster else { break }
             if isStrict { checkers.fault("a silence is unknown to node \(process.machine) at \(second)") }

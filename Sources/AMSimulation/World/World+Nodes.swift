@@ -142,7 +142,7 @@ extension World {
         var groups: [[Int]] = [[], []]
         for machine in clusterNodes { groups[Int(randomSource.next() % 2)].append(machine) }
         cut(groups[0], groups[1], isOneWay: randomSource.fraction() < network.oneWay)
-        after(randomSource.fraction() * network.longestPartition, .heal(number: connections.partition))
+        after(randomSource.fraction() * network.maxPartitionDuration, .heal(number: connections.partition))
     }
 
     mutating func heal() {
@@ -153,7 +153,7 @@ extension World {
     }
 
     /// A node of another cluster starts at a former address of this one.
-    mutating func strangerComes() {
+    mutating func startStranger() {
         scheduleNext(.stranger, network.strangers)
         let machine = clusterNodes.upperBound
         guard !haveFaultsEnded, machine < machines.count else { return }

@@ -16,11 +16,11 @@ struct Pause {
     /// Whether the clocks of its machine stop, too.
     var hasFrozenClocks: Bool
     /// The waiting events, in chronological order.
-    var happenings: [Event] = []
-    /// The number of packets among them. At most `mostPackets` are kept, as in the buffer of a socket.
+    var queuedEvents: [Event] = []
+    /// The number of packets among them. At most `maxPackets` are kept, as in the buffer of a socket.
     var packets = 0
 
-    static let mostPackets = 500
+    static let maxPackets = 500
 }
 
 /// Pauses of processes, as by a signal, a migration or a suspended machine.
@@ -53,8 +53,8 @@ extension World {
         }
         // The timer or the first event may run first.
         if randomSource.fraction() < 0.5 { turn(machine, [.wake]) }
-        for happening in standstill.happenings {
-            switch happening {
+        for event in standstill.queuedEvents {
+            switch event {
             case .inputs(let inputs): turn(machine, inputs)
             case .commit(let process, let turn): commit(process, upTo: turn)
             }
@@ -69,14 +69,14 @@ extension World {
     }
 
     /// Keeps an event for a paused process.
-    mutating func keep(_ happening: Pause.Event, for machine: Int) {
-        if case .inputs(let inputs) = happening, inputs.contains(where: \.isPacket) {
-            guard let packets = machines[machine].standstill?.packets, packets < Pause.mostPackets else {
+    mutating func keep(_ event: Pause.Event, for machine: Int) {
+        if case .inputs(let inputs) = event, inputs.contains(where: \.isPacket) {
+            guard let packets = machines[machine].standstill?.packets, packets < Pause.maxPackets else {
                 return
             }
             machines[machine].standstill?.packets += 1
         }
-        machines[machine].standstill?.happenings.append(happening)
+        machines[machine].standstill?.queuedEvents.append(event)
     }
 
     mutating func pauseRandomMachine() {
@@ -90,20 +90,20 @@ extension World {
         }
         if !isStrict { checkers.excuseAll() }
         pause(machine, withClocks: !isStrict && randomSource.fraction() < faultPlan.frozenClocks)
-        let span = 3 + randomSource.fraction() * (isStrict ? longestStrictly : faultPlan.longestStandstill)
+        let span = 3 + randomSource.fraction() * (isStrict ? maxStrictPause : faultPlan.maxStandstillDuration)
         after(span, .resume(machine: machine, number: standstills))
     }
 
     /// Schedules the next pause in the strict phase. They do not overlap, and none is near the end of the
     /// run.
     mutating func scheduleStrictPause() {
-        let span = longestStrictly + 60 + randomSource.fraction() * 120
-        if faultPlan.standstills > 0, second + span + longestStrictly < seconds - settling {
+        let span = maxStrictPause + 60 + randomSource.fraction() * 120
+        if faultPlan.standstills > 0, second + span + maxStrictPause < seconds - settling {
             after(span, .standstill)
         }
     }
 
-    private var longestStrictly: Double { min(faultPlan.longestStandstill, 120) }
+    private var maxStrictPause: Double { min(faultPlan.maxStandstillDuration, 120) }
 }
 
 extension Input {

@@ -6,7 +6,7 @@ internal import AMText
 extension World {
     /// The time within which a new description reaches every node, in seconds.
     /// Source: docs/guides/clustering.md, "Where to send alerts".
-    private static let spreading = 7.0
+    private static let propagationDelay = 7.0
     /// Posts within this time may arrive in any order, in seconds.
     private static let transit = 0.1
 
@@ -25,7 +25,7 @@ extension World {
     mutating func checkValues(_ notification: Notification, from machine: Int) {
         guard isCluster, plan.cluster.sharesAlerts else { return }
         let flushedAt = second - (now(machine).wall - notification.flushedAt).inSeconds
-        let known = flushedAt - Self.spreading
+        let known = flushedAt - Self.propagationDelay
         guard let newest = valuesPosted.last(where: { $0 < known }) else { return }
         // A paused node does not share the updates that it gets, and treats them as new when it resumes.
         guard clusterNodes.allSatisfy({ machines[$0].lastPause.upperBound < newest - 2 * workload.resend })
@@ -33,7 +33,7 @@ extension World {
         // After a clock was ahead, update stamps only increment, so they cannot order updates that have not
         // reached all nodes yet.
         let hasStampsAhead = checkers.furthestWrongTime > Self.moment(newest)
-        let oldest = newest - (hasStampsAhead ? Self.spreading : Self.transit)
+        let oldest = newest - (hasStampsAhead ? Self.propagationDelay : Self.transit)
         for alert in notification.alerts where !alert.isResolved {
             let word = alert.annotations["description"]?.split(separator: " ").last
             guard let value = word.flatMap({ Double($0) }), value < oldest else { continue }

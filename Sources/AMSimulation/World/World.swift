@@ -14,7 +14,7 @@ package struct World {
         case network(NetworkEvent)
         case post(sender: Int)
         case arrive(machine: Int, [Posted])
-        case accepted(ProcessID, Notification, ownsAnswer: Bool)
+        case accepted(ProcessID, Notification, getsResponse: Bool)
         case outcome(ProcessID, DeliveryOutcome, of: Notification)
         case crash
         case restart(machine: Int)
@@ -38,8 +38,8 @@ package struct World {
     /// What a request contains.
     enum RequestContent {
         case alerts([PostedAlert])
-        case silence(hush: Int)
-        case endOfSilence(hush: Int)
+        case silence(workloadIndex: Int)
+        case endOfSilence(workloadIndex: Int)
         /// A scene reads the reply.
         case anything
     }
@@ -222,7 +222,7 @@ package struct World {
         turns += 1
         for change in turn.changes { digest.add(change) }
         let process = ProcessID(machine: machine, life: life)
-        checkers.noteTime(
+        checkers.recordTime(
             now.wall, inUse: machines[machine].node?.value.timeInUse ?? now.wall, on: machine, at: second)
         checkers.watch(changes(of: turn, machine), on: machine, wall: now.wall, at: second)
         if let position = machines[machine].node?.value.position,

@@ -41,7 +41,7 @@ package struct Backup {
     package func write(toFolder given: String) throws(FileFailure) -> Report {
         let target = StorageFolder(given).path
         let parent = target.lastIndex(of: "/").map { String(target[...$0]) } ?? "."
-        try refuse(target, in: parent)
+        try validateTarget(target, in: parent)
         let copy = try Self.makeFolder(target + ".incomplete-")
         defer { Self.remove(copy) }
         var report = try make(in: copy)
@@ -99,7 +99,7 @@ package struct Backup {
 
     // MARK: The target
 
-    private func refuse(_ target: String, in parent: String) throws(FileFailure) {
+    private func validateTarget(_ target: String, in parent: String) throws(FileFailure) {
         guard let resolved = realpath(parent, nil) else { throw FileFailure("open", parent) }
         defer { free(resolved) }
         let parts = String(cString: resolved).split(separator: "/")

@@ -10,7 +10,7 @@
 final class StorageCopy {
     /// `BackupHold` pauses checkpoints, so only one that is already running can invalidate a copy. The
     /// further attempts are for a server that does not honor the hold.
-    static let mostAttempts = 20
+    static let maxAttempts = 20
 
     /// Identifies a database file and its write-ahead log. It changes when the log restarts.
     private struct Generation {
@@ -54,7 +54,7 @@ final class StorageCopy {
     }
 
     private func copyDatabase(as copy: String, currentName: () -> String) throws(FileFailure) {
-        for _ in 0..<Self.mostAttempts {
+        for _ in 0..<Self.maxAttempts {
             let name = currentName()
             let first = try generation(of: name)
             let isUndisturbed: () throws(FileFailure) -> Bool = { [self] () throws(FileFailure) in
@@ -72,7 +72,7 @@ final class StorageCopy {
             holdFailure.map { "the server cannot be asked to wait: \($0.text)" }
             ?? "the server is of an older version, or its volume is nearly full"
         throw FileFailure(
-            "\(source.path)/\(currentName()) changed during each of \(Self.mostAttempts) copies; \(cause)")
+            "\(source.path)/\(currentName()) changed during each of \(Self.maxAttempts) copies; \(cause)")
     }
 
     private func generation(of name: String) throws(FileFailure) -> Generation {
@@ -81,10 +81,10 @@ final class StorageCopy {
         return Generation(file: FileMark(path), logHeader: header)
     }
 
-    /// Copies a file, and stops early if `isOfUse` returns false.
+    /// Copies a file, and stops early if `shouldContinue` returns false.
     /// - Returns: The copy, or nil if the file does not exist.
     private func copyFile(
-        _ name: String, as copy: String, while isOfUse: () throws(FileFailure) -> Bool
+        _ name: String, as copy: String, while shouldContinue: () throws(FileFailure) -> Bool
     ) throws(FileFailure) -> BackupFile? {
         target.remove([copy])
         guard let old = try BackupFile.existing(source.path + "/" + name) else { return nil }
@@ -93,7 +93,7 @@ final class StorageCopy {
             try new.append(piece)
             holdFailure = hold.renew()
             progress(old.path)
-            return try isOfUse()
+            return try shouldContinue()
         }
         return new
     }

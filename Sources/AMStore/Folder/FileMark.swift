@@ -97,7 +97,7 @@ struct FilesInUse {
     static func moved(_ name: String) -> String { "\(name) was moved or removed while in use" }
 
     /// Records the file's first pages. Call this after a checkpoint.
-    mutating func noteContent(of database: Database) {
+    mutating func recordFirstPages(of database: Database) {
         firstPages = database.firstPagesChecksum.map { ($0, all.first?.mark) }
     }
 
@@ -126,7 +126,7 @@ struct FilesInUse {
         if let known = firstPages?.checksum, let found = database.firstPagesChecksum, found != known {
             return "\(file.name) was written by somebody else while in use"
         }
-        noteContent(of: database)
+        recordFirstPages(of: database)
         return nil
     }
 }

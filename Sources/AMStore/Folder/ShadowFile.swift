@@ -7,7 +7,7 @@ package import AMText
 package struct ShadowFile: Sendable {
     package static let name = "shadow.json"
     /// The maximum file size in bytes. The largest result fits, even if all its strings are escaped.
-    private static let longest = 64 << 20
+    private static let maxFileBytes = 64 << 20
 
     private let directory: String
 
@@ -21,7 +21,7 @@ package struct ShadowFile: Sendable {
         guard exists else { return nil }
         let cause: String
         do {
-            let bytes = try FileAccess.system(limit: Self.longest).read(directory + "/" + Self.name)
+            let bytes = try FileAccess.system(limit: Self.maxFileBytes).read(directory + "/" + Self.name)
             if let result = ShadowResultCodec.decode(try JSONValue(parsing: bytes)) { return result }
             cause = "it is not the result of a shadow of this version"
         } catch {

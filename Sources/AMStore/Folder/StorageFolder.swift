@@ -107,7 +107,7 @@ final class StorageFolder {
             release()
             lock = file
             lockFile = FileMark(descriptor: file)
-            nameHolder()
+            writeProcessID()
             return
         }
         let folder = lock < 0 ? open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1
@@ -120,7 +120,7 @@ final class StorageFolder {
 
     /// Writes the id of this process into the lock file. It is only for the error message of other processes:
     /// the lock works without it.
-    func nameHolder() {
+    func writeProcessID() {
         let file = open(path + "/" + Self.lockName, O_WRONLY | O_CLOEXEC)
         guard file >= 0 else { return }
         let holder = Array("\(getpid())\n".utf8)

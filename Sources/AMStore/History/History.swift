@@ -4,7 +4,7 @@ package import AMText
 
 /// The bounds of the history.
 package struct HistoryOptions: Sendable {
-    package static let leastBytes = 1 << 20
+    package static let minBytes = 1 << 20
 
     /// Zero disables the history.
     package var retention = GoDuration.hours(30 * 24)
@@ -122,7 +122,7 @@ package final class History: Sendable {
     private func run(_ storage: consuming HistoryStorage) {
         while true {
             let work = nextWork()
-            storage.noteDropped(work.queue.dropped)
+            storage.logDropped(work.queue.dropped)
             // Without any work it is time to delete old records.
             if !work.queue.batches.isEmpty || work.queries.isEmpty {
                 let isWritten = storage.write(work.queue.batches)

@@ -152,7 +152,7 @@ final class HistoryBlock {
         guard let outcome = HistoryBlockWriter.Outcome(rawValue: fields.byte()) else { return nil }
         let (receiver, key) = (text(&fields), text(&fields))
         var alerts: [HistoryRecord.Alert] = []
-        if kind == .failure { _ = fields.fixed() } else { alerts = self.alerts(&fields, most: maxAlerts) }
+        if kind == .failure { _ = fields.fixed() } else { alerts = self.alerts(&fields, limit: maxAlerts) }
         var record = HistoryRecord.Notification(
             group: EventGroup(key: key, labels: labels(&fields), receiver: receiver),
             integration: "\(text(&fields))[\(fields.signed())]")
@@ -173,11 +173,11 @@ final class HistoryBlock {
         return record
     }
 
-    /// Consumes all alerts of a notification, and returns the first `most` of them.
-    func alerts(_ fields: inout RowReader, most: Int) -> [HistoryRecord.Alert] {
+    /// Consumes all alerts of a notification, and returns the first `limit` of them.
+    func alerts(_ fields: inout RowReader, limit: Int) -> [HistoryRecord.Alert] {
         var alerts: [HistoryRecord.Alert] = []
         for number in 0..<fields.count(ofSize: 10) {
-            if number < most { alerts.append(alert(&fields)) } else { skipAlert(&fields) }
+            if number < limit { alerts.append(alert(&fields)) } else { skipAlert(&fields) }
         }
         for _ in 0..<fields.count(ofSize: 8) { _ = fields.fixed() }
         return alerts

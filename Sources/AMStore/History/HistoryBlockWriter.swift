@@ -115,10 +115,10 @@ private struct RecordEncoder {
     private var kept: [UInt64] = []
 
     /// The maximum number of a notification's further alerts for which only the fingerprint is stored.
-    private static let mostFingerprints = 10_000
+    private static let maxFingerprints = 10_000
     /// The maximum length, in bytes, of an error message, a list of unreached recipients, a user name or a
     /// comment.
-    private static let longestText = 500
+    private static let maxTextLength = 500
     /// Whether an annotation says what an alert is about and what to do, or is an `EndAnnotation`.
     private static func isKept(_ name: UnsafeRawBufferPointer) -> Bool {
         @inline(always) func has(_ text: StaticString) -> Bool {
@@ -128,7 +128,7 @@ private struct RecordEncoder {
             || has("amserver_ended") || has("amserver_resolved_by")
     }
     /// The maximum length of a stored annotation value, in bytes.
-    private static let longestAnnotation = 1000
+    private static let maxAnnotationLength = 1000
 
     /// Encodes an event into `fields`, and returns the alert list that they refer to, if any.
     mutating func encode(_ event: Event) -> HistoryAlertList? {
@@ -147,7 +147,7 @@ private struct RecordEncoder {
             add(change.actor)
         case .configuration(let action, let user):
             add(action.rawValue)
-            if let user { add(Truncate.bytes(user, Self.longestText).text) }
+            if let user { add(Truncate.bytes(user, Self.maxTextLength).text) }
         case .node(let node):
             fields.byte(node.hasJoined ? 1 : 0)
             add(node.name)
@@ -170,7 +170,7 @@ private struct RecordEncoder {
         case .server: fields.byte(HistoryBlockWriter.Actor.server.rawValue)
         case .user(let name):
             fields.byte(HistoryBlockWriter.Actor.user.rawValue)
-            add(Truncate.bytes(name, Self.longestText).text)
+            add(Truncate.bytes(name, Self.maxTextLength).text)
         }
     }
 
@@ -179,7 +179,7 @@ private struct RecordEncoder {
         case nil: fields.byte(HistoryBlockWriter.Cause.unmuted.rawValue)
         case .silence(let id, let author, let comment):
             fields.byte(HistoryBlockWriter.Cause.silence.rawValue)
-            for text in [id, author, comment] { add(Truncate.bytes(text, Self.longestText).text) }
+            for text in [id, author, comment] { add(Truncate.bytes(text, Self.maxTextLength).text) }
         case .inhibition(let rule, let source, let labels):
             fields.byte(HistoryBlockWriter.Cause.inhibition.rawValue)
             add(rule)
@@ -201,7 +201,7 @@ private struct RecordEncoder {
         fields.moment(shift.endsAt)
         guard let cover = shift.cover else { return }
         for text in [cover.id, cover.replaces] { add(text) }
-        for text in [cover.createdBy, cover.comment] { add(Truncate.bytes(text, Self.longestText).text) }
+        for text in [cover.createdBy, cover.comment] { add(Truncate.bytes(text, Self.maxTextLength).text) }
     }
 
     private mutating func addIdentity(of alert: EventAlert, isResolved: Bool) {
@@ -226,14 +226,14 @@ private struct RecordEncoder {
             guard let name = cursor.text(), let value = cursor.text(), !value.isEmpty,
                 Self.isKept(name)
             else { continue }
-            if value.count <= Self.longestAnnotation {
+            if value.count <= Self.maxAnnotationLength {
                 kept.append(
                     texts.offset(of: UnsafeRawBufferPointer(rebasing: details[start..<cursor.position])))
             } else {
                 scratch.clear()
                 scratch.text(String(decoding: name, as: UTF8.self))
                 scratch.text(
-                    Truncate.bytes(String(decoding: value, as: UTF8.self), Self.longestAnnotation).text)
+                    Truncate.bytes(String(decoding: value, as: UTF8.self), Self.maxAnnotationLength).text)
                 kept.append(scratch.read { texts.offset(of: $0) })
             }
         }
@@ -279,7 +279,7 @@ private struct RecordEncoder {
     }
 
     mutating func add(_ alerts: [NotifiedAlert]) {
-        let listed = alerts.prefix(HistoryRecord.Notification.mostAlerts)
+        let listed = alerts.prefix(HistoryRecord.Notification.maxAlerts)
         fields.number(UInt64(listed.count))
         var labels = ByteBuilder()
         for alert in listed {
@@ -289,14 +289,14 @@ private struct RecordEncoder {
             labels.read { addLabels(ofBody: $0) }
             fields.byte(alert.isResolved ? 1 : 0)
         }
-        let others = alerts[listed.endIndex...].prefix(Self.mostFingerprints)
+        let others = alerts[listed.endIndex...].prefix(Self.maxFingerprints)
         fields.number(UInt64(others.count))
         for alert in others { fields.fixed(alert.fingerprint.rawValue) }
     }
 
     /// The beginning of an error text, without URLs.
     private static func kept(of failure: String) -> String {
-        Truncate.bytes(failure, longestText).text.split(separator: " ", omittingEmptySubsequences: false)
+        Truncate.bytes(failure, maxTextLength).text.split(separator: " ", omittingEmptySubsequences: false)
             .map { $0.contains("://") ? ($0.hasSuffix(":") ? "<url>:" : "<url>") : $0 }.joined(separator: " ")
     }
 

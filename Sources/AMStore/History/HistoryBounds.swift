@@ -24,7 +24,7 @@ struct HistoryBounds {
     /// The size that the file may have now.
     private(set) var room: Int
     /// The largest size that the file has had. It may keep this size on a full disk.
-    private var largest = HistoryOptions.leastBytes
+    private var largest = HistoryOptions.minBytes
     private(set) var oldestRecords: [HistoryShare: Timestamp] = [:]
 
     init(_ database: Database, _ options: HistoryOptions) throws(SQLiteFailure) {

@@ -107,7 +107,7 @@ struct HistoryRepair {
 
     /// Opens the damaged file, or returns nil if none of it can be read.
     private func openDamaged() throws(SQLiteFailure) -> Database? {
-        padIfCut()
+        padIfTruncated()
         let hasLog = (folder.size(of: Self.name + "-wal") ?? 0) > 0
         return try Self.unlessDamaged { () throws(SQLiteFailure) -> Database in
             let layer = HistorySchema.layerWithoutLocks
@@ -120,7 +120,7 @@ struct HistoryRepair {
     /// SQLite reads nothing of a file that is shorter than its header says, so such a file is padded. If that
     /// fails, all its blocks count as lost.
     /// Source: SQLite's file format, section 1.3.7.
-    private func padIfCut() {
+    private func padIfTruncated() {
         let file = open(path(Self.name), O_RDWR | O_CLOEXEC)
         guard file >= 0 else { return }
         defer { close(file) }

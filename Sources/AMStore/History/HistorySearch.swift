@@ -96,7 +96,7 @@ struct HistorySearch {
         else { return record }
         if listAlerts[id] == nil, let list = try list(id) {
             var fields = list.listedAlerts
-            listAlerts[id] = list.alerts(&fields, most: query.maxAlerts)
+            listAlerts[id] = list.alerts(&fields, limit: query.maxAlerts)
         }
         if listAlerts[id] == nil { extendMissing(from: position.milliseconds, to: position.milliseconds) }
         notification.alerts = listAlerts[id] ?? []

@@ -51,7 +51,9 @@ struct HistoryStorage {
         known.evictedBytes.merge(evicted.mapValues { UInt64($0) }, uniquingKeysWith: +)
         do throws(SQLiteFailure) {
             try file?.checkpointIfDue()
-            if !batches.isEmpty, known.failure.take() != nil { say(.info, "The history is written again") }
+            if !batches.isEmpty, known.failure.take() != nil {
+                writeLog(.info, "The history is written again")
+            }
         } catch {
             file = nil
             fail(failure(error))
@@ -66,16 +68,16 @@ struct HistoryStorage {
     }
 
     /// Logs that records were dropped because the queue was full.
-    mutating func noteDropped(_ count: Int, isLast: Bool = false) {
+    mutating func logDropped(_ count: Int, isLast: Bool = false) {
         unlogged.count += count
         guard unlogged.count > 0, isLast || SystemClock.isDue(unlogged.from) else { return }
         let fields = [LogField("records", .int(unlogged.count))]
-        say(.warn, "Records came faster than the history can write, and were dropped", fields)
+        writeLog(.warn, "Records came faster than the history can write, and were dropped", fields)
         unlogged = (0, SystemClock.steady() + Self.pause)
     }
 
     mutating func close() {
-        noteDropped(0, isLast: true)
+        logDropped(0, isLast: true)
         do throws(SQLiteFailure) { try file.take()?.close() } catch { fail(failure(error)) }
     }
 
@@ -99,7 +101,7 @@ struct HistoryStorage {
     ) -> Result<Value, SQLiteFailure> {
         if file?.isInPlace == false {
             file = nil
-            say(.warn, "The history's file was moved or removed while in use")
+            writeLog(.warn, "The history's file was moved or removed while in use")
         }
         do throws(SQLiteFailure) {
             if file == nil { try HistoryRepair(folder).finishInterrupted() }
@@ -121,7 +123,7 @@ struct HistoryStorage {
         damaged.formUnion(new)
         known.damaged += new.count
         let fields = [LogField("file", path), LogField("blocks", .int(new.count))]
-        say(.error, "The history has damaged blocks, whose records are lost", fields)
+        writeLog(.error, "The history has damaged blocks, whose records are lost", fields)
     }
 
     /// Repairs the file. Returns the error if it is still damaged, or nil if it was replaced.
@@ -133,11 +135,11 @@ struct HistoryStorage {
             let outcome = try HistoryRepair(folder).run(at: SystemClock.wall())
             fields += [LogField("kept_blocks", .int(outcome.kept)), LogField("lost", .int(outcome.lost))]
             if let name = outcome.aside { fields.append(LogField("kept_as", name)) }
-            say(.error, "The history was damaged; what can be read is kept", fields)
+            writeLog(.error, "The history was damaged; what can be read is kept", fields)
             return nil
         } catch {
             fields.append(LogField("repair_err", error.text))
-            say(.error, "The history is damaged and cannot be repaired now", fields)
+            writeLog(.error, "The history is damaged and cannot be repaired now", fields)
             let failure = HistoryFailure("\(path): \(damage.text); repair: \(error.text)")
             failedRepair = (failure, SystemClock.steady() + Self.pause)
             return failure
@@ -152,12 +154,12 @@ struct HistoryStorage {
 
     private mutating func fail(_ failure: HistoryFailure) {
         if known.failure != failure {
-            say(.error, "The history cannot be written", [LogField("err", failure.text)])
+            writeLog(.error, "The history cannot be written", [LogField("err", failure.text)])
         }
         known.failure = failure
     }
 
-    private func say(_ level: LogLevel, _ message: String, _ fields: [LogField] = []) {
+    private func writeLog(_ level: LogLevel, _ message: String, _ fields: [LogField] = []) {
         log(LogLine(level, message, component: "history", fields))
     }
 }

@@ -36,18 +36,18 @@ struct AlertRecord {
     private var hasOnePartition = true
 
     /// The limit on the whole alerts in a record.
-    static let mostAlerts = 64
+    static let maxAlerts = 64
     private static let kindBits: Int64 = 3
 
     var isEmpty: Bool { row.count == 0 }
 
     /// Whether the next entry belongs in a new record. These limits bound the data lost with one damaged
     /// record.
-    var isFull: Bool { tally.alerts >= Self.mostAlerts || row.count >= 64 << 10 || tally.changes >= 1024 }
+    var isFull: Bool { tally.alerts >= Self.maxAlerts || row.count >= 64 << 10 || tally.changes >= 1024 }
 
     /// Nil if it has few whole alerts, or entries of several partitions.
     var sorted: Sorted? {
-        guard hasOnePartition, tally.alerts >= Self.mostAlerts * 3 / 4 else { return nil }
+        guard hasOnePartition, tally.alerts >= Self.maxAlerts * 3 / 4 else { return nil }
         return Sorted(partition: Partition.number(of: lastSlot), tally: tally)
     }
 

@@ -42,16 +42,16 @@ struct Partition {
     /// Applies a record of the table `record`.
     /// - Returns: The record's tally, or nil if it is damaged.
     mutating func take(_ bytes: UnsafeRawBufferPointer, key: Int64) -> AlertRecord.Tally? {
-        if !expects(key) { noteLoss() }
+        if !expects(key) { markPossibleLoss() }
         let row = RowReader(sealed: bytes, RowSum(UInt64(bitPattern: key)))
         let tally = AlertRecord.read(packed: row) { apply($0) }
-        if tally == nil { noteLoss() }
+        if tally == nil { markPossibleLoss() }
         nextKey = key + 1
         return tally
     }
 
     /// Call where entries may be missing.
-    private mutating func noteLoss() { isInDoubt = Array(repeating: true, count: Self.slots) }
+    private mutating func markPossibleLoss() { isInDoubt = Array(repeating: true, count: Self.slots) }
 
     /// Does what `JournalContents.apply` does.
     /// - Returns: False if the entry is damaged.

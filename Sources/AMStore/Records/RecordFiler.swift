@@ -23,7 +23,7 @@ struct RecordFiler {
     private(set) var failure: SQLiteFailure?
 
     /// The maximum size of all open records, in bytes.
-    private static let mostOpenBytes = 1 << 20
+    private static let maxOpenBytes = 1 << 20
 
     init(_ statements: Statements) { self.statements = statements }
 
@@ -39,7 +39,7 @@ struct RecordFiler {
         let partition = Partition.number(of: entry.slot)
         if Self.add(entry, to: &open[partition, default: AlertRecord()], counting: &openBytes) {
             write(partition)
-        } else if openBytes > Self.mostOpenBytes {
+        } else if openBytes > Self.maxOpenBytes {
             writeAll()
         }
     }

@@ -11,22 +11,23 @@ struct RecordPacker {
 
     private static let tableBits = 11
     /// The minimum length of a repetition, in bytes.
-    private static let shortest = 6
+    private static let minMatchLength = 6
     /// The maximum length of a repetition in bytes, so that a short record cannot expand to a huge one.
-    private static let longest = 1024
+    private static let maxMatchLength = 1024
 
-    /// The `shortest` bytes at a position, from which eight can be read.
+    /// The `minMatchLength` bytes at a position, from which eight can be read.
     @inline(always)
     private static func key(_ bytes: UnsafeRawBufferPointer, _ at: Int) -> UInt64 {
-        UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: at, as: UInt64.self)) &<< (64 - 8 * shortest)
+        UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: at, as: UInt64.self))
+            &<< (64 - 8 * minMatchLength)
     }
 
     mutating func pack(_ bytes: UnsafeRawBufferPointer, to row: inout RowWriter) {
         row.number(UInt64(bytes.count))
         positions.withUnsafeMutableBytes { $0.fillWithZeros() }
         positions.withUnsafeMutableBufferPointer { positions in
-            // Encoding a repetition of `shortest` bytes needs at most seven bytes.
-            row.append(atMost: bytes.count + bytes.count / 4 + 2 * RowWriter.longestVarint) { room in
+            // Encoding a repetition of `minMatchLength` bytes needs at most seven bytes.
+            row.append(atMost: bytes.count + bytes.count / 4 + 2 * RowWriter.maxVarintLength) { room in
                 var (progress, at) = (Progress(), 0)
                 while let (text, count) = progress.next(in: bytes, positions) {
                     at = room.write(
@@ -69,7 +70,7 @@ struct RecordPacker {
             while at > written, at > distance, bytes[at &- 1] == bytes[at &- 1 &- distance] { at &-= 1 }
             let count = commonPrefix(
                 UnsafeRawBufferPointer(rebasing: bytes[(at &- distance)...]),
-                UnsafeRawBufferPointer(rebasing: bytes[at..<min(at &+ longest, bytes.count)]))
+                UnsafeRawBufferPointer(rebasing: bytes[at..<min(at &+ maxMatchLength, bytes.count)]))
             defer { written = at &+ count }
             return (UnsafeRawBufferPointer(rebasing: bytes[written..<at]), count)
         }
@@ -87,7 +88,7 @@ struct RecordPacker {
 
     /// Reads the unpacked length, or returns nil if it is damaged.
     static func length(in row: inout RowReader) -> Int? {
-        Int(exactly: row.number()).flatMap { $0 <= row.remaining * longest / 3 ? $0 : nil }
+        Int(exactly: row.number()).flatMap { $0 <= row.remaining * maxMatchLength / 3 ? $0 : nil }
     }
 
     /// Unpacks into a buffer of the size that `length(in:)` returned. Returns false if the row is damaged.
@@ -99,7 +100,7 @@ struct RecordPacker {
             at &+= text.count
             if cursor.position == packed.count, at == room.count { return true }
             guard let count = cursor.varint(), let distance = cursor.varint(),
-                count <= min(longest, room.count &- at), distance > 0, distance <= at
+                count <= min(maxMatchLength, room.count &- at), distance > 0, distance <= at
             else { break }
             let (start, end) = (at &- distance, at &+ count)
             // A repetition may overlap its own output.

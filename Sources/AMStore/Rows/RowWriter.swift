@@ -11,7 +11,7 @@ struct RowWriter {
     private(set) var count = 0
 
     /// In bytes.
-    static var longestVarint: Int { 10 }
+    static var maxVarintLength: Int { 10 }
 
     init(capacity: Int = 0) { storage = capacity == 0 ? [] : Self.zeros(capacity) }
 
@@ -33,13 +33,13 @@ struct RowWriter {
 
     mutating func clear() { count = 0 }
 
-    /// Lets `write` fill up to `most` bytes, and keeps as many of them as it returns.
+    /// Lets `write` fill up to `limit` bytes, and keeps as many of them as it returns.
     @inline(always)
-    mutating func append(atMost most: Int, _ write: (UnsafeMutableRawBufferPointer) -> Int) {
+    mutating func append(atMost limit: Int, _ write: (UnsafeMutableRawBufferPointer) -> Int) {
         let start = count
-        if most > storage.count - start { grow(by: most) }
+        if limit > storage.count - start { grow(by: limit) }
         count += storage.withUnsafeMutableBytes {
-            write(UnsafeMutableRawBufferPointer(start: $0.baseAddress?.advanced(by: start), count: most))
+            write(UnsafeMutableRawBufferPointer(start: $0.baseAddress?.advanced(by: start), count: limit))
         }
     }
 
@@ -58,7 +58,7 @@ struct RowWriter {
     mutating func byte(_ value: UInt8) { append(littleEndian: value) }
 
     mutating func number(_ value: UInt64) {
-        append(atMost: Self.longestVarint) { $0.write(number: value, at: 0) }
+        append(atMost: Self.maxVarintLength) { $0.write(number: value, at: 0) }
     }
 
     mutating func signed(_ value: Int64) {
@@ -103,7 +103,7 @@ struct RowWriter {
     mutating func piece(_ row: RowWriter) { row.read { piece($0) } }
 
     mutating func piece(_ value: UnsafeRawBufferPointer) {
-        append(atMost: Self.longestVarint + value.count) { $0.write(piece: value, at: 0) }
+        append(atMost: Self.maxVarintLength + value.count) { $0.write(piece: value, at: 0) }
     }
 
     /// Appends bytes without their length.

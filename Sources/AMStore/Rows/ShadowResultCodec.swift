@@ -81,7 +81,7 @@ enum ShadowResultCodec {
             guard let name = one["name"]?.string, result.receivers[name] == nil,
                 let theirs = count(one["theirs"]),
                 let ours = count(one["ours"]), let excused = count(one["excused"]),
-                result.receivers.count <= ShadowResult.mostReceivers
+                result.receivers.count <= ShadowResult.maxReceivers
             else { return nil }
             result.add(.init(theirs: theirs, ours: ours, excused: excused), to: name)
         }

@@ -90,7 +90,8 @@ package final class JournalWriter: Sendable {
         for change in changes {
             if case .refresh(let all) = change { weight += all.count } else { weight += 1 }
         }
-        return place(.changes(number, changes), number: number, weight: weight, waiters: waiters, until: end)
+        return enqueue(
+            .changes(number, changes), number: number, weight: weight, waiters: waiters, until: end)
     }
 
     /// Records that more responses or notifications wait for the submitted changes.
@@ -103,7 +104,7 @@ package final class JournalWriter: Sendable {
     /// Submits the whole state after all lower numbers. This ends the failed state. It includes all earlier
     /// changes that are not on disk yet.
     package func rewrite(number: UInt64, _ snapshot: @escaping Snapshot) {
-        _ = place(.rewrite(number, snapshot), number: number, weight: 1, waiters: nil, until: nil)
+        _ = enqueue(.rewrite(number, snapshot), number: number, weight: 1, waiters: nil, until: nil)
     }
 
     /// Checks whether commits work or, after a failure, whether a state of this size can be written, and
@@ -123,7 +124,7 @@ package final class JournalWriter: Sendable {
     private static let stopped = JournalFailure(text: "the journal is closed")
 
     /// - Parameter waiters: Nil if the command must bypass both group commit and the queue limit.
-    private func place(
+    private func enqueue(
         _ command: Command, number: UInt64, weight: Int, waiters: Int?, until end: SteadyTime?
     ) -> Bool {
         let limit = self.limit

@@ -24,7 +24,7 @@ final class WriterLoop {
     /// How long the writer must be idle before upkeep runs.
     private static let quiet = GoDuration(nanoseconds: 20_000_000)
     /// The maximum number of attempts to write a whole state while another process removes the directory.
-    private static let mostAttempts = 10
+    private static let maxAttempts = 10
 
     init(
         _ journal: SQLiteJournal, _ shared: ConditionLock<JournalWriter.State>, _ checkpointer: Checkpointer,
@@ -98,7 +98,8 @@ final class WriterLoop {
         if let failure = journal.failure { return report(number, .failure(failure)) }
         let start = SystemClock.steady()
         let result = attempt { () throws(JournalFailure) in
-            try self.noteFreshPages { () throws(JournalFailure) in try self.journal.commit(batches: batches) }
+            try self.trackFreshPages { () throws(JournalFailure) in try self.journal.commit(batches: batches)
+            }
         }
         let end = SystemClock.steady()
         let seconds = Double((end - start).nanoseconds) / 1e9
@@ -154,7 +155,7 @@ final class WriterLoop {
         var result: Result<Void, JournalFailure> = .success(())
         betweenCommits {
             result = attempt { () throws(JournalFailure) in
-                try self.noteFreshPages { () throws(JournalFailure) in try self.journal.probe(for: size) }
+                try self.trackFreshPages { () throws(JournalFailure) in try self.journal.probe(for: size) }
             }
         }
         publish()
@@ -171,7 +172,7 @@ final class WriterLoop {
             attempted = attempt { () throws(JournalFailure) in try self.journal.rewrite(snapshot) }
             attempts += 1
             // Removing a directory takes a moment, during which new files in it are removed too.
-        } while !journal.folder.isLocked && !attempted.isSuccess && attempts < Self.mostAttempts
+        } while !journal.folder.isLocked && !attempted.isSuccess && attempts < Self.maxAttempts
         (copiedFrames, isRestCopied, hasFreshPages) = (0, false, false)
         if journal.isHealthy { journal.keepReserve() }
         publish()
@@ -198,7 +199,7 @@ final class WriterLoop {
     /// checkpoint.
     private func adoptCheckpointFailure() {
         guard let loss = checkpointer.takeLoss() else { return }
-        _ = attempt { () throws(JournalFailure) in throw self.journal.distrust(afterCheckpoint: loss) }
+        _ = attempt { () throws(JournalFailure) in throw self.journal.markUnusable(afterCheckpoint: loss) }
     }
 
     /// Requests a copy of the log when it has grown. The checkpointer cannot copy all of it while commits
@@ -210,25 +211,25 @@ final class WriterLoop {
         // The log has restarted.
         if frames < copiedFrames { copiedFrames = 0 }
         let grown = frames - copiedFrames
-        let isLong = frames >= min(options.checkpointFrames, options.longestLog)
+        let isLong = frames >= min(options.checkpointFrames, options.maxLogPages)
         if isLong, BackupHold.isInForce(in: journal.directory, for: SQLiteJournal.fileName) { return }
         if journal.lockingMode != .shared {
             // No second connection can open the file.
-            if frames >= options.longestLog { finishLog() }
+            if frames >= options.maxLogPages { finishLog() }
         } else if grown >= options.checkpointFrames, hasFreshPages, checkpointer.request() {
             journal.files.isCopied = true
             copiedFrames = frames
             isRestCopied = false
-        } else if grown >= 4 * options.longestLog {
+        } else if grown >= 4 * options.maxLogPages {
             finishLog()
-        } else if frames >= options.longestLog, !isRestCopied, checkpointer.isIdle {
+        } else if frames >= options.maxLogPages, !isRestCopied, checkpointer.isIdle {
             finishLog()
         }
     }
 
     /// Runs an operation that may write to the log, and records whether the log then has pages that were
     /// never copied.
-    private func noteFreshPages(_ body: () throws(JournalFailure) -> Void) throws(JournalFailure) {
+    private func trackFreshPages(_ body: () throws(JournalFailure) -> Void) throws(JournalFailure) {
         let isAlone = checkpointer.isIdle
         let before = journal.logCommits
         hasFreshPages = false
@@ -236,7 +237,7 @@ final class WriterLoop {
         hasFreshPages = isAlone && journal.logCommits > before
         if isAlone, journal.files.isCopied {
             journal.files.isCopied = false
-            journal.files.noteContent(of: journal.database)
+            journal.files.recordFirstPages(of: journal.database)
         }
     }
 
@@ -256,7 +257,7 @@ final class WriterLoop {
 
     private func upkeep() {
         let result = attempt { () throws(JournalFailure) in
-            try self.noteFreshPages { () throws(JournalFailure) in try self.journal.upkeep() }
+            try self.trackFreshPages { () throws(JournalFailure) in try self.journal.upkeep() }
         }
         guard result.isSuccess else { return }
         shared.withLock { $0.stats.upkeeps += 1 }

@@ -4,7 +4,7 @@ extension GoFormatPrinter {
     /// Prints a format with its values.
     mutating func directives(_ format: UnsafeBufferPointer<UInt8>, _ values: [TemplateValue]) {
         var reader = GoFormatReader(format: format, values: values)
-        while hasRoom(), reader.at < format.count {
+        while hasCapacity(), reader.at < format.count {
             let literal = format[reader.at...].prefix { $0 != UInt8(ascii: "%") }
             out.append(contentsOf: UnsafeBufferPointer(rebasing: literal))
             reader.at += literal.count
@@ -12,7 +12,7 @@ extension GoFormatPrinter {
             reader.at += 1
             directive(&reader)
         }
-        if !reader.isReordered && reader.next < values.count && hasRoom() {
+        if !reader.isReordered && reader.next < values.count && hasCapacity() {
             extra(values[reader.next...])
         }
     }
@@ -23,13 +23,13 @@ extension GoFormatPrinter {
         reader.place()
         readWidth(&reader)
         readPrecision(&reader)
-        if !reader.isAfterPlace { reader.place() }
+        if !reader.isAfterIndex { reader.place() }
         guard let verb = reader.verb() else { return put("%!(NOVERB)") }
         if verb == "%" {
             // Width and precision are ignored here.
             return out.append(UInt8(ascii: "%"))
         }
-        if !reader.isPlaceGood { return printVerbError(verb, "(BADINDEX)") }
+        if !reader.isIndexValid { return printVerbError(verb, "(BADINDEX)") }
         guard reader.next < reader.values.count else { return printVerbError(verb, "(MISSING)") }
         if verb == "v" || verb == "w" {
             flags.isGoSyntax = flags.sharp
@@ -52,11 +52,11 @@ extension GoFormatPrinter {
             } else {
                 put("%!(BADWIDTH)")
             }
-            reader.isAfterPlace = false
+            reader.isAfterIndex = false
         } else {
             flags.width = reader.digits()
             // For example "%[3]2d".
-            if reader.isAfterPlace && flags.width != nil { reader.isPlaceGood = false }
+            if reader.isAfterIndex && flags.width != nil { reader.isIndexValid = false }
         }
     }
 
@@ -64,7 +64,7 @@ extension GoFormatPrinter {
         // A point at the very end is read as the verb.
         guard reader.at + 1 < reader.format.count, reader.skip(".") else { return }
         // For example "%[3].2d".
-        if reader.isAfterPlace { reader.isPlaceGood = false }
+        if reader.isAfterIndex { reader.isIndexValid = false }
         reader.place()
         if reader.skip("*") {
             // A negative precision counts as not set.
@@ -73,7 +73,7 @@ extension GoFormatPrinter {
             } else {
                 put("%!(BADPREC)")
             }
-            reader.isAfterPlace = false
+            reader.isAfterIndex = false
         } else {
             flags.precision = reader.digits() ?? 0
         }

@@ -6,7 +6,7 @@ extension GoFormatPrinter {
     mutating func pad(from start: Int) {
         guard let width = flags.width else { return }
         let missing = width - out[start...].withUnsafeBufferPointer { GoUTF8.count($0) }
-        guard missing > 0, hasRoom(for: missing) else { return }
+        guard missing > 0, hasCapacity(for: missing) else { return }
         if flags.minus {
             out.append(contentsOf: repeatElement(UInt8(ascii: " "), count: missing))
         } else {
@@ -74,7 +74,7 @@ extension GoFormatPrinter {
             minimum = width
             if isNegative || flags.plus || flags.space { minimum -= 1 }
         }
-        guard hasRoom(for: minimum) else { return }
+        guard hasCapacity(for: minimum) else { return }
         if isNegative || flags.plus {
             out.append(UInt8(ascii: isNegative ? "-" : "+"))
         } else if flags.space {
@@ -101,7 +101,7 @@ extension GoFormatPrinter {
         let start = out.count
         let text = String(value, radix: 16, uppercase: true)
         let minimum = max(flags.precision ?? 4, 4)
-        guard hasRoom(for: minimum) else { return }
+        guard hasCapacity(for: minimum) else { return }
         put("U+")
         out.append(contentsOf: repeatElement(UInt8(ascii: "0"), count: max(minimum - text.utf8.count, 0)))
         out.append(contentsOf: text.utf8)
@@ -138,7 +138,7 @@ extension GoFormatPrinter {
     }
 
     private mutating func float(_ value: Double, form: Unicode.Scalar, precision: Int?) {
-        guard hasRoom(for: precision ?? 0) else { return }
+        guard hasCapacity(for: precision ?? 0) else { return }
         let start = out.count
         if value.isFinite || value.isNaN {
             if value.sign == .plus || value.isNaN { appendPositiveSign() }
@@ -156,7 +156,7 @@ extension GoFormatPrinter {
         let hasSign = out[start] == UInt8(ascii: "-") || flags.plus || flags.space
         if hasSign && flags.zero && !flags.minus, let width = flags.width, width > out.count - start {
             // The sign stays in front of the zeros.
-            guard hasRoom(for: width) else { return }
+            guard hasCapacity(for: width) else { return }
             let zeros = repeatElement(UInt8(ascii: "0"), count: width - (out.count - start))
             return out.insert(contentsOf: zeros, at: start + 1)
         }

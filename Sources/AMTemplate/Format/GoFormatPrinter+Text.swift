@@ -13,7 +13,7 @@ extension GoFormatPrinter {
 
     /// Prints a string unquoted, cut to the precision and padded.
     mutating func string(_ text: TemplateText) {
-        guard hasRoom(for: text.count) else { return }
+        guard hasCapacity(for: text.count) else { return }
         if flags.width == nil && flags.precision == nil { return text.append(to: &out) }
         let start = out.count
         text.withBytes { out.append(contentsOf: cut($0)) }
@@ -33,7 +33,7 @@ extension GoFormatPrinter {
     }
 
     private mutating func quoted(_ text: TemplateText) {
-        guard hasRoom(for: text.count) else { return }
+        guard hasCapacity(for: text.count) else { return }
         let start = out.count
         let isASCII = flags.plus
         text.withBytes { bytes in
@@ -73,7 +73,7 @@ extension GoFormatPrinter {
     private mutating func hexBytes(_ text: TemplateText, isUpper: Bool) {
         let count = min(flags.precision ?? .max, text.count)
         let each = 2 + (flags.space ? 1 : 0) + (flags.space && flags.sharp ? 2 : 0)
-        guard hasRoom(for: count * each) else { return }
+        guard hasCapacity(for: count * each) else { return }
         let digits = Array((isUpper ? "0123456789ABCDEF" : "0123456789abcdef").utf8)
         let start = out.count
         text.withBytes { bytes in

@@ -7,7 +7,7 @@ struct GoFormatPrinter {
     /// The maximum size of the output, in bytes.
     let limit: Int
     /// Whether the output passed the limit and printing has stopped.
-    private(set) var isGivenUp = false
+    private(set) var hasExceededLimit = false
     /// The value to show in a bad-verb error such as `%!d(string=abc)`.
     var flags = GoFormatFlags()
     /// The value to name in an error about the verb.
@@ -27,10 +27,10 @@ struct GoFormatPrinter {
     }
 
     /// Whether the given number of bytes still fits; if not, printing stops.
-    mutating func hasRoom(for bytes: Int = 0) -> Bool {
-        if isGivenUp { return false }
+    mutating func hasCapacity(for bytes: Int = 0) -> Bool {
+        if hasExceededLimit { return false }
         if bytes <= limit - out.count { return true }
-        isGivenUp = true
+        hasExceededLimit = true
         // Makes the output longer than the limit, so that the caller sees that it is incomplete.
         out.append(contentsOf: repeatElement(UInt8(ascii: " "), count: max(limit - out.count, 0) + 1))
         return false
@@ -53,13 +53,13 @@ struct GoFormatPrinter {
         case "T": text(TemplateText(value.typeName), "s")
         case "p": pointer(to: value, verb)
         default:
-            if !ownText(value, verb) { self.value(value, verb, depth: 0) }
+            if !printWithStringMethod(value, verb) { self.value(value, verb, depth: 0) }
         }
     }
 
     /// Prints a value with its `String` or `GoString` method, if it has one and the verb uses it.
     /// - Returns: Whether it did.
-    private mutating func ownText(_ value: TemplateValue, _ verb: Unicode.Scalar) -> Bool {
+    private mutating func printWithStringMethod(_ value: TemplateValue, _ verb: Unicode.Scalar) -> Bool {
         if isPrintingError { return false }
         if verb == "w" {
             printVerbError(verb)
@@ -82,7 +82,7 @@ struct GoFormatPrinter {
 
     /// Prints a value by its type, without its own methods.
     mutating func value(_ value: TemplateValue, _ verb: Unicode.Scalar, depth: Int) {
-        guard hasRoom() else { return }
+        guard hasCapacity() else { return }
         if depth > Self.maximumDepth { return put("...") }
         switch value {
         case .null: flags.isGoSyntax ? put("interface {}(nil)") : put("<nil>")
@@ -110,7 +110,7 @@ struct GoFormatPrinter {
     private mutating func member(_ value: TemplateValue, _ verb: Unicode.Scalar, depth: Int) {
         named = value
         if case .null = value { return self.value(value, verb, depth: depth) }
-        if !ownText(value, verb) { self.value(value, verb, depth: depth) }
+        if !printWithStringMethod(value, verb) { self.value(value, verb, depth: depth) }
     }
 
     private mutating func list(_ list: TemplateList, _ verb: Unicode.Scalar, depth: Int) {

@@ -12,9 +12,9 @@ struct GoFormatReader {
     /// Whether the format selected a value by its index. In this case unused values are not an error.
     private(set) var isReordered = false
     /// Whether an index such as `[3]` was read last.
-    var isAfterPlace = false
+    var isAfterIndex = false
     /// Whether the indexes of this directive are valid.
-    var isPlaceGood = true
+    var isIndexValid = true
 
     /// The limit on width, precision and indexes; larger numbers are errors.
     private static let bound = 1_000_000
@@ -26,8 +26,8 @@ struct GoFormatReader {
 
     /// Reads the flags at the beginning of a directive.
     mutating func flags() -> GoFormatFlags {
-        isPlaceGood = true
-        isAfterPlace = false
+        isIndexValid = true
+        isAfterIndex = false
         var flags = GoFormatFlags()
         while at < format.count {
             switch Unicode.Scalar(format[at]) {
@@ -53,23 +53,23 @@ struct GoFormatReader {
 
     /// Reads the index of a value, such as `[3]`, if there is one.
     mutating func place() {
-        isAfterPlace = false
+        isAfterIndex = false
         guard at < format.count, format[at] == UInt8(ascii: "[") else { return }
         isReordered = true
         guard format.count - at >= 3, let close = format[at...].firstIndex(of: UInt8(ascii: "]")) else {
-            isPlaceGood = false
+            isIndexValid = false
             at += 1
             return
         }
         var inner = GoFormatReader(
             format: UnsafeBufferPointer(rebasing: format[at + 1..<close]), values: [])
         let number = inner.digits()
-        isAfterPlace = number != nil && inner.at == inner.format.count
+        isAfterIndex = number != nil && inner.at == inner.format.count
         at = close + 1
-        if isAfterPlace, let number, number >= 1, number <= values.count {
+        if isAfterIndex, let number, number >= 1, number <= values.count {
             next = number - 1
         } else {
-            isPlaceGood = false
+            isIndexValid = false
         }
     }
 

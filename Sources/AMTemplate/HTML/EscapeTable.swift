@@ -5,7 +5,7 @@ struct EscapeTable: Sendable {
     typealias Bytes = UnsafeBufferPointer<UInt8>
 
     /// How to treat characters outside ASCII.
-    enum Beyond {
+    enum NonASCIIPolicy {
         /// Keeps them, and invalid UTF-8 as well.
         case kept
         /// Escapes U+2028 and U+2029, which are line endings in JavaScript.
@@ -16,12 +16,12 @@ struct EscapeTable: Sendable {
 
     private let low: UInt64
     private let high: UInt64
-    private let beyond: Beyond
+    private let nonASCII: NonASCIIPolicy
     /// The replacement of each ASCII character; empty if it stays.
     private let replacements: [[UInt8]]
 
     /// The keys must be ASCII and unique.
-    init(_ pairs: [(Unicode.Scalar, String)], beyond: Beyond = .kept) {
+    init(_ pairs: [(Unicode.Scalar, String)], nonASCII: NonASCIIPolicy = .kept) {
         var low: UInt64 = 0
         var high: UInt64 = 0
         var replacements = [[UInt8]](repeating: [], count: 128)
@@ -32,7 +32,7 @@ struct EscapeTable: Sendable {
         }
         self.low = low
         self.high = high
-        self.beyond = beyond
+        self.nonASCII = nonASCII
         self.replacements = replacements
     }
 
@@ -83,14 +83,14 @@ struct EscapeTable: Sendable {
     @inline(always)
     private func plainEnd(_ bytes: Bytes, from: Int) -> Int {
         var i = from
-        let keepsBeyond = beyond == .kept
+        let keepsNonASCII = nonASCII == .kept
         while i < bytes.count {
             let byte = bytes[i]
             if byte < 64 {
                 if low >> UInt64(byte) & 1 != 0 { return i }
             } else if byte < 128 {
                 if high >> UInt64(byte - 64) & 1 != 0 { return i }
-            } else if !keepsBeyond {
+            } else if !keepsNonASCII {
                 return i
             }
             i += 1
@@ -99,7 +99,7 @@ struct EscapeTable: Sendable {
     }
 
     private func isReplaced(_ bytes: Bytes, at: Int, length: Int) -> Bool {
-        if beyond == .lineSeparators { return HTMLTransition.isLineSeparator(bytes, at: at) }
+        if nonASCII == .lineSeparators { return HTMLTransition.isLineSeparator(bytes, at: at) }
         if length == 0 { return true }
         guard length == 3 else { return false }
         let scalar = GoUTF8.scalar(bytes, at: at, length: length)
@@ -108,6 +108,6 @@ struct EscapeTable: Sendable {
 
     private func appendReplacement(_ value: UInt32, to out: inout [UInt8]) {
         let digits = String(value, radix: 16)
-        out.append(contentsOf: (beyond == .lineSeparators ? "\\u\(digits)" : "&#x\(digits);").utf8)
+        out.append(contentsOf: (nonASCII == .lineSeparators ? "\\u\(digits)" : "&#x\(digits);").utf8)
     }
 }

@@ -12,7 +12,7 @@ enum HTMLEntities {
     }
 
     /// The length of the longest name whose semicolon may be missing, in bytes.
-    private static let longestBare = 6
+    private static let maxBareNameLength = 6
 
     private static let entities: [[UInt8]: Entity] = {
         var all: [[UInt8]: Entity] = [:]
@@ -103,7 +103,7 @@ enum HTMLEntities {
             out.append(contentsOf: entity.text)
             return end + 1
         }
-        for length in stride(from: min(name.count, longestBare), through: 2, by: -1) {
+        for length in stride(from: min(name.count, maxBareNameLength), through: 2, by: -1) {
             if let entity = entities[Array(name.prefix(length))], entity.isKnownBare {
                 out.append(contentsOf: entity.text)
                 return from + 1 + length

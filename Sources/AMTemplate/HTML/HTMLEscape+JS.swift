@@ -28,9 +28,9 @@ extension HTMLEscape {
         ($0, "\\\($0)")
     }
 
-    private static let string = EscapeTable(controls + codes + strings, beyond: .lineSeparators)
-    private static let literal = EscapeTable(controls + codes + strings + literals, beyond: .lineSeparators)
-    private static let regexp = EscapeTable(controls + codes + regexpMarks, beyond: .lineSeparators)
+    private static let string = EscapeTable(controls + codes + strings, nonASCII: .lineSeparators)
+    private static let literal = EscapeTable(controls + codes + strings + literals, nonASCII: .lineSeparators)
+    private static let regexp = EscapeTable(controls + codes + regexpMarks, nonASCII: .lineSeparators)
 
     /// For the content of a string.
     static func jsString(_ value: SafeText) -> TemplateText { string.escape(value.text, limit: value.limit) }
@@ -53,7 +53,7 @@ extension HTMLEscape {
         do {
             try TemplateJSON.append(scriptValue(values), to: &out)
         } catch {
-            return TemplateText(" /* \(harmless(error.message)) */null ")
+            return TemplateText(" /* \(escapedForComment(error.message)) */null ")
         }
         guard out.count > 1 else { return " null " }
         if HTMLTransition.isIdentifierPart(out[1]) || HTMLTransition.isIdentifierPart(out[out.count - 1]) {
@@ -78,7 +78,7 @@ extension HTMLEscape {
     }
 
     /// The text of an error, made safe for a comment in a script.
-    private static func harmless(_ message: String) -> String {
+    private static func escapedForComment(_ message: String) -> String {
         Array(message.utf8).withUnsafeBufferPointer { bytes in
             var tags: [UInt8] = []
             ScriptTags.append(bytes, to: &tags)

@@ -21,8 +21,8 @@ enum HTMLEscape {
     private static let plain = EscapeTable(quotes + null + ampersand)
     /// For text that already has character references.
     private static let normal = EscapeTable(quotes + null)
-    private static let unquoted = EscapeTable(quotes + spaces + ampersand, beyond: .references)
-    private static let normalUnquoted = EscapeTable(quotes + spaces, beyond: .references)
+    private static let unquoted = EscapeTable(quotes + spaces + ampersand, nonASCII: .references)
+    private static let normalUnquoted = EscapeTable(quotes + spaces, nonASCII: .references)
 
     /// For text between tags.
     static func html(_ value: SafeText) -> TemplateText {

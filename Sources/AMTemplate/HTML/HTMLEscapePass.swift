@@ -24,7 +24,7 @@ struct HTMLEscapePass {
     static let maximumWork = 1_000_000
     /// The maximum number of nodes visited after an error. Visiting them can only replace the error with
     /// another.
-    static let maximumLostWork = 10_000
+    static let maximumWorkAfterError = 10_000
     /// The maximum call depth at which walks are cached. A cached walk duplicates the results of the walks
     /// nested in it, so deep nesting would waste memory.
     static let maximumKeptNesting = 8
@@ -49,7 +49,7 @@ struct HTMLEscapePass {
     private var changes: [Change] = []
     private var depth = 0
     private var work = 0
-    private var lostWork = 0
+    private var workAfterError = 0
     /// The source of the current nodes.
     var source: TemplateSource
     /// The breaks and continues of the loops around this position, innermost last.
@@ -73,12 +73,12 @@ struct HTMLEscapePass {
     ) throws(TemplateError) -> (HTMLContext, [TemplateNode]) {
         depth += 1
         defer { depth -= 1 }
-        try bound(start)
+        try checkLimits(start)
         var context = start
         var nodes = nodes
         for i in nodes.indices {
             work += 1
-            if context.state == .error { lostWork += 1 }
+            if context.state == .error { workAfterError += 1 }
             (context, nodes[i]) = try node(context, nodes[i])
             // Nothing after a break is ever rendered.
             if context.state == .dead { break }
@@ -86,8 +86,8 @@ struct HTMLEscapePass {
         return (context, nodes)
     }
 
-    private func bound(_ context: HTMLContext) throws(TemplateError) {
-        let isLost = context.state == .error && lostWork > Self.maximumLostWork
+    private func checkLimits(_ context: HTMLContext) throws(TemplateError) {
+        let isLost = context.state == .error && workAfterError > Self.maximumWorkAfterError
         guard depth > Self.maximumDepth || work > Self.maximumWork || isLost else { return }
         if let failure = context.failure { throw TemplateError(.escaping, failure.message(name: entry)) }
         let what = depth > Self.maximumDepth ? "nested too deeply" : "too intricate to escape"
@@ -147,12 +147,13 @@ struct HTMLEscapePass {
             let failure = HTMLFailure("no such template \(text)", place: place(position))
             return (HTMLContext(failure: failure), derived)
         }
-        if let end = repeatWalk(of: derived, from: context) { return (end, derived) }
-        let mark = Mark(changes: changes.count, lookups: lookups.count - 1, work: work, lostWork: lostWork)
+        if let end = replayCachedWalk(of: derived, from: context) { return (end, derived) }
+        let mark = Mark(
+            changes: changes.count, lookups: lookups.count - 1, work: work, workAfterError: workAfterError)
         var copy = own[derived] ?? shared[derived] ?? tree
         copy.name = derived
         let end = try walk(context, copy)
-        keepWalk(of: derived, from: context, to: end, since: mark)
+        cacheWalk(of: derived, from: context, to: end, since: mark)
         return (end, derived)
     }
 
@@ -187,7 +188,7 @@ struct HTMLEscapePass {
         let (end, nodes) = try list(context, tree.nodes)
         let isRecursive = called[tree.name].map { $0 > callsBefore } ?? false
         guard end.state != .error, !isRecursive || end == context else {
-            takeBack(to: mark)
+            rollBack(to: mark)
             return (end, false)
         }
         var tree = tree
@@ -202,7 +203,7 @@ struct HTMLEscapePass {
     ) throws(TemplateError) -> HTMLContext {
         let mark = changes.count
         let (end, _) = try list(context, nodes)
-        takeBack(to: mark)
+        rollBack(to: mark)
         return end
     }
 
@@ -219,7 +220,7 @@ struct HTMLEscapePass {
         changes.append(.called(name, called.updateValue(calls, forKey: name)))
     }
 
-    private mutating func takeBack(to mark: Int) {
+    private mutating func rollBack(to mark: Int) {
         while changes.count > mark, let change = changes.popLast() {
             switch change {
             case .output(let name, let old): outputs[name] = old
@@ -257,25 +258,26 @@ extension HTMLEscapePass {
         let changes: Int
         let lookups: Int
         let work: Int
-        let lostWork: Int
+        let workAfterError: Int
     }
 
     private func isOwn(_ lookup: HTMLWalks.Lookup) -> Bool {
         own[lookup.name] != nil || own[lookup.derived] != nil
     }
 
-    private func stillHolds(_ lookup: HTMLWalks.Lookup) -> Bool {
+    private func isStillValid(_ lookup: HTMLWalks.Lookup) -> Bool {
         let output = outputs[lookup.derived]
-        return !isOwn(lookup) && output == lookup.output && output?.canBeKept != false
+        return !isOwn(lookup) && output == lookup.output && output?.isCacheable != false
     }
 
     /// Replays a cached walk if walking again would give the same result and stay within the limits.
     /// - Returns: The context after the walk, or nil if no cached walk applies.
-    private mutating func repeatWalk(of derived: TemplateText, from start: HTMLContext) -> HTMLContext? {
-        guard start.canBeKept else { return nil }
+    private mutating func replayCachedWalk(of derived: TemplateText, from start: HTMLContext) -> HTMLContext?
+    {
+        guard start.isCacheable else { return nil }
         let found = walks[derived].first { walk in
             walk.start == start && depth <= walk.depth && work + walk.work <= Self.maximumWork
-                && walk.lookups.allSatisfy(stillHolds)
+                && walk.lookups.allSatisfy(isStillValid)
         }
         guard let found else { return nil }
         work += found.work
@@ -287,11 +289,12 @@ extension HTMLEscapePass {
     }
 
     /// Caches the walk that has just ended, unless it hit an error or used a template from `own`.
-    private mutating func keepWalk(
+    private mutating func cacheWalk(
         of derived: TemplateText, from start: HTMLContext, to end: HTMLContext, since mark: Mark
     ) {
-        guard nesting <= Self.maximumKeptNesting, start.canBeKept, end.canBeKept, lostWork == mark.lostWork,
-            !lookups[mark.lookups...].contains(where: { isOwn($0) || $0.output?.canBeKept == false })
+        guard nesting <= Self.maximumKeptNesting, start.isCacheable, end.isCacheable,
+            workAfterError == mark.workAfterError,
+            !lookups[mark.lookups...].contains(where: { isOwn($0) || $0.output?.isCacheable == false })
         else { return }
         var seen: Set<TemplateText> = []
         var walk = HTMLWalks.Walk(
@@ -304,6 +307,6 @@ extension HTMLEscapePass {
             case .called(let name, _): walk.called.append(name)
             }
         }
-        if walk.outputs.values.allSatisfy(\.canBeKept) { walks.keep(walk, of: derived) }
+        if walk.outputs.values.allSatisfy(\.isCacheable) { walks.keep(walk, of: derived) }
     }
 }

@@ -79,10 +79,10 @@ extension HTMLTransition {
             }
             if bytes[i] == UInt8(ascii: "\\") {
                 if i + 1 == bytes.count { return unfinishedEscape("CSS", bytes) }
-                next = noted(next, Bytes(rebasing: bytes[known..<i]))
+                next = advancingURLPart(next, Bytes(rebasing: bytes[known..<i]))
                 // At first only the backslash and the next character are decoded. If another escape follows,
                 // this one is decoded in full as part of the next piece.
-                next = noted(next, Bytes(rebasing: bytes[i..<i + 2]))
+                next = advancingURLPart(next, Bytes(rebasing: bytes[i..<i + 2]))
                 known = i
                 i += 1
             }
@@ -90,10 +90,10 @@ extension HTMLTransition {
         }
         // After the last escape, the rest of its digits counts as text.
         let rest = known < bytes.count && bytes[known] == UInt8(ascii: "\\") ? known + 2 : known
-        return (noted(next, Bytes(rebasing: bytes[rest...])), bytes.count)
+        return (advancingURLPart(next, Bytes(rebasing: bytes[rest...])), bytes.count)
     }
 
-    private static func noted(_ context: HTMLContext, _ piece: Bytes) -> HTMLContext {
+    private static func advancingURLPart(_ context: HTMLContext, _ piece: Bytes) -> HTMLContext {
         if piece.isEmpty { return context }
         guard piece.contains(UInt8(ascii: "\\")) else { return url(context, piece).context }
         return CSSEscape.decode(piece).withUnsafeBufferPointer { url(context, $0).context }

@@ -8,7 +8,7 @@ struct EscapedTree {
 extension HTMLContext {
     /// Whether the context can be cached. Errors and brace counters cannot, because they are mutated in
     /// place.
-    var canBeKept: Bool { state != .error && !braces.hasCounters }
+    var isCacheable: Bool { state != .error && !braces.hasCounters }
 }
 
 /// A cache of the walks of `HTMLEscapePass` through the templates of one set, for other sources that call the

@@ -104,7 +104,7 @@ extension RenderContext {
 
     /// Charges the result of a function to the budgets: its size as steps, like `charge`, and for a string
     /// also its length.
-    func take(_ result: TemplateValue) throws(TemplateCallError) {
+    func chargeResult(_ result: TemplateValue) throws(TemplateCallError) {
         try charge(result)
         guard case .string(let text, _) = result else { return }
         textsLeft -= text.count

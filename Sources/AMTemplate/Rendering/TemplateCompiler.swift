@@ -11,7 +11,7 @@ struct TemplateCompiler {
         var continues: [Int] = []
         var breaks: [Int] = []
         /// The variables declared in the loop that may remain unset.
-        var unsettled: [Int32] = []
+        var possiblyUnset: [Int32] = []
     }
 
     private let functions: FunctionTable
@@ -22,7 +22,7 @@ struct TemplateCompiler {
     private var scope: [(name: String, slot: Int32)] = []
     private var loops: [OpenLoop] = []
     /// The number of enclosing constructs that may skip the current code: `and`, `or` and method arguments.
-    private var laziness = 0
+    private var conditionalDepth = 0
 
     private init(functions: FunctionTable) { self.functions = functions }
 
@@ -89,8 +89,8 @@ extension TemplateCompiler {
         let slot = Self.add(name, to: &tables.variableNames)
         tables.hidden.append(lookUp(name) ?? -1)
         scope.append((name, slot))
-        if laziness > 0 {
-            for i in loops.indices { loops[i].unsettled.append(slot) }
+        if conditionalDepth > 0 {
+            for i in loops.indices { loops[i].possiblyUnset.append(slot) }
         }
         return slot
     }
@@ -187,7 +187,7 @@ extension TemplateCompiler {
         scope.removeSubrange(scoped...)
         let open = loops.removeLast()
         for place in open.continues { code[place] = .continueLoop(here) }
-        for slot in open.unsettled { emit(.unset(slot: slot)) }
+        for slot in open.possiblyUnset { emit(.unset(slot: slot)) }
         code[skip] = .jump(here)
         emit(.nextElement(loop: loop, target: body))
         if let elseList = node.elseList {
@@ -257,7 +257,7 @@ extension TemplateCompiler {
             switch first {
             case .dot: emit(.dot)
             case .null: fail("nil is not a command")
-            default: push(Self.natural(first))
+            default: push(Self.untypedConstant(first))
             }
         }
     }
@@ -322,7 +322,7 @@ extension TemplateCompiler {
             end: 0)
         let place = Self.add(member, to: &tables.members)
         emit(.member(place))
-        laziness += 1
+        conditionalDepth += 1
         for (i, operand) in arguments.enumerated() {
             let i = Int32(i)
             switch operand {
@@ -334,7 +334,7 @@ extension TemplateCompiler {
                 emit(.fitArgument(i))
             }
         }
-        laziness -= 1
+        conditionalDepth -= 1
         emit(.callMember(place))
         tables.members[Int(place)].end = here
     }
@@ -355,7 +355,7 @@ extension TemplateCompiler {
             return fail(problem)
         }
         if name == "and" || name == "or" {
-            return decision(arguments, isOr: name == "or", hasFinal: hasFinal)
+            return shortCircuit(arguments, isOr: name == "or", hasFinal: hasFinal)
         }
         for (i, operand) in arguments.enumerated() { argument(operand, parameters.type(at: i)) }
         var callee: TemplateText?
@@ -367,15 +367,15 @@ extension TemplateCompiler {
     }
 
     /// Compiles `and` and `or`, which evaluate arguments until one decides the result.
-    private mutating func decision(_ arguments: [OperandNode], isOr: Bool, hasFinal: Bool) {
+    private mutating func shortCircuit(_ arguments: [OperandNode], isOr: Bool, hasFinal: Bool) {
         var exits: [Int] = []
-        laziness += 1
+        conditionalDepth += 1
         for (i, operand) in arguments.enumerated() {
             argument(operand, .anything)
             // The last argument is the result, whatever its value is.
             if i < arguments.count - 1 || hasFinal { exits.append(emit(.jump(0))) }
         }
-        laziness -= 1
+        conditionalDepth -= 1
         if hasFinal {
             let end = emit(.jump(0))
             for place in exits { code[place] = .decide(isOr: isOr, target: here) }
@@ -421,7 +421,7 @@ extension TemplateCompiler {
         }
         let shown = shown(operand)
         switch (type.kind, operand) {
-        case (.interface, _), (.anything, _): return natural(operand)
+        case (.interface, _), (.anything, _): return untypedConstant(operand)
         case (.string, .string(let node)): return .success(.string(node.text, type))
         case (.string, _): return failure("expected string; found \(shown)")
         case (.bool, .bool(let value, _)): return .success(.bool(value))
@@ -447,7 +447,7 @@ extension TemplateCompiler {
 
     /// The value of a constant where no type is expected.
     /// Source: Go text/template idealConstant.
-    private static func natural(_ operand: OperandNode) -> Result<TemplateValue, TemplateCallError> {
+    private static func untypedConstant(_ operand: OperandNode) -> Result<TemplateValue, TemplateCallError> {
         switch operand {
         case .bool(let value, _): return .success(.bool(value))
         case .string(let node): return .success(.text(node.text))

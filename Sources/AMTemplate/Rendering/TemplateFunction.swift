@@ -68,11 +68,11 @@ package struct TemplateMethod: Sendable {
     }
 
     /// Creates a method that a template cannot call because of its results.
-    package init(_ name: String, _ parameters: TemplateParameters, refusal: String) {
+    package init(_ name: String, _ parameters: TemplateParameters, failureMessage: String) {
         self.name = name
         self.parameters = parameters
-        self.unavailableReason = refusal
-        call = { _, _, _ throws(TemplateCallError) in throw TemplateCallError(refusal) }
+        self.unavailableReason = failureMessage
+        call = { _, _, _ throws(TemplateCallError) in throw TemplateCallError(failureMessage) }
         key = TemplateName(name).key
     }
 }

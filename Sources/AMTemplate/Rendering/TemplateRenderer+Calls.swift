@@ -25,7 +25,7 @@ extension TemplateRenderer {
             {
                 throw failure(problem)
             }
-            return Boxed(value: try perform(method, on: receiver.value, [], site))
+            return Boxed(value: try invoke(method, on: receiver.value, [], site))
         case .field(let place):
             guard case .object(let object) = receiver.value.pointee else { break }
             if !type.fields[place].isExported {
@@ -82,18 +82,18 @@ extension TemplateRenderer {
 
     mutating func callMember(_ member: TemplateProgram.Member) throws(TemplateError) {
         let call = pending.removeLast()
-        let arguments = try takeArguments(
+        let arguments = try popArguments(
             member.argumentCount, hasFinal: member.hasFinal, call.method.parameters)
-        stack.append(try perform(call.method, on: call.receiver, arguments, member.site))
+        stack.append(try invoke(call.method, on: call.receiver, arguments, member.site))
     }
 
-    mutating func perform(
+    mutating func invoke(
         _ method: TemplateMethod, on receiver: TemplateValue, _ arguments: [TemplateValue], _ site: Int32
     ) throws(TemplateError) -> TemplateValue {
         do throws(TemplateCallError) {
             context.limits.steps = steps
             let value = try method.call(receiver, arguments, context)
-            try context.take(value)
+            try context.chargeResult(value)
             steps = context.limits.steps
             return value
         } catch {
@@ -115,7 +115,7 @@ extension TemplateRenderer.Boxed {
 
 extension TemplateRenderer {
     /// Pops the arguments of a call; the final one is below the others on the stack.
-    mutating func takeArguments(
+    mutating func popArguments(
         _ count: Int, hasFinal: Bool, _ parameters: TemplateParameters
     ) throws(TemplateError) -> [TemplateValue] {
         var arguments = Array(stack[(stack.count - count)...])
@@ -127,7 +127,7 @@ extension TemplateRenderer {
     }
 
     mutating func call(_ call: TemplateProgram.Call) throws(TemplateError) {
-        var arguments = try takeArguments(
+        var arguments = try popArguments(
             call.argumentCount, hasFinal: call.hasFinal, call.function.parameters)
         if let callee = call.callee {
             // A piped value has no source text; its printed text is used instead.
@@ -142,7 +142,7 @@ extension TemplateRenderer {
             context.limits.steps = steps
             for argument in arguments { try context.charge(argument) }
             let value = try call.function.call(arguments, context)
-            try context.take(value)
+            try context.chargeResult(value)
             steps = context.limits.steps
             stack.append(value)
         } catch {

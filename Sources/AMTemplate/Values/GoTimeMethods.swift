@@ -41,7 +41,7 @@ enum GoTimeMethods {
     }
 
     static let all: [TemplateMethod] =
-        parts + moving + comparing + numbers + texts + encodings + refused
+        parts + moving + comparing + numbers + texts + encodings + unavailable
 
     private static func property(
         _ name: String, _ get: @escaping @Sendable (GoTime) -> TemplateValue
@@ -172,16 +172,16 @@ enum GoTimeMethods {
     ]
 
     /// Methods with several results, which templates cannot call.
-    private static let refused = [
-        refused("Clock", "function Clock has 3 return values; should be 1 or 2"),
-        refused("Date", "function Date has 3 return values; should be 1 or 2"),
-        refused("ISOWeek", secondResult("ISOWeek", "int")),
-        refused("Zone", secondResult("Zone", "int")),
-        refused("ZoneBounds", secondResult("ZoneBounds", "time.Time")),
+    private static let unavailable = [
+        unavailable("Clock", "function Clock has 3 return values; should be 1 or 2"),
+        unavailable("Date", "function Date has 3 return values; should be 1 or 2"),
+        unavailable("ISOWeek", secondResult("ISOWeek", "int")),
+        unavailable("Zone", secondResult("Zone", "int")),
+        unavailable("ZoneBounds", secondResult("ZoneBounds", "time.Time")),
     ]
 
-    private static func refused(_ name: String, _ text: String) -> TemplateMethod {
-        TemplateMethod(name, TemplateParameters([]), refusal: text)
+    private static func unavailable(_ name: String, _ text: String) -> TemplateMethod {
+        TemplateMethod(name, TemplateParameters([]), failureMessage: text)
     }
 
     private static func secondResult(_ name: String, _ type: String) -> String {

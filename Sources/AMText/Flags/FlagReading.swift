@@ -46,17 +46,17 @@ struct FlagReading<Options> {
     private mutating func long(_ name: String) throws(FlagError) {
         if ["help", "no-help"].contains(name) {
             asksForHelp = true
-            return try refuseValue()
+            return try rejectValue()
         }
         let plain = name.hasPrefix("no-") ? String(name.dropFirst(3)) : name
         if let found = Special(rawValue: plain) {
             special = special ?? found
-            return try refuseValue()
+            return try rejectValue()
         }
         if let flag = find({ $0.name == name }) {
             if flag.isToggle {
                 flags.append((flag, "true"))
-                return try refuseValue()
+                return try rejectValue()
             }
             guard let text = try tokens.value() else {
                 throw FlagError("expected argument for flag '--\(name)'")
@@ -67,11 +67,11 @@ struct FlagReading<Options> {
             throw FlagError("unknown long flag '--\(name)'" + suggestion(for: name))
         }
         flags.append((flag, "false"))
-        try refuseValue()
+        try rejectValue()
     }
 
     /// Rejects a value for a flag that takes none.
-    private mutating func refuseValue() throws(FlagError) {
+    private mutating func rejectValue() throws(FlagError) {
         if let text = tokens.attached() { throw FlagError("unexpected \(text)") }
     }
 

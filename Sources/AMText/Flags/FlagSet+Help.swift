@@ -2,7 +2,7 @@
 extension FlagSet {
     /// The maximum width of the first column, in characters. The help of a wider flag begins on the next
     /// line.
-    private static var widestLeft: Int { 30 }
+    private static var maxFirstColumnWidth: Int { 30 }
 
     static var helpRow: (String, String) {
         ("-h, --[no-]help", "Show context-sensitive help (also try --help-long and --help-man).")
@@ -107,7 +107,7 @@ extension FlagSet {
     /// wide.
     private func columns(_ rows: [(String, String)], _ width: Int, indent: Int = 2) -> String {
         let padding = 2
-        let left = rows.map(\.0.count).filter { $0 < Self.widestLeft }.max() ?? 0
+        let left = rows.map(\.0.count).filter { $0 < Self.maxFirstColumnWidth }.max() ?? 0
         let margin = String(repeating: " ", count: indent)
         let offset = margin + String(repeating: " ", count: left + padding)
         var out = ""
@@ -115,7 +115,7 @@ extension FlagSet {
             let lines = TextWrap.lines(second, width: max(20, width - left - padding - indent))
             let gap = String(repeating: " ", count: max(0, left - first.count) + padding)
             out += margin + first + gap
-            if first.count >= Self.widestLeft { out += "\n" + offset }
+            if first.count >= Self.maxFirstColumnWidth { out += "\n" + offset }
             out += (lines.first ?? "") + "\n"
             for line in lines.dropFirst() { out += offset + line + "\n" }
         }

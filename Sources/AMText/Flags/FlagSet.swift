@@ -77,7 +77,7 @@ package struct FlagSet<Options> {
         for flag in flags where !given.contains(flag.name) {
             let text = fallback(flag.name)
             for text in text.map({ [$0] }) ?? flag.defaults {
-                try Self.set(flag.apply, flag.isToggle ? Self.truth(text) : text, &options)
+                try Self.set(flag.apply, flag.isToggle ? Self.normalizedBool(text) : text, &options)
             }
             if text != nil { given.insert(flag.name) }
         }
@@ -101,7 +101,7 @@ package struct FlagSet<Options> {
 
     /// Parses a boolean and returns `true` or `false`.
     /// Source: Go strconv.ParseBool.
-    private static func truth(_ text: String) throws(FlagError) -> String {
+    private static func normalizedBool(_ text: String) throws(FlagError) -> String {
         switch text {
         case "1", "t", "T", "true", "TRUE", "True": return "true"
         case "0", "f", "F", "false", "FALSE", "False": return "false"

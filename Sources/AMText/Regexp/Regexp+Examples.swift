@@ -1,7 +1,7 @@
 // Finds example strings that match a pattern.
 extension Regexp {
     /// The maximum number of strings that are tried.
-    private static let mostTried = 512
+    private static let maxTries = 512
     /// The characters that are tried for a class that is too large to list.
     private static let fillers: [UInt32] = "1aX-_/.".unicodeScalars.map(\.value)
 
@@ -11,7 +11,7 @@ extension Regexp {
         guard let node = tree(unwrappedPattern), let whole = try? Regexp("^(?:\(unwrappedPattern))$") else {
             return []
         }
-        var tries = mostTried
+        var tries = maxTries
         var found: [String] = []
         for form in forms(node) {
             if let text = filled(form, whole, &tries), !found.contains(text) { found.append(text) }
@@ -27,12 +27,12 @@ extension Regexp {
         case .oneOf(let scalars): return [scalars.first.map { [$0] } ?? [nil]]
         case .anyOf: return [[nil]]
         case .capture(let inner): return forms(inner)
-        case .alternatives(let nodes): return Array(nodes.flatMap(forms).prefix(mostForms))
+        case .alternatives(let nodes): return Array(nodes.flatMap(forms).prefix(maxForms))
         case .sequence(let nodes):
             var all: [[UInt32?]] = [[]]
             for node in nodes {
                 let some = forms(node)
-                all = Array(all.flatMap { begun in some.map { begun + $0 } }.prefix(mostForms))
+                all = Array(all.flatMap { begun in some.map { begun + $0 } }.prefix(maxForms))
             }
             return all
         case .repetition(let inner, let minimum, let maximum):
@@ -44,7 +44,7 @@ extension Regexp {
     }
 
     /// The maximum number of candidates that `forms` returns.
-    private static let mostForms = 32
+    private static let maxForms = 32
 
     /// Fills the gaps of a form until the text matches; nil if it does not within the given number of tries.
     private static func filled(_ form: [UInt32?], _ whole: Regexp, _ tries: inout Int) -> String? {

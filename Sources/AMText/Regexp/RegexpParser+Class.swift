@@ -1,7 +1,7 @@
 // Classes.
 extension RegexpParser {
     /// The maximum number of scalars in a class that is stored as a list.
-    private static let listed = 16
+    private static let maxListedScalars = 16
 
     /// Consumes `[…]`.
     mutating func bracketClass() throws(RegexpError) {
@@ -27,7 +27,8 @@ extension RegexpParser {
                 if high < low { throw RegexpError(.invalidClassRange, bytes[from..<position]) }
             }
             if let known = members {
-                members = known.count + Int(high - low) < Self.listed ? known + Array(low...high) : nil
+                members =
+                    known.count + Int(high - low) < Self.maxListedScalars ? known + Array(low...high) : nil
             }
         }
         position += 1

@@ -12,14 +12,14 @@ struct RegexpParser {
     struct Frame {
         var branches: [RegexpPiece] = []
         var items: [RegexpPiece] = []
-        var flagsBehind: Flags
+        var outerFlags: Flags
         var captures: Bool
     }
 
     let bytes: UnsafeBufferPointer<UInt8>
     var position = 0
     var flags = Flags()
-    var frames = [Frame(flagsBehind: Flags(), captures: false)]
+    var frames = [Frame(outerFlags: Flags(), captures: false)]
     /// The names of the capturing groups, empty for those without a name; the first stands for the whole
     /// match.
     var groupNames = [""]
@@ -129,7 +129,7 @@ extension RegexpParser {
         var piece = RegexpPiece.alternatives(frame.branches)
         if frame.captures { piece = piece.captured() }
         try check(piece)
-        flags = frame.flagsBehind
+        flags = frame.outerFlags
         push(piece)
     }
 
@@ -137,7 +137,7 @@ extension RegexpParser {
         if peek(1) == UInt8(ascii: "?") { return try perlGroup() }
         position += 1
         groupNames.append("")
-        frames.append(Frame(flagsBehind: flags, captures: true))
+        frames.append(Frame(outerFlags: flags, captures: true))
     }
 
     /// Consumes `(?`: a named group, flags for what follows, or a group that does not capture.
@@ -161,7 +161,7 @@ extension RegexpParser {
                 sawFlag = false
                 continue
             case ":" where isOn || sawFlag:
-                frames.append(Frame(flagsBehind: flags, captures: false))
+                frames.append(Frame(outerFlags: flags, captures: false))
                 flags = new
                 return
             case ")" where isOn || sawFlag:
@@ -187,7 +187,7 @@ extension RegexpParser {
         position = end + 1
         rewrite(from: start, as: "(")
         groupNames.append(String(decoding: name, as: UTF8.self))
-        frames.append(Frame(flagsBehind: flags, captures: true))
+        frames.append(Frame(outerFlags: flags, captures: true))
     }
 
     static func isAlphanumeric(_ byte: UInt8) -> Bool {

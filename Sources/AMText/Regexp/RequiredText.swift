@@ -2,7 +2,7 @@
 /// pattern.
 package struct RequiredText: Sendable, Hashable {
     /// The maximum length of an infix, in bytes. A longer one would not be more selective.
-    private static let longest = 32
+    private static let maxLength = 32
 
     package let bytes: [UInt8]
     /// Whether a match must start with the bytes. Otherwise they may be anywhere in it.
@@ -13,7 +13,7 @@ package struct RequiredText: Sendable, Hashable {
 
     init(prefix: String) { (bytes, isPrefix) = (Array(prefix.utf8), true) }
 
-    init(infix: String) { (bytes, isPrefix) = (Array(infix.utf8.suffix(Self.longest)), false) }
+    init(infix: String) { (bytes, isPrefix) = (Array(infix.utf8.suffix(Self.maxLength)), false) }
 
     package func isFound(in value: UnsafeRawBufferPointer) -> Bool {
         guard let first = bytes.first else { return true }

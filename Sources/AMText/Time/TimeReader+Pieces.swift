@@ -103,7 +103,7 @@ extension TimeReader {
     }
 
     /// Reads AM or PM.
-    mutating func half(_ afternoon: String, _ morning: String) throws(Mismatch) -> Bool {
+    mutating func readMeridiem(_ afternoon: String, _ morning: String) throws(Mismatch) -> Bool {
         let rest = text[at...]
         let isAfternoon = rest.starts(with: afternoon.utf8)
         guard isAfternoon || rest.starts(with: morning.utf8) else { throw .mismatch }

@@ -47,11 +47,11 @@ struct TimeReader {
             } catch {
                 switch error {
                 case .mismatch: throw cannotParse(from: start, as: part.source)
-                case .outOfRange(let what): throw refused(": \(what) out of range")
+                case .outOfRange(let what): throw parseError(": \(what) out of range")
                 }
             }
         }
-        if at < text.count { throw refused(": extra text: \(TimeError.quote(text[at...]))") }
+        if at < text.count { throw parseError(": extra text: \(TimeError.quote(text[at...]))") }
         return try finished()
     }
 
@@ -79,7 +79,7 @@ struct TimeReader {
                 + "cannot parse \(rest) as \(TimeError.quote(element))")
     }
 
-    private func refused(_ reason: String) -> TimeError {
+    private func parseError(_ reason: String) -> TimeError {
         TimeError("parsing time \(TimeError.quote(text))\(reason)")
     }
 
@@ -117,8 +117,8 @@ struct TimeReader {
         case .year:
             let year = try signedNumber(2)
             fields.year = year >= 69 ? year + 1900 : year + 2000
-        case .upperPM: fields.isAfternoon = try half("PM", "AM")
-        case .lowerPM: fields.isAfternoon = try half("pm", "am")
+        case .upperPM: fields.isAfternoon = try readMeridiem("PM", "AM")
+        case .lowerPM: fields.isAfternoon = try readMeridiem("pm", "am")
         case .abbreviation: try abbreviation()
         case .offset(let form): try offset(form)
         case .fixedFraction(let digits, _):
@@ -134,11 +134,11 @@ struct TimeReader {
         if fields.isAfternoon == true && fields.hour < 12 { fields.hour += 12 }
         if fields.isAfternoon == false && fields.hour == 12 { fields.hour = 0 }
         let year = fields.year
-        if let yearDay = fields.yearDay { try settle(yearDay: yearDay) }
+        if let yearDay = fields.yearDay { try setMonthAndDay(yearDay: yearDay) }
         let month = fields.month ?? 1
         let day = fields.day ?? 1
         if day < 1 || day > CivilDate.daysInMonth(year: year, month: month) {
-            throw refused(": day out of range")
+            throw parseError(": day out of range")
         }
         var offset = fields.offsetSeconds ?? 0
         var name = fields.abbreviation
@@ -154,15 +154,15 @@ struct TimeReader {
     }
 
     /// Sets month and day from the number of the day in the year.
-    private mutating func settle(yearDay: Int) throws(TimeError) {
+    private mutating func setMonthAndDay(yearDay: Int) throws(TimeError) {
         let length = CivilDate.isLeap(year: fields.year) ? 366 : 365
-        if yearDay < 1 || yearDay > length { throw refused(": day-of-year out of range") }
+        if yearDay < 1 || yearDay > length { throw parseError(": day-of-year out of range") }
         let first = CivilDate(year: fields.year, month: 1, day: 1).daysSinceEpoch
         let date = CivilDate(daysSinceEpoch: first + yearDay - 1)
         if let month = fields.month, month != date.month {
-            throw refused(": day-of-year does not match month")
+            throw parseError(": day-of-year does not match month")
         }
-        if let day = fields.day, day != date.day { throw refused(": day-of-year does not match day") }
+        if let day = fields.day, day != date.day { throw parseError(": day-of-year does not match day") }
         fields.month = date.month
         fields.day = date.day
     }

@@ -14,7 +14,7 @@ extension Zone {
 private struct TZifReader {
     /// The maximum length of an abbreviation. Without a limit, an unterminated abbreviation would be scanned
     /// to the end of the table once for each kind of local time.
-    static let longestAbbreviation = 64
+    static let maxAbbreviationLength = 64
 
     let bytes: [UInt8]
 
@@ -83,7 +83,7 @@ private struct TZifReader {
             // RFC 9636 allows offsets of little more than a day.
             guard abs(offset) < 8 * 86_400, Int(bytes[at + 5]) < head.letters else { return nil }
             let nameStart = letters + Int(bytes[at + 5])
-            let nameEnd = min(letters + head.letters, nameStart + Self.longestAbbreviation)
+            let nameEnd = min(letters + head.letters, nameStart + Self.maxAbbreviationLength)
             let name = bytes[nameStart..<nameEnd].prefix { $0 != 0 }
             table.kinds.append(
                 Zone.Kind(

@@ -11,7 +11,7 @@ extension GoURL {
         }
         guard let hash else { return }
         do throws(URLError.Reason) {
-            try takeFragment(String(text[text.utf8.index(after: hash)...]))
+            try setEscapedFragment(String(text[text.utf8.index(after: hash)...]))
         } catch {
             throw URLError(parsing: text, error)
         }
@@ -26,7 +26,7 @@ extension GoURL {
             url.setPath("*")
             return url
         }
-        var rest = try takeScheme(text, into: &url)
+        var rest = try consumeScheme(text, into: &url)
         if let mark = rest.utf8.firstIndex(of: UInt8(ascii: "?")) {
             let query = rest[rest.utf8.index(after: mark)...]
             url.rawQuery = String(query)
@@ -47,16 +47,17 @@ extension GoURL {
             let authority = rest.dropFirst(2)
             let end = authority.utf8.firstIndex(of: UInt8(ascii: "/")) ?? authority.endIndex
             rest = authority[end...]
-            try url.takeAuthority(authority[..<end])
+            try url.parseAuthority(authority[..<end])
         } else if !url.scheme.isEmpty && rest.utf8.first == UInt8(ascii: "/") {
             url.omitHost()
         }
-        try url.takePath(String(rest))
+        try url.setEscapedPath(String(rest))
         return url
     }
 
     /// Consumes a scheme and its colon, if the text begins with one.
-    private static func takeScheme(_ text: String, into url: inout GoURL) throws(URLError.Reason) -> Substring
+    private static func consumeScheme(_ text: String, into url: inout GoURL) throws(URLError.Reason)
+        -> Substring
     {
         for index in text.utf8.indices {
             let byte = text.utf8[index]
@@ -75,7 +76,7 @@ extension GoURL {
     }
 
     /// Parses `user:password@host:port`.
-    private mutating func takeAuthority(_ authority: Substring) throws(URLError.Reason) {
+    private mutating func parseAuthority(_ authority: Substring) throws(URLError.Reason) {
         guard let at = authority.utf8.lastIndex(of: UInt8(ascii: "@")) else {
             host = try parsedHost(authority)
             return

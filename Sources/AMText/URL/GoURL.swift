@@ -135,7 +135,7 @@ extension GoURL: CustomStringConvertible {
 // Used by the parser.
 extension GoURL {
     /// Sets the path from encoded text.
-    mutating func takePath(_ escaped: String) throws(URLError.Reason) {
+    mutating func setEscapedPath(_ escaped: String) throws(URLError.Reason) {
         path = GoUTF8.string(try URLEscape.decode(escaped, .path))
         if URLEscape.isValid(escaped, .path) {
             escapedPath = escaped
@@ -145,7 +145,7 @@ extension GoURL {
     }
 
     /// Sets the fragment from encoded text.
-    mutating func takeFragment(_ escaped: String) throws(URLError.Reason) {
+    mutating func setEscapedFragment(_ escaped: String) throws(URLError.Reason) {
         let decoded = try URLEscape.decode(escaped, .fragment)
         fragment = GoUTF8.string(decoded)
         escapedFragment =

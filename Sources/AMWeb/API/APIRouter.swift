@@ -22,7 +22,7 @@ struct APIRouter {
         }
         guard let endpoint = endpoints.first(where: { $0.method == request.method }) else {
             return RouteMatch(.user(.read)) {
-                marked(WebRoute(.answer(refusal(endpoints))), handler, $0.origin)
+                marked(WebRoute(.answer(unmatchedResponse(endpoints))), handler, $0.origin)
             }
         }
         return RouteMatch(endpoint.access) { caller in
@@ -54,7 +54,7 @@ struct APIRouter {
     }
 
     /// The response if none of the endpoints of the path has the request's method.
-    private func refusal(_ endpoints: [Endpoint]) -> HTTPResponse {
+    private func unmatchedResponse(_ endpoints: [Endpoint]) -> HTTPResponse {
         if endpoints.isEmpty { return Responses.framework(404, "path \(path) was not found") }
         let allowed = endpoints.map(\.method).sorted(by: >).joined(separator: ",")
         var answer = Responses.framework(

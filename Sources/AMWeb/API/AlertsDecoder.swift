@@ -2,7 +2,7 @@ internal import AMCore
 internal import AMText
 
 /// An error in decoding a body or a value in it.
-struct BodyFault: Error, Sendable, Equatable {
+struct BodyError: Error, Sendable, Equatable {
     /// The reason, which follows `parsing alerts body from "" failed, because `.
     var text: String
 
@@ -24,7 +24,7 @@ struct BodyFault: Error, Sendable, Equatable {
 }
 
 /// A schema violation in a body that was decoded successfully.
-enum SchemaFault: Sendable, Equatable {
+enum SchemaViolation: Sendable, Equatable {
     /// `PATH in body is required`, code 602.
     case required(path: String)
     /// `PATH in body should have at least 1 items`, code 612.
@@ -72,9 +72,9 @@ struct AlertsDecoder: ~Copyable {
     private var lastStart = ReadTime()
     private var lastEnd = ReadTime()
     /// The first value that could not be read, with the index of its alert.
-    private(set) var valueFault: (index: Int, fault: BodyFault)?
+    private(set) var valueError: (index: Int, fault: BodyError)?
     /// The first schema violation.
-    private(set) var schemaFault: SchemaFault?
+    private(set) var schemaViolation: SchemaViolation?
 
     private typealias Block = SIMD16<UInt8>
 
@@ -85,7 +85,7 @@ struct AlertsDecoder: ~Copyable {
         var endsAt: PostedTime?
         var generatorURL: Range<Int> = 0..<0
         /// The first value that cannot be read.
-        var fault: BodyFault?
+        var fault: BodyError?
     }
 
     /// A time and its range in the body.
@@ -103,25 +103,25 @@ struct AlertsDecoder: ~Copyable {
         + #"StartsAt strfmt.DateTime "json:\"startsAt,omitempty\"" }"#
 
     /// Decodes the body. Returns false if it is only whitespace.
-    mutating func decode(_ body: Body, into builder: inout AlertBatchBuilder) throws(BodyFault) -> Bool {
+    mutating func decode(_ body: Body, into builder: inout AlertBatchBuilder) throws(BodyError) -> Bool {
         skipSpace(body)
         guard at < body.count else { return false }
         switch body[at] {
         case UInt8(ascii: "["): try list(body, into: &builder)
         case UInt8(ascii: "n"): try skipValue(body)
-        default: throw BodyFault(found: try skipValue(body), wanted: "models.PostableAlerts")
+        default: throw BodyError(found: try skipValue(body), wanted: "models.PostableAlerts")
         }
         return true
     }
 
-    private mutating func list(_ body: Body, into builder: inout AlertBatchBuilder) throws(BodyFault) {
+    private mutating func list(_ body: Body, into builder: inout AlertBatchBuilder) throws(BodyError) {
         at += 1
         if try peek(body) == UInt8(ascii: "]") { return }
         while true {
             if try peek(body) == UInt8(ascii: "{") {
                 try alert(body, into: &builder)
             } else {
-                reject(BodyFault(found: try skipValue(body), wanted: Self.elementType), into: &builder)
+                reject(BodyError(found: try skipValue(body), wanted: Self.elementType), into: &builder)
             }
             let next = try peek(body)
             at += 1
@@ -130,7 +130,7 @@ struct AlertsDecoder: ~Copyable {
         }
     }
 
-    private mutating func alert(_ body: Body, into builder: inout AlertBatchBuilder) throws(BodyFault) {
+    private mutating func alert(_ body: Body, into builder: inout AlertBatchBuilder) throws(BodyError) {
         var current = Current()
         texts.removeAll()
         if try openObject(body) {
@@ -145,8 +145,8 @@ struct AlertsDecoder: ~Copyable {
         }
         if let fault = current.fault {
             reject(fault, into: &builder)
-        } else if let fault = findSchemaFault(of: current, index: builder.count) {
-            schemaFault = schemaFault ?? fault
+        } else if let fault = findSchemaViolation(of: current, index: builder.count) {
+            schemaViolation = schemaViolation ?? fault
             builder.endInvalidAlert(because: fault.text)
         } else {
             texts.withSpan {
@@ -158,12 +158,12 @@ struct AlertsDecoder: ~Copyable {
     }
 
     /// Rejects the current alert, which has a value that cannot be read.
-    private mutating func reject(_ fault: BodyFault, into builder: inout AlertBatchBuilder) {
-        if valueFault == nil { valueFault = (builder.count, fault) }
+    private mutating func reject(_ fault: BodyError, into builder: inout AlertBatchBuilder) {
+        if valueError == nil { valueError = (builder.count, fault) }
         builder.endInvalidAlert(because: fault.text)
     }
 
-    private mutating func findSchemaFault(of current: Current, index: Int) -> SchemaFault? {
+    private mutating func findSchemaViolation(of current: Current, index: Int) -> SchemaViolation? {
         let range = current.generatorURL
         if !range.isEmpty, texts.withSpan({ compareBytes($0.extracting(range), validURL.span) }) != 0 {
             let url = text(in: range)
@@ -182,7 +182,7 @@ struct AlertsDecoder: ~Copyable {
 
     private mutating func member(
         _ field: Field, _ body: Body, _ current: inout Current, into builder: inout AlertBatchBuilder
-    ) throws(BodyFault) {
+    ) throws(BodyError) {
         let isNull = try peek(body) == UInt8(ascii: "n")
         if isNull { try skipValue(body) }
         switch field {
@@ -206,10 +206,10 @@ struct AlertsDecoder: ~Copyable {
     }
 
     /// Decodes a string value. Any other type is recorded as an error of the alert, and gives an empty range.
-    private mutating func stringValue(_ body: Body, _ current: inout Current) throws(BodyFault) -> Range<Int>
+    private mutating func stringValue(_ body: Body, _ current: inout Current) throws(BodyError) -> Range<Int>
     {
         if body[at] == UInt8(ascii: "\"") { return try string(body) }
-        let fault = BodyFault(found: try skipValue(body), wanted: "string")
+        let fault = BodyError(found: try skipValue(body), wanted: "string")
         current.fault = current.fault ?? fault
         return 0..<0
     }
@@ -217,7 +217,7 @@ struct AlertsDecoder: ~Copyable {
     /// Decodes a timestamp. Reuses `last` without parsing if the JSON is identical.
     private mutating func time(
         _ body: Body, _ current: inout Current, after last: ReadTime
-    ) throws(BodyFault) -> ReadTime {
+    ) throws(BodyError) -> ReadTime {
         let start = at
         let range = try stringValue(body, &current)
         if current.fault != nil { return ReadTime() }
@@ -228,7 +228,7 @@ struct AlertsDecoder: ~Copyable {
             let time = PostedTime(parsed.moment, offset: Int16(clamping: parsed.offsetSeconds / 60))
             return ReadTime(json: json, value: time)
         } catch {
-            current.fault = BodyFault(text: error.text)
+            current.fault = BodyError(text: error.text)
             return ReadTime()
         }
     }
@@ -236,11 +236,11 @@ struct AlertsDecoder: ~Copyable {
     /// Reads labels or annotations; null counts as an empty value.
     private mutating func map(
         _ field: Field, _ body: Body, _ current: inout Current, into builder: inout AlertBatchBuilder
-    ) throws(BodyFault) {
+    ) throws(BodyError) {
         // Alertmanager decodes annotations into an anonymous struct, so its error message has no type name.
         let place = field == .labels ? "Alert.labels" : ".annotations"
         guard body[at] == UInt8(ascii: "{") else {
-            let fault = BodyFault(found: try skipValue(body), at: place, wanted: "models.LabelSet")
+            let fault = BodyError(found: try skipValue(body), at: place, wanted: "models.LabelSet")
             current.fault = current.fault ?? fault
             return
         }
@@ -253,7 +253,7 @@ struct AlertsDecoder: ~Copyable {
             } else {
                 let found = try skipValue(body)
                 if found != .null, current.fault == nil {
-                    current.fault = BodyFault(
+                    current.fault = BodyError(
                         found: found, at: "\(place).\(text(in: name))", wanted: "string")
                 }
             }
@@ -268,11 +268,11 @@ struct AlertsDecoder: ~Copyable {
 
 // JSON syntax.
 extension AlertsDecoder {
-    private static var end: BodyFault { BodyFault(text: "unexpected EOF") }
+    private static var end: BodyError { BodyError(text: "unexpected EOF") }
 
-    private static func unexpected(_ byte: UInt8, _ context: String) -> BodyFault {
+    private static func unexpected(_ byte: UInt8, _ context: String) -> BodyError {
         let character = byte == UInt8(ascii: "'") ? "\\'" : String(Unicode.Scalar(byte))
-        return BodyFault(text: "invalid character '\(character)' \(context)")
+        return BodyError(text: "invalid character '\(character)' \(context)")
     }
 
     @inline(always)
@@ -287,7 +287,7 @@ extension AlertsDecoder {
 
     /// Skips whitespace, and returns the next byte without consuming it.
     @inline(always)
-    private mutating func peek(_ body: Body) throws(BodyFault) -> UInt8 {
+    private mutating func peek(_ body: Body) throws(BodyError) -> UInt8 {
         skipSpace(body)
         guard at < body.count else { throw Self.end }
         return body[at]
@@ -296,7 +296,7 @@ extension AlertsDecoder {
     /// Reads the opening brace of an object, and the closing one too if the object is empty.
     /// - Returns: Whether the object has members.
     @inline(always)
-    private mutating func openObject(_ body: Body) throws(BodyFault) -> Bool {
+    private mutating func openObject(_ body: Body) throws(BodyError) -> Bool {
         at += 1
         guard try peek(body) == UInt8(ascii: "}") else { return true }
         at += 1
@@ -305,7 +305,7 @@ extension AlertsDecoder {
 
     /// Reads a key and its colon.
     @inline(always)
-    private mutating func key(_ body: Body) throws(BodyFault) -> Range<Int> {
+    private mutating func key(_ body: Body) throws(BodyError) -> Range<Int> {
         let first = try peek(body)
         guard first == UInt8(ascii: "\"") else {
             throw Self.unexpected(first, "looking for beginning of object key string")
@@ -319,7 +319,7 @@ extension AlertsDecoder {
 
     /// Reads the comma or brace after a member.
     @inline(always)
-    private mutating func isLastMember(_ body: Body) throws(BodyFault) -> Bool {
+    private mutating func isLastMember(_ body: Body) throws(BodyError) -> Bool {
         let next = try peek(body)
         at += 1
         if next == UInt8(ascii: "}") { return true }
@@ -330,7 +330,7 @@ extension AlertsDecoder {
     /// Decodes a string into `texts`. The loop handles common escapes, such as the `\u0026` for `&` in each
     /// generator URL of Prometheus.
     @inline(always)
-    private mutating func string(_ body: Body) throws(BodyFault) -> Range<Int> {
+    private mutating func string(_ body: Body) throws(BodyError) -> Range<Int> {
         let start = texts.count
         var from = at + 1
         while true {
@@ -412,7 +412,7 @@ extension AlertsDecoder {
 
     /// Decodes a string with rare escapes or errors, from its opening quote.
     @inline(never)
-    private mutating func unusualString(_ body: Body) throws(BodyFault) -> Range<Int> {
+    private mutating func unusualString(_ body: Body) throws(BodyError) -> Range<Int> {
         var text: [UInt8] = []
         try readValue(body) { (reader) throws(JSONError) in
             let slice = try reader.string()
@@ -425,7 +425,7 @@ extension AlertsDecoder {
     /// Skips a value and returns its kind.
     @inline(never)
     @discardableResult
-    private mutating func skipValue(_ body: Body) throws(BodyFault) -> JSONReader.Kind {
+    private mutating func skipValue(_ body: Body) throws(BodyError) -> JSONReader.Kind {
         var kind = JSONReader.Kind.null
         try readValue(body) { (reader) throws(JSONError) in
             kind = try reader.kind()
@@ -437,7 +437,7 @@ extension AlertsDecoder {
     /// Reads the next value with the general `JSONReader`, and advances past it.
     private mutating func readValue(
         _ body: Body, _ read: (inout JSONReader) throws(JSONError) -> Void
-    ) throws(BodyFault) {
+    ) throws(BodyError) {
         let rest = body.extracting(at..<body.count)
         do throws(JSONError) {
             at += try rest.withUnsafeBufferPointer { (bytes) throws(JSONError) -> Int in
@@ -446,7 +446,7 @@ extension AlertsDecoder {
                 return reader.position
             }
         } catch {
-            throw BodyFault(error)
+            throw BodyError(error)
         }
     }
 

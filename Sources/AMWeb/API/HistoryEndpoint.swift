@@ -10,7 +10,7 @@ package typealias HistorySource = @Sendable (HistoryQuery) -> Result<HistoryPage
 enum HistoryEndpoint {
     private static let exportType = "application/x-ndjson"
     /// The maximum number of records on a page.
-    private static let mostRecords = 10_000
+    private static let maxRecords = 10_000
 
     static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
         guard let source = call.app.storage.history else {
@@ -61,7 +61,7 @@ enum HistoryEndpoint {
         query.isResolved = try given.value("status", "firing or resolved") {
             ["firing": false, "resolved": true][$0]
         }
-        query.limit = try given.number("limit", in: 1...mostRecords) ?? query.limit
+        query.limit = try given.number("limit", in: 1...maxRecords) ?? query.limit
         query.maxAlerts = try given.number("maxAlerts", in: 0...query.maxAlerts) ?? query.maxAlerts
         let kinds = given.all("kind").flatMap { $0.split(separator: ",") }.map(String.init)
         if let unknown = kinds.first(where: { HistoryKind(rawValue: $0) == nil }) {

@@ -1,7 +1,7 @@
 internal import AMBytes
 
 /// A `Content-Type` that cannot be parsed, with Go's error text.
-struct MediaTypeFault: Error, Equatable {
+struct MediaTypeError: Error, Equatable {
     var text: String
 }
 
@@ -23,19 +23,19 @@ enum MediaType {
     }
 
     /// The type of a `Content-Type`, in lower case and without parameters. Source: Go mime.ParseMediaType.
-    static func parse(_ header: String) throws(MediaTypeFault) -> String {
+    static func parse(_ header: String) throws(MediaTypeError) -> String {
         if header == "application/json" { return header }
         let end = header.firstIndex(of: ";") ?? header.endIndex
         let base = header[..<end].trimmingBlanks().lowercased()
         var rest = base[...].utf8
-        if token(&rest).isEmpty { throw MediaTypeFault(text: "mime: no media type") }
+        if token(&rest).isEmpty { throw MediaTypeError(text: "mime: no media type") }
         if let slash = rest.first {
             guard slash == UInt8(ascii: "/") else {
-                throw MediaTypeFault(text: "mime: expected slash after first token")
+                throw MediaTypeError(text: "mime: expected slash after first token")
             }
             rest = rest.dropFirst()
-            if token(&rest).isEmpty { throw MediaTypeFault(text: "mime: expected token after slash") }
-            if !rest.isEmpty { throw MediaTypeFault(text: "mime: unexpected content after media subtype") }
+            if token(&rest).isEmpty { throw MediaTypeError(text: "mime: expected token after slash") }
+            if !rest.isEmpty { throw MediaTypeError(text: "mime: unexpected content after media subtype") }
         }
         var parameters = header[end...].utf8
         var names: Set<String> = []
@@ -45,10 +45,10 @@ enum MediaType {
             guard let name = parameter(&parameters) else {
                 // A trailing semicolon is allowed.
                 if Substring(parameters).allSatisfy({ $0 == ";" || $0 == " " || $0 == "\t" }) { return base }
-                throw MediaTypeFault(text: "mime: invalid media parameter")
+                throw MediaTypeError(text: "mime: invalid media parameter")
             }
             guard names.insert(name).inserted else {
-                throw MediaTypeFault(text: "mime: duplicate parameter name")
+                throw MediaTypeError(text: "mime: duplicate parameter name")
             }
         }
     }

@@ -7,15 +7,16 @@ enum PostAlerts {
     static func post(_ call: inout EndpointCall) -> WebAction {
         let (request, options) = (call.request, call.options)
         if let refusal = RequestBody.problem(request, name: "alerts") { return .answer(refusal) }
-        return .decode { context in Self.take(request.body, options, context) }
+        return .decode { context in Self.decodeAndSubmit(request.body, options, context) }
     }
 
     /// Accepts all valid alerts, even if others in the body are invalid.
-    private static func take(_ body: [UInt8], _ options: WebOptions, _ context: ResponseContext) -> WebAction
+    private static func decodeAndSubmit(_ body: [UInt8], _ options: WebOptions, _ context: ResponseContext)
+        -> WebAction
     {
         var builder = AlertBatchBuilder(dialect: options.dialect, expectedBytes: body.count)
         let problem: HTTPResponse?
-        do throws(BodyFault) {
+        do throws(BodyError) {
             var decoder = AlertsDecoder()
             guard try decoder.decode(body.span, into: &builder) else {
                 return .answer(Responses.schema(.required(path: "alerts")))
@@ -34,28 +35,29 @@ enum PostAlerts {
         return .input({ .alerts(batch, $0) }) { reply in
             guard case .alerts = reply, !places.isEmpty else { return answer(reply) }
             let refused = problem ?? answer(reply)
-            return count == 1 ? refused : Responses.warning(Self.words(places, of: count), beside: refused)
+            return count == 1
+                ? refused : Responses.warning(Self.rejectionSummary(places, of: count), beside: refused)
         }
     }
 
     /// The maximum number of rejected alerts that the warning lists.
-    private static let namedPlaces = 50
+    private static let maxListedPositions = 50
 
     /// Lists the positions of the rejected alerts, which Alertmanager's error messages do not include.
-    private static func words(_ places: [Int], of count: Int) -> String {
-        let named = places.prefix(namedPlaces).map { String($0 + 1) }.joined(separator: ", ")
-        let rest = places.count > namedPlaces ? " and \(places.count - namedPlaces) more" : ""
+    private static func rejectionSummary(_ places: [Int], of count: Int) -> String {
+        let named = places.prefix(maxListedPositions).map { String($0 + 1) }.joined(separator: ", ")
+        let rest = places.count > maxListedPositions ? " and \(places.count - maxListedPositions) more" : ""
         return "Refused of \(count) alerts: \(named)\(rest)"
     }
 
     /// The error response for undecodable values or missing required fields, or nil if there are none.
     private static func problem(_ decoder: borrowing AlertsDecoder, count: Int) -> HTTPResponse? {
-        if let (index, fault) = decoder.valueFault {
+        if let (index, fault) = decoder.valueError {
             // For a single alert, omit the position, so that the message equals Alertmanager's.
             let place = count > 1 ? " (alert \(index + 1) of \(count))" : ""
-            return RequestBody.unreadable("alerts", BodyFault(text: fault.text + place))
+            return RequestBody.unreadable("alerts", BodyError(text: fault.text + place))
         }
-        return decoder.schemaFault.map(Responses.schema)
+        return decoder.schemaViolation.map(Responses.schema)
     }
 
     @Sendable
@@ -78,7 +80,7 @@ enum RequestBody {
         if request.body.isEmpty { return Responses.schema(.required(path: name)) }
         let header = request.headers["Content-Type"] ?? ""
         let type: String
-        do throws(MediaTypeFault) {
+        do throws(MediaTypeError) {
             type = try header.isEmpty ? "application/octet-stream" : MediaType.parse(header)
         } catch {
             return Responses.framework(
@@ -90,7 +92,7 @@ enum RequestBody {
     }
 
     /// The response to a body that cannot be read.
-    static func unreadable(_ name: String, _ fault: BodyFault) -> HTTPResponse {
+    static func unreadable(_ name: String, _ fault: BodyError) -> HTTPResponse {
         Responses.framework(400, "parsing \(name) body from \"\" failed, because \(fault.text)")
     }
 }

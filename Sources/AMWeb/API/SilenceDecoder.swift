@@ -23,13 +23,13 @@ struct SilenceDecoder {
 
     enum Outcome {
         case draft(SilenceDraft)
-        case refused(SchemaFault)
+        case refused(SchemaViolation)
     }
 
     /// - Precondition: The body is not empty.
-    static func decode(_ body: [UInt8]) throws(BodyFault) -> Outcome {
+    static func decode(_ body: [UInt8]) throws(BodyError) -> Outcome {
         var decoder = SilenceDecoder()
-        let isPresent = try body.withUnsafeBufferPointer { (bytes) throws(BodyFault) -> Bool in
+        let isPresent = try body.withUnsafeBufferPointer { (bytes) throws(BodyError) -> Bool in
             var reader = JSONReader(bytes)
             if reader.isAtEnd() { return false }
             // Check the syntax first, so that invalid JSON is reported even if a type error comes before it.
@@ -70,8 +70,8 @@ extension SilenceDecoder {
     /// Alertmanager's Go type for the first pass over the body, as its errors name it.
     private static let bodyType = #"struct { ID string "json:\"id,omitempty\"" }"#
 
-    private mutating func silence(_ reader: inout JSONReader) throws(BodyFault) {
-        try Self.object(&reader, nil, wanted: Self.bodyType) { (key, reader) throws(BodyFault) in
+    private mutating func silence(_ reader: inout JSONReader) throws(BodyError) {
+        try Self.object(&reader, nil, wanted: Self.bodyType) { (key, reader) throws(BodyError) in
             switch key {
             case "id": id = try Self.string(&reader, ".id") ?? id
             case "createdby": createdBy = try Self.string(&reader, "Silence.createdBy")
@@ -85,7 +85,7 @@ extension SilenceDecoder {
         }
     }
 
-    private mutating func labels(_ reader: inout JSONReader) throws(BodyFault) {
+    private mutating func labels(_ reader: inout JSONReader) throws(BodyError) {
         let place = "Silence.annotations"
         if try Self.isNull(&reader) {
             annotations = nil
@@ -93,13 +93,13 @@ extension SilenceDecoder {
         }
         var found = annotations ?? []
         try Self.object(&reader, place, wanted: "models.LabelSet", foldsKeys: false) {
-            (key, reader) throws(BodyFault) in
+            (key, reader) throws(BodyError) in
             found.append(Label(key, try Self.string(&reader, "\(place).\(key)") ?? ""))
         }
         annotations = found
     }
 
-    private static func matchers(_ reader: inout JSONReader) throws(BodyFault) -> [PostedMatcher]? {
+    private static func matchers(_ reader: inout JSONReader) throws(BodyError) -> [PostedMatcher]? {
         let place = "Silence.matchers"
         if try isNull(&reader) { return nil }
         try expect(.array, &reader, place, wanted: "models.Matchers")
@@ -107,7 +107,7 @@ extension SilenceDecoder {
         try json { () throws(JSONError) in try reader.enter() }
         while try json({ () throws(JSONError) in try reader.element(first: found.isEmpty) }) {
             let own = "\(place).\(found.count)"
-            if try isNull(&reader) { throw BodyFault(found: .null, at: own, wanted: "models.Matcher") }
+            if try isNull(&reader) { throw BodyError(found: .null, at: own, wanted: "models.Matcher") }
             found.append(try matcher(&reader, own))
         }
         return found
@@ -115,9 +115,9 @@ extension SilenceDecoder {
 
     private static func matcher(
         _ reader: inout JSONReader, _ place: String
-    ) throws(BodyFault) -> PostedMatcher {
+    ) throws(BodyError) -> PostedMatcher {
         var found = PostedMatcher()
-        try object(&reader, place, wanted: "models.Matcher") { (key, reader) throws(BodyFault) in
+        try object(&reader, place, wanted: "models.Matcher") { (key, reader) throws(BodyError) in
             switch key {
             case "name": found.name = try string(&reader, place + ".name")
             case "value": found.value = try string(&reader, place + ".value")
@@ -132,11 +132,11 @@ extension SilenceDecoder {
 
 // Values. `place` is the field path in Go's error messages, or nil if Go decodes the value on its own.
 extension SilenceDecoder {
-    private static func json<Value>(_ read: () throws(JSONError) -> Value) throws(BodyFault) -> Value {
+    private static func json<Value>(_ read: () throws(JSONError) -> Value) throws(BodyError) -> Value {
         do throws(JSONError) {
             return try read()
         } catch {
-            throw BodyFault(error)
+            throw BodyError(error)
         }
     }
 
@@ -144,16 +144,16 @@ extension SilenceDecoder {
     private static func expect(
         _ kind: JSONReader.Kind, _ reader: inout JSONReader, _ place: @autoclosure () -> String?,
         wanted: String
-    ) throws(BodyFault) {
+    ) throws(BodyError) {
         let found = try json { () throws(JSONError) in try reader.kind() }
         if found == kind { return }
         // If the value is invalid JSON, throw the syntax error instead.
         try json { () throws(JSONError) in try reader.skip() }
-        throw BodyFault(found: found, at: place(), wanted: wanted)
+        throw BodyError(found: found, at: place(), wanted: wanted)
     }
 
     /// Reads a null, if there is one.
-    private static func isNull(_ reader: inout JSONReader) throws(BodyFault) -> Bool {
+    private static func isNull(_ reader: inout JSONReader) throws(BodyError) -> Bool {
         guard try json({ () throws(JSONError) in try reader.kind() }) == .null else { return false }
         try json { () throws(JSONError) in try reader.null() }
         return true
@@ -162,8 +162,8 @@ extension SilenceDecoder {
     /// Calls `member` for each key; for null it does nothing. `foldsKeys` converts the keys to lower case.
     private static func object(
         _ reader: inout JSONReader, _ place: String?, wanted: String, foldsKeys: Bool = true,
-        _ member: (String, inout JSONReader) throws(BodyFault) -> Void
-    ) throws(BodyFault) {
+        _ member: (String, inout JSONReader) throws(BodyError) -> Void
+    ) throws(BodyError) {
         if try isNull(&reader) { return }
         try expect(.object, &reader, place, wanted: wanted)
         try json { () throws(JSONError) in try reader.enter() }
@@ -177,7 +177,7 @@ extension SilenceDecoder {
 
     private static func string(
         _ reader: inout JSONReader, _ place: @autoclosure () -> String?
-    ) throws(BodyFault) -> String? {
+    ) throws(BodyError) -> String? {
         if try isNull(&reader) { return nil }
         try expect(.string, &reader, place(), wanted: "string")
         return reader.text(try json { () throws(JSONError) in try reader.string() })
@@ -185,18 +185,18 @@ extension SilenceDecoder {
 
     private static func bool(
         _ reader: inout JSONReader, _ place: @autoclosure () -> String?
-    ) throws(BodyFault) -> Bool? {
+    ) throws(BodyError) -> Bool? {
         if try isNull(&reader) { return nil }
         try expect(.bool, &reader, place(), wanted: "bool")
         return try json { () throws(JSONError) in try reader.bool() }
     }
 
-    private static func time(_ reader: inout JSONReader) throws(BodyFault) -> Timestamp? {
+    private static func time(_ reader: inout JSONReader) throws(BodyError) -> Timestamp? {
         guard let text = try string(&reader, nil) else { return nil }
         do throws(TimeError) {
             return try Timestamp.parseAPI(text).moment
         } catch {
-            throw BodyFault(text: error.text)
+            throw BodyError(text: error.text)
         }
     }
 }

@@ -60,7 +60,7 @@ enum SilencesEndpoint {
         let (request, caller) = (call.request, call.caller)
         if let refusal = RequestBody.problem(request, name: "silence") { return .answer(refusal) }
         return .decode { context in
-            do throws(BodyFault) {
+            do throws(BodyError) {
                 switch try SilenceDecoder.decode(request.body) {
                 case .refused(let fault): return .answer(Responses.schema(fault))
                 case .draft(var draft):
@@ -132,19 +132,19 @@ private struct SilenceList: ResponseWriter {
     private var next = 0
     /// How many more silences may be checked for contradictions, which can be slow. At 0, no warnings are
     /// added.
-    private var examinations: Int
+    private var remainingChecks: Int
 
     init(_ silences: [Silence], at now: Timestamp, warns: Bool) {
         self.silences = silences
         self.now = now
-        examinations = warns ? 1_000 : 0
+        remainingChecks = warns ? 1_000 : 0
     }
 
     private mutating func warning(about silence: Silence) -> String? {
-        guard examinations > 0, let matchers = silence.matcherSets.first?.allUsable,
+        guard remainingChecks > 0, let matchers = silence.matcherSets.first?.allUsable,
             SilenceContradiction.isPossible(matchers)
         else { return nil }
-        examinations -= 1
+        remainingChecks -= 1
         return SilenceContradiction.warning(about: matchers)
     }
 

@@ -19,7 +19,7 @@ package struct Caller: Sendable {
     package var uncheckedOrigin: String?
     /// The successful password check of this request, if any. `stillAllows` reuses it instead of running
     /// bcrypt.
-    var proof = BasicAuthCache()
+    var verifiedPasswords = BasicAuthCache()
 
     /// A caller of a server without an access file.
     /// - Parameter user: The user in the header that `--web.user-header` names.

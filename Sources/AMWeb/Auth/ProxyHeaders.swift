@@ -5,7 +5,7 @@ internal import AMText
 /// The identity headers that an authenticating proxy has added to a request.
 struct ProxyHeaders {
     /// The maximum length of the list of groups in an error message, in Unicode scalars.
-    private static let longestList = 1_000
+    private static let maxGroupListLength = 1_000
 
     private let request: HTTPRequest
     private let proxy: AccessRules.Proxy
@@ -48,8 +48,10 @@ struct ProxyHeaders {
         guard !proxy.groupsHeader.isEmpty else { return nil }
         let groups = groups
         guard !groups.isEmpty else { return "the header \(proxy.groupsHeader) names no group" }
-        let list = Truncate.runes(groups.map { Quote.quote($0) }.joined(separator: ", "), Self.longestList)
-            .text
+        let list = Truncate.runes(
+            groups.map { Quote.quote($0) }.joined(separator: ", "), Self.maxGroupListLength
+        )
+        .text
         let count = request.headers.values(proxy.groupsHeader).count
         let choice = count > 1 && !proxy.readsAllGroupsHeaders ? ", from the last of \(count) headers" : ""
         return "the groups are \(list)\(choice)"

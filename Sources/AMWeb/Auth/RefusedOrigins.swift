@@ -5,7 +5,7 @@ package import AMText
 /// Rate-limits the log lines about rejected cross-origin requests, because any web page can cause them.
 package struct RefusedOrigins: Sendable {
     private static let linesPerMinute = 10
-    private static let longestValue = 200
+    private static let maxValueLength = 200
 
     private var minuteEnd = SteadyTime(nanoseconds: 0)
     private var lines = 0
@@ -24,6 +24,6 @@ package struct RefusedOrigins: Sendable {
         ]
         return LogLine(
             .warn, "Refused a request from another origin", component: "api",
-            values.map { LogField($0, Truncate.runes($1, Self.longestValue).text) })
+            values.map { LogField($0, Truncate.runes($1, Self.maxValueLength).text) })
     }
 }

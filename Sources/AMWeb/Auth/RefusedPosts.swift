@@ -11,7 +11,7 @@ package struct RefusedPosts: Sendable {
     /// The minimum time between two log lines.
     private static let logInterval = GoDuration.minutes(1)
     /// The maximum length of the reason, in Unicode scalars.
-    private static let longestReason = 300
+    private static let maxReasonLength = 300
 
     private struct Refusal {
         var at: SteadyTime
@@ -62,6 +62,6 @@ package struct RefusedPosts: Sendable {
     private static func reason(in answer: HTTPResponse) -> String {
         guard case .bytes(let body) = answer.body else { return "" }
         let text = (try? JSONValue(parsing: body))?.string ?? String(decoding: body, as: UTF8.self)
-        return Truncate.runes(text.trimmingWhiteSpace(), longestReason).text
+        return Truncate.runes(text.trimmingWhiteSpace(), maxReasonLength).text
     }
 }

@@ -42,18 +42,18 @@ package struct WebGate: Sendable {
             case .known(let found): identity = found
             case .wrong:
                 return deny(
-                    401, "the token, or the user and password, are wrong" + seen(request, rules), origin)
-            case .needsBcrypt(let question): return .needsBcrypt(question)
+                    401, "the token, or the user and password, are wrong" + proxyHint(request, rules), origin)
+            case .needsBcrypt(let check): return .needsBcrypt(check)
             }
         }
         var caller = Caller(identity.subjects, rules)
         (caller.name, caller.author, caller.token) = (identity.name, identity.user, identity.token)
-        (caller.origin, caller.proof) = (origin, identity.proof)
+        (caller.origin, caller.verifiedPasswords) = (origin, identity.verifiedPasswords)
         guard case .user(let right) = access, !caller.rights.contains(right) else { return .allowed(caller) }
         let lack = caller.name.map { "which \($0) does not have" } ?? "and has no credentials"
         return deny(
             caller.name == nil ? 401 : 403,
-            "this request needs the right \(right.rawValue), \(lack)" + seen(request, rules), origin)
+            "this request needs the right \(right.rawValue), \(lack)" + proxyHint(request, rules), origin)
     }
 
     /// Returns why a cross-origin request is rejected, or nil if it is allowed or does not come from a web
@@ -75,14 +75,14 @@ package struct WebGate: Sendable {
         return "a page of another origin may not send this request: " + cause
     }
 
-    private func seen(_ request: HTTPRequest, _ rules: AccessRules) -> String {
+    private func proxyHint(_ request: HTTPRequest, _ rules: AccessRules) -> String {
         rules.proxy.flatMap { ProxyHeaders(request, $0, address).explanation }.map { "; " + $0 } ?? ""
     }
 
     /// Whether a request that is still in flight would be allowed again. It does not run bcrypt, so a
     /// password whose hash has changed counts as wrong.
     package func stillAllows(_ request: HTTPRequest, needing access: Access, of caller: Caller) -> Bool {
-        if case .allowed = decide(request, needing: access, caller.proof) { true } else { false }
+        if case .allowed = decide(request, needing: access, caller.verifiedPasswords) { true } else { false }
     }
 
     private func decideByUsers(
@@ -98,10 +98,12 @@ package struct WebGate: Sendable {
         if security.users.isEmpty { return .allowed(caller) }
         switch basicUser(request, passwords) {
         case .known(let identity):
-            (caller.name, caller.proof) = (caller.name ?? identity.name, identity.proof)
+            (caller.name, caller.verifiedPasswords) = (
+                caller.name ?? identity.name, identity.verifiedPasswords
+            )
             return .allowed(caller)
         case .wrong: return .denied(security.unauthorized)
-        case .needsBcrypt(let question): return .needsBcrypt(question)
+        case .needsBcrypt(let check): return .needsBcrypt(check)
         }
     }
 
@@ -119,7 +121,7 @@ package struct WebGate: Sendable {
         var user: String?
         var token: String?
         var subjects: Set<AccessRules.Subject> = [.anyone]
-        var proof = BasicAuthCache()
+        var verifiedPasswords = BasicAuthCache()
 
         init() {}
 
@@ -160,11 +162,11 @@ package struct WebGate: Sendable {
     }
 
     private func basicUser(_ request: HTTPRequest, _ passwords: BasicAuthCache) -> Identification {
-        guard let (user, question) = security.passwordCheck(of: request) else { return .wrong }
-        guard let isMatch = passwords[question.key] else { return .needsBcrypt(question) }
-        guard isMatch, question.isKnownUser else { return .wrong }
+        guard let (user, check) = security.passwordCheck(of: request) else { return .wrong }
+        guard let isMatch = passwords[check.key] else { return .needsBcrypt(check) }
+        guard isMatch, check.isKnownUser else { return .wrong }
         var identity = Identity(user: user)
-        identity.proof.remember(question.key, isMatch: true)
+        identity.verifiedPasswords.remember(check.key, isMatch: true)
         return .known(identity)
     }
 

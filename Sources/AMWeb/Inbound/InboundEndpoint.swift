@@ -13,7 +13,7 @@ enum InboundEndpoint {
     /// POST and PUT /api/amserver/v1/inbound/NAME.
     static func post(_ call: inout EndpointCall) -> WebAction {
         let (name, request) = (call.parameter, call.request)
-        return .convert { take(request, for: name, $0) }
+        return .convert { convertAndSubmit(request, for: name, $0) }
     }
 
     /// POST and PUT /inbound/TOKEN.
@@ -24,7 +24,7 @@ enum InboundEndpoint {
                 let text = "the signature of this URL is wrong; amtool inbound url prints the current one"
                 return .answer(Responses.problem(403, text))
             }
-            return .convert { take(request, for: target.name, $0) }
+            return .convert { convertAndSubmit(request, for: target.name, $0) }
         }
     }
 
@@ -45,7 +45,7 @@ enum InboundEndpoint {
         }
     }
 
-    private static func take(_ request: HTTPRequest, for name: String, _ context: ResponseContext)
+    private static func convertAndSubmit(_ request: HTTPRequest, for name: String, _ context: ResponseContext)
         -> WebAction
     {
         guard let webhook = context.configuration.inboundWebhooks[name] else {

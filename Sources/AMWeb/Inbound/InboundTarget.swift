@@ -37,7 +37,7 @@ enum InboundTarget {
 
 extension WebApp {
     /// The maximum size of the body of a request to a link or a calendar, in bytes.
-    private static let longestLinkBody = 64 << 10
+    private static let maxLinkBodyBytes = 64 << 10
 
     /// Decides how to read the body of a request whose headers have arrived. Signed paths are reachable
     /// without a login, so rejecting a request to them must be cheap.
@@ -46,7 +46,8 @@ extension WebApp {
         if let target = InboundTarget(path: path) {
             return target.hasWrongSignature(context()) ? .skip : .read
         }
-        return Endpoint.links.contains { path.hasPrefix($0.stem) } ? .readAtMost(Self.longestLinkBody) : .read
+        return Endpoint.links.contains { path.hasPrefix($0.stem) }
+            ? .readAtMost(Self.maxLinkBodyBytes) : .read
     }
 
     /// Describes a rejected request to an inbound webhook, whichever layer has produced the response.

@@ -97,8 +97,10 @@ struct MetricsPage {
     /// The receivers that a route or a handover uses, each once. In the order of the routes.
     var usedReceivers: [Receiver] {
         var seen: Set<String> = []
-        let told = view.settings.receivers.reachedByHandovers(of: view.settings.schedules)
-        return (view.routes.entries.flatMap(\.recipients) + told).filter { seen.insert($0.name).inserted }
+        let handoverReceivers = view.settings.receivers.reachedByHandovers(of: view.settings.schedules)
+        return (view.routes.entries.flatMap(\.recipients) + handoverReceivers).filter {
+            seen.insert($0.name).inserted
+        }
     }
 
     private func addNotifications(_ page: inout Exposition) {

@@ -6,8 +6,8 @@ internal import AMText
 /// scanners and chat previews open links.
 struct AckEndpoint {
     /// The maximum length of the form in bytes, and of the name and the comment in Unicode scalars.
-    private static let longestForm = 4_096
-    static let longestName = ButtonPress.longestName
+    private static let maxFormBytes = 4_096
+    static let maxNameLength = ButtonPress.maxNameLength
     static let maxCommentLength = 200
 
     private let options: WebOptions
@@ -48,10 +48,10 @@ struct AckEndpoint {
                 LinkedAlerts(link, in: context.view, at: now), in: context.view, at: now,
                 externalURL: options.externalURL)
             if let absence = page.linked.absence {
-                return .answer(page.nothing(absence, isPressed: isPressed))
+                return .answer(page.noAlertsPage(absence, isPressed: isPressed))
             }
             guard isPressed else {
-                return .answer(resolving.map(page.questionBeforeResolving) ?? page.question())
+                return .answer(resolving.map(page.resolveConfirmationPage) ?? page.formPage())
             }
             do throws(APIError) {
                 let form = try form()
@@ -67,7 +67,7 @@ struct AckEndpoint {
                 default: throw APIError(text: "the action is not known")
                 }
             } catch {
-                return .answer(page.question(400, problem: error.text))
+                return .answer(page.formPage(400, problem: error.text))
             }
         }
     }
@@ -79,10 +79,10 @@ struct AckEndpoint {
         let request = EscalationRequest(
             page.linked, by: author, seenAt: seenAt, in: view, at: page.now)
         if let obstacle = request.obstacle {
-            return .answer(page.question(409, problem: obstacle.rawValue, outcome: "Not escalated"))
+            return .answer(page.formPage(409, problem: obstacle.rawValue, outcome: "Not escalated"))
         }
         return request.submit { failure in
-            failure.map { page.question(503, problem: $0, outcome: "Not escalated") }
+            failure.map { page.formPage(503, problem: $0, outcome: "Not escalated") }
                 ?? page.escalated(request, by: author)
         }
     }
@@ -94,20 +94,20 @@ struct AckEndpoint {
             case .inMemory:
                 Responses.warning(AckNotice.notKept, beside: page.confirmation(draft, isKept: false))
             case .refused(Alertmanager.nothingToAcknowledge), .notFound, .done, .alerts:
-                page.question(409, problem: "the alerts have changed meanwhile; open the link again")
-            case .refused(let text): page.question(400, problem: text)
-            case .forbidden(let text): page.question(403, problem: text)
-            case .unavailable(let text): page.question(503, problem: text)
+                page.formPage(409, problem: "the alerts have changed meanwhile; open the link again")
+            case .refused(let text): page.formPage(400, problem: text)
+            case .forbidden(let text): page.formPage(403, problem: text)
+            case .unavailable(let text): page.formPage(503, problem: text)
             }
         }
     }
 
     private func form() throws(APIError) -> QueryParameters {
         let type = request.headers["Content-Type"]?.lowercased()
-        guard request.body.count <= Self.longestForm,
+        guard request.body.count <= Self.maxFormBytes,
             request.body.isEmpty || type?.hasPrefix("application/x-www-form-urlencoded") != false
         else {
-            throw APIError(text: "the body must be a URL-encoded form of at most \(Self.longestForm) bytes")
+            throw APIError(text: "the body must be a URL-encoded form of at most \(Self.maxFormBytes) bytes")
         }
         let form = QueryParameters(String(decoding: request.body, as: UTF8.self))
         if let problem = form.problem { throw APIError(text: problem) }
@@ -116,8 +116,8 @@ struct AckEndpoint {
 
     private func author(in form: QueryParameters, _ page: AckPage) throws(APIError) -> String {
         let name = form.last("createdBy")?.trimmingWhiteSpace() ?? ""
-        guard name.unicodeScalars.count <= Self.longestName || name == page.linked.receiver else {
-            throw APIError(text: "the name must have at most \(Self.longestName) characters")
+        guard name.unicodeScalars.count <= Self.maxNameLength || name == page.linked.receiver else {
+            throw APIError(text: "the name must have at most \(Self.maxNameLength) characters")
         }
         let author = name.isEmpty ? page.linked.receiver : name
         if author.isEmpty { throw APIError(text: "the name is missing") }

@@ -11,11 +11,11 @@ extension AckPage {
 
     /// Asks for confirmation. Resolving cannot be undone, as the senders of such alerts do not post them
     /// again.
-    func questionBeforeResolving(_ fingerprint: String) -> HTTPResponse {
+    func resolveConfirmationPage(_ fingerprint: String) -> HTTPResponse {
         guard let alert = resolvable(withFingerprint: fingerprint).first,
             let sent = linked.sent.first(where: { $0.fingerprint == alert.fingerprint })
         else {
-            return question(
+            return formPage(
                 problem: "that alert has ended, or its sender repeats it", outcome: "Not resolved")
         }
         let body = """
@@ -30,7 +30,7 @@ extension AckPage {
     }
 
     func resolve(_ chosen: [Alert], by author: String) -> WebAction {
-        guard 1...Resolution.mostAlerts ~= chosen.count else {
+        guard 1...Resolution.maxAlerts ~= chosen.count else {
             let cause =
                 chosen.isEmpty
                 ? "These alerts have ended, or their sender would post them again"

@@ -26,7 +26,7 @@ struct AckPage {
     }
 
     /// The main page, with the alerts and the acknowledgement form.
-    func question(_ status: Int = 200, problem: String? = nil, outcome: String = "Not acknowledged")
+    func formPage(_ status: Int = 200, problem: String? = nil, outcome: String = "Not acknowledged")
         -> HTTPResponse
     {
         let holder = linked.acknowledgements.last
@@ -34,7 +34,8 @@ struct AckPage {
         if let problem {
             news += "<p class=\"box bad\" role=\"alert\"><b>\(outcome):</b> \(Self.text(problem)).</p>"
         }
-        return Self.response(status, title, body(news, author: linked.receiver, isHeld: holder != nil))
+        return Self.response(
+            status, title, body(news, author: linked.receiver, isAcknowledged: holder != nil))
     }
 
     /// - Parameter isKept: Whether the acknowledgement is on disk.
@@ -42,20 +43,22 @@ struct AckPage {
         let end = draft.furtherParts.map(\.endsAt).reduce(draft.endsAt, min)
         var news = box(.held(by: draft.createdBy, for: end - now))
         if !isKept { news += "<p class=\"box bad\" role=\"alert\">\(AckNotice.notKept)</p>" }
-        return Self.response(200, "Acknowledged: " + title, body(news, author: draft.createdBy, isHeld: true))
+        return Self.response(
+            200, "Acknowledged: " + title, body(news, author: draft.createdBy, isAcknowledged: true))
     }
 
     func escalated(_ request: EscalationRequest, by author: String) -> HTTPResponse {
         var page = self
         page.next = nil
-        let isHeld = request.receivers.isEmpty && !linked.acknowledgements.isEmpty
+        let isAcknowledged = request.receivers.isEmpty && !linked.acknowledgements.isEmpty
         return Self.response(
-            200, "Escalated: " + title, page.body(box(request.notice), author: author, isHeld: isHeld))
+            200, "Escalated: " + title,
+            page.body(box(request.notice), author: author, isAcknowledged: isAcknowledged))
     }
 
     /// Explains why the link has nothing to acknowledge. A button press is shown as failed, unless the alerts
     /// are resolved.
-    func nothing(_ absence: LinkedAlerts.Absence, isPressed: Bool) -> HTTPResponse {
+    func noAlertsPage(_ absence: LinkedAlerts.Absence, isPressed: Bool) -> HTTPResponse {
         let notice = AckNotice(absence, .link)
         let (title, body) = (notice.title, "<h1>\(notice.title)</h1><p>\(notice.advice)</p>" + newer)
         if absence == .resolved {
@@ -77,17 +80,17 @@ struct AckPage {
     private var title: String { alerts.name ?? linked.groupLabels["alertname"] ?? "Alerts" }
 
     /// The content above the form has a limited height, so that a phone shows the buttons without scrolling.
-    private func body(_ news: String, author: String, isHeld: Bool) -> String {
+    private func body(_ news: String, author: String, isAcknowledged: Bool) -> String {
         let count = linked.labelSets.count
         let state = unconfirmed.count == count ? "unconfirmed" : "firing"
         let chips = AckPageAlerts.chips(
             linked.groupLabels.labels.filter { $0.name != "alertname" && !LabelOrder.isHidden($0.name) })
         return """
-            <header><p class="state"><i\(isHeld ? " class=\"held\"" : "") aria-hidden="true">!</i>
+            <header><p class="state"><i\(isAcknowledged ? " class=\"held\"" : "") aria-hidden="true">!</i>
             <b class="bad">\(count) \(count == 1 ? "alert" : "alerts") \(state)</b>
             for \(AckNotice.words(now - (linked.since ?? now))) \(alerts.severity)</p>
             <h1>\(Self.text(title))</h1>\(alerts.summary)</header>
-            \(news)\(form(author, isHeld: isHeld))\(newer)\(chips)\(alerts.details)
+            \(news)\(form(author, isAcknowledged: isAcknowledged))\(newer)\(chips)\(alerts.details)
             """
     }
 
@@ -105,7 +108,7 @@ struct AckPage {
             "<p class=\"box\"><b>\(alerts) in this group.</b><br>Use the link of a later message.</p>"
     }
 
-    private func form(_ author: String, isHeld: Bool) -> String {
+    private func form(_ author: String, isAcknowledged: Bool) -> String {
         let choices = [GoDuration.minutes(30), .hours(1), .hours(4), .hours(12)].map { duration in
             """
             <label><input type="radio" name="duration" value="\(duration.prometheusText)"\
@@ -121,8 +124,8 @@ struct AckPage {
             \(Self.nameField(author))
             <label class="name">Comment<input name="comment" placeholder="optional" \
             maxlength="\(AckEndpoint.maxCommentLength)" autocomplete="off"></label>
-            <fieldset><legend>\(isHeld ? "From now, for" : "For")</legend>\(choices.joined())</fieldset>
-            <div class="answers">\(isHeld ? "<button>Extend</button>" : "<button class=\"main\">Acknowledge</button>")
+            <fieldset><legend>\(isAcknowledged ? "From now, for" : "For")</legend>\(choices.joined())</fieldset>
+            <div class="answers">\(isAcknowledged ? "<button>Extend</button>" : "<button class=\"main\">Acknowledge</button>")
             \(next == nil ? "" : escalate)</div>
             <p>\(next.map { "Escalating notifies \(Self.text($0))." } ?? "")
             Acknowledging saves the comment, and stops repeats and escalation. New alerts are still notified.</p>
@@ -133,7 +136,7 @@ struct AckPage {
     static func nameField(_ author: String) -> String {
         """
         <label class="name">Your name<input name="createdBy" value="\(text(author))" \
-        maxlength="\(AckEndpoint.longestName)" autocomplete="name"></label>
+        maxlength="\(AckEndpoint.maxNameLength)" autocomplete="name"></label>
         """
     }
 

@@ -5,9 +5,9 @@ internal import AMText
 struct AckPageAlerts {
     /// How much the page shows. `counted`: kinds of alerts above the form. `kinds`: kinds below it. `open`:
     /// expanded alerts per kind. `listed`: alerts in total, divided evenly among the kinds.
-    private static let most = (counted: 5, kinds: 200, open: 3, listed: 50)
+    private static let limits = (counted: 5, kinds: 200, open: 3, listed: 50)
     /// The maximum length of a summary, a description or the value of a label, in Unicode scalars.
-    private static let longestText = 500
+    private static let maxTextLength = 500
 
     private let page: PageSummary
     private let groupLabels: LabelSet
@@ -45,7 +45,7 @@ struct AckPageAlerts {
         let headline =
             lead.headline.isEmpty ? "" : "<p class=\"summary\">\(Self.linkedText(lead.headline))</p>"
         let all = page.kindsByNews
-        let named = all.prefix(Self.most.counted - (all.count > Self.most.counted ? 1 : 0))
+        let named = all.prefix(Self.limits.counted - (all.count > Self.limits.counted ? 1 : 0))
         let lines = named.map { kind in
             let short = AlertPlaces(of: kind, among: all, pageLabels: pageLabels)
             // With several kinds there is little space above the form, so their further labels appear only
@@ -65,9 +65,9 @@ struct AckPageAlerts {
 
     /// The HTML below the form: each kind with its alerts.
     var details: String {
-        kinds.prefix(Self.most.kinds).map { kind in
+        kinds.prefix(Self.limits.kinds).map { kind in
             (kinds.count > 1 ? "<h2>\(title(kind))</h2>" : "") + section(kind)
-        }.joined() + Self.count(kinds.dropFirst(Self.most.kinds))
+        }.joined() + Self.count(kinds.dropFirst(Self.limits.kinds))
     }
 
     private func title(_ kind: PageSummary.Kind) -> String {
@@ -82,7 +82,7 @@ struct AckPageAlerts {
 
     private func section(_ kind: PageSummary.Kind) -> String {
         let alerts = kind.alerts
-        let listed = alerts.prefix(max(1, Self.most.listed / kinds.count))
+        let listed = alerts.prefix(max(1, Self.limits.listed / kinds.count))
         let common = LabelSet(commonTo: alerts.map(\.labels))
         let summary = LabelSet(commonTo: listed.map(\.annotations))["summary"]
         let order = LabelOrder(of: listed.map(\.labels), shared: pageLabels).names
@@ -91,12 +91,12 @@ struct AckPageAlerts {
         // A summary of this length is fully visible at the top of the page, so it is not repeated.
         let isShown = kinds.count == 1 && summary?.count ?? 0 <= 90
         var html = summary.map { isShown ? "" : "<p>\(Self.linkedText($0))</p>" } ?? ""
-        html += entries.prefix(Self.most.open).joined()
+        html += entries.prefix(Self.limits.open).joined()
         let rest =
             alerts.count > listed.count ? "<p>\(alerts.count - listed.count) more are not listed.</p>" : ""
-        if entries.count > Self.most.open {
-            html += "<details><summary>\(alerts.count - Self.most.open) more</summary>"
-            html += entries.dropFirst(Self.most.open).joined() + rest + "</details>"
+        if entries.count > Self.limits.open {
+            html += "<details><summary>\(alerts.count - Self.limits.open) more</summary>"
+            html += entries.dropFirst(Self.limits.open).joined() + rest + "</details>"
         } else {
             html += rest
         }
@@ -134,9 +134,11 @@ struct AckPageAlerts {
         let texts = [hasSummary ? alert.annotations["summary"] : nil, Self.description(alert.annotations)]
             .compactMap(\.self)
         let shown = texts.map(Self.line).joined(separator: " ")
-        let telling = Self.labels(names, of: alert.labels).filter { !LabelOrder.text(shown, contains: $0) }
+        let distinguishing = Self.labels(names, of: alert.labels).filter {
+            !LabelOrder.text(shown, contains: $0)
+        }
         return texts.map { "<p>\(Self.linkedText($0))</p>" }.joined()
-            + (telling.isEmpty ? "" : Self.chips(telling))
+            + (distinguishing.isEmpty ? "" : Self.chips(distinguishing))
     }
 
     private static func labels(_ names: [String], of labels: LabelSet) -> [Label] {
@@ -147,7 +149,7 @@ struct AckPageAlerts {
         var seen = Set<String>()
         return alerts.compactMap { $0.annotations["runbook_url"] ?? $0.annotations["runbook"] }
             .filter { ($0.hasPrefix("https://") || $0.hasPrefix("http://")) && seen.insert($0).inserted }
-            .prefix(most.open).map { link(to: $0, "Runbook") }.joined()
+            .prefix(limits.open).map { link(to: $0, "Runbook") }.joined()
     }
 
     private static func link(to url: String, _ html: String) -> String {
@@ -159,7 +161,7 @@ struct AckPageAlerts {
     }
 
     private static func line(_ text: String) -> String {
-        PageSummary.line(text, limit: longestText, urlAllowance: TextURLs.allowance)
+        PageSummary.line(text, limit: maxTextLength, urlAllowance: TextURLs.allowance)
     }
 
     private static func text(_ text: String) -> String { AckPage.text(line(text)) }

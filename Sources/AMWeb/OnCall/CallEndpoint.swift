@@ -8,13 +8,13 @@ internal import AMText
 /// behind proxies.
 enum CallEndpoint {
     /// How much of the form is read, in bytes. Twilio's forms are less than a tenth of this.
-    private static let longestForm = 16_384
+    private static let maxFormBytes = 16_384
 
     private static let readOnly = "This server is read-only. Alerts cannot be acknowledged here."
 
     static func post(_ call: inout EndpointCall) -> WebAction {
         let (options, press) = (call.options, ButtonPress(token: call.parameter, via: .call))
-        let form = QueryParameters(String(decoding: call.request.body.prefix(longestForm), as: UTF8.self))
+        let form = QueryParameters(String(decoding: call.request.body.prefix(maxFormBytes), as: UTF8.self))
         let key = form.last("Digits").flatMap(CallKey.init)
         return .decode { context in
             guard
@@ -22,21 +22,21 @@ enum CallEndpoint {
                     || context.view.settings.ackKeys?.link(from: press.token) != nil
             else { return .answer(say(AckNotice.invalid(.call).text, status: 403)) }
             if options.interface.isReadOnly { return .answer(say(readOnly)) }
-            let again = AckLink.callURL(base: options.ackBaseURL, token: press.token)
-            guard let key else { return .answer(say(CallKey.prompt(), thenAsk: again)) }
+            let retryURL = AckLink.callURL(base: options.ackBaseURL, token: press.token)
+            guard let key else { return .answer(say(CallKey.prompt(), thenAsk: retryURL)) }
             return .inspect { context in
-                guard key == .acknowledge else { return escalate(press, context, again) }
+                guard key == .acknowledge else { return escalate(press, context, retryURL) }
                 let sizeLimit = options.interface.maxSilenceBytes
                 switch press.decide(in: context.view, at: context.now.wall, sizeLimit: sizeLimit) {
                 case .answer(let result): return .answer(say(result.notice.text))
                 case .submit(let draft):
-                    return .input({ .setSilence(draft, $0) }) { tell(PressResult($0, to: draft), again) }
+                    return .input({ .setSilence(draft, $0) }) { speak(PressResult($0, to: draft), retryURL) }
                 }
             }
         }
     }
 
-    private static func escalate(_ press: ButtonPress, _ context: ResponseContext, _ again: String)
+    private static func escalate(_ press: ButtonPress, _ context: ResponseContext, _ retryURL: String)
         -> WebAction
     {
         let (view, now) = (context.view, context.now.wall)
@@ -47,23 +47,24 @@ enum CallEndpoint {
             return .answer(say(error.notice.text))
         }
         let request = EscalationRequest(
-            linked, by: linked.receiver, seenAt: CallKey.promiseTime(ofCallAt: linked.link.sentAt), in: view,
+            linked, by: linked.receiver, seenAt: CallKey.nextStepCutoff(ofCallAt: linked.link.sentAt),
+            in: view,
             at: now)
         guard request.obstacle == nil else {
-            return .answer(say("\(request.notice.text) \(CallKey.prompt())", thenAsk: again))
+            return .answer(say("\(request.notice.text) \(CallKey.prompt())", thenAsk: retryURL))
         }
         let prompt = CallKey.prompt(escalatingTo: request.receivers)
         return request.submit { failure in
             failure.map {
-                say("Not escalated. The reason: \($0). \(prompt)", thenAsk: again)
+                say("Not escalated. The reason: \($0). \(prompt)", thenAsk: retryURL)
             }
                 ?? say(request.notice.text)
         }
     }
 
-    private static func tell(_ result: PressResult, _ again: String) -> HTTPResponse {
+    private static func speak(_ result: PressResult, _ retryURL: String) -> HTTPResponse {
         result.kind == .unavailable
-            ? say("\(result.notice.text) \(CallKey.prompt())", thenAsk: again) : say(result.notice.text)
+            ? say("\(result.notice.text) \(CallKey.prompt())", thenAsk: retryURL) : say(result.notice.text)
     }
 
     /// - Parameter action: The URL that receives the next key press, or nil to end the call.

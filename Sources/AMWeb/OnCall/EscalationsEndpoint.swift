@@ -11,7 +11,9 @@ enum EscalationsEndpoint {
             for (id, entry) in entries.enumerated() {
                 for child in entry.children { matchers[child] = matchers[id] + matchers[child] }
             }
-            let listed = entries.indices.filter { entries[$0].recipients.count > 1 || entries[$0].keepsTime }
+            let listed = entries.indices.filter {
+                entries[$0].recipients.count > 1 || entries[$0].tracksUnacknowledgedTime
+            }
             let names = Set(listed.flatMap { entries[$0].recipients.map { Array($0.name.utf8) } })
             var out = JSONObject()
             out.integer("generation", context.view.generation)

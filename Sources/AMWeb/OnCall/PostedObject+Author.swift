@@ -21,11 +21,11 @@ extension QueryParameters {
 }
 
 extension Caller {
-    fileprivate static let expectedName = "a name of 1 to \(ButtonPress.longestName) characters"
+    fileprivate static let expectedName = "a name of 1 to \(ButtonPress.maxNameLength) characters"
 
     fileprivate static func validName(_ text: String) -> String? {
         let name = text.trimmingWhiteSpace()
-        return 1...ButtonPress.longestName ~= name.unicodeScalars.count ? name : nil
+        return 1...ButtonPress.maxNameLength ~= name.unicodeScalars.count ? name : nil
     }
 
     /// Returns the author to record. A caller with a token that gives a name becomes `NAME (token:TOKEN)`, as

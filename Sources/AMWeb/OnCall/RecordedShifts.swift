@@ -24,8 +24,8 @@ struct RecordedShifts {
         let span = ShiftSheet.recordedSpan(for: range, at: now)
         var query = HistoryQuery()
         (query.kinds, query.includesRenewals, query.limit) = ([.shift], true, 10_000)
-        query.start = HistoryPosition(span.lowerBound - ShiftRecord.longest)
-        query.end = HistoryPosition(span.upperBound + ShiftRecord.longest)
+        query.start = HistoryPosition(span.lowerBound - ShiftRecord.maxValidity)
+        query.end = HistoryPosition(span.upperBound + ShiftRecord.maxValidity)
         for shift in read(query, history).reversed() {
             if byReceiver[Array(shift.receiver.utf8)] == nil { receivers.append(shift.receiver) }
             byReceiver[Array(shift.receiver.utf8), default: []].append(shift)

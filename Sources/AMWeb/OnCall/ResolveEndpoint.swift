@@ -25,7 +25,7 @@ enum ResolveEndpoint {
         throws(APIError) -> WebAction
     {
         let wanted = try body.member(
-            "fingerprints", "a list of 1 to \(Resolution.mostAlerts) fingerprints", fingerprints)
+            "fingerprints", "a list of 1 to \(Resolution.maxAlerts) fingerprints", fingerprints)
         let author = try body.author(caller)
         let (view, now) = (context.view, context.now.wall)
         var firing: [Alert] = []
@@ -63,7 +63,7 @@ enum ResolveEndpoint {
     }
 
     private static func fingerprints(_ value: JSONValue) -> Set<Fingerprint>? {
-        guard let texts = value.array, 1...Resolution.mostAlerts ~= texts.count else { return nil }
+        guard let texts = value.array, 1...Resolution.maxAlerts ~= texts.count else { return nil }
         let all = texts.compactMap { $0.string.flatMap(Fingerprint.init(hex:)) }
         return all.count == texts.count ? Set(all) : nil
     }

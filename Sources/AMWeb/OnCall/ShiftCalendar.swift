@@ -5,7 +5,7 @@ internal import AMText
 /// The shifts of the next 90 days as an iCalendar file. Source: RFC 5545.
 struct ShiftCalendar {
     /// The maximum length of a line without its line ending, in bytes.
-    private static let longestLine = 75
+    private static let maxLineLength = 75
     private static let layout = GoTimeLayout("20060102T150405")
 
     private(set) var bytes: [UInt8] = []
@@ -56,7 +56,7 @@ struct ShiftCalendar {
         for line in lines {
             var length = 0
             for scalar in line.unicodeScalars {
-                if length + scalar.utf8.count > Self.longestLine {
+                if length + scalar.utf8.count > Self.maxLineLength {
                     bytes += "\r\n ".utf8
                     length = 1
                 }

@@ -32,7 +32,7 @@ enum Compression {
             guard bytes.count > threshold else { return response }
             packed.body = .bytes(Gzip.compress(bytes))
         case .stream(let next):
-            let stream = PackedStream(next)
+            let stream = CompressedStream(next)
             packed.body = .stream { stream.next() }
         case .live: return response
         }
@@ -50,7 +50,7 @@ enum Compression {
 }
 
 /// A stream that is compressed chunk by chunk. Some output chunks are empty.
-private final class PackedStream: Sendable {
+private final class CompressedStream: Sendable {
     private struct State: ~Copyable {
         var gzip = GzipStream()
         /// What is left of the source's last chunk.

@@ -75,7 +75,7 @@ struct PageRouter {
     /// A redirect or an error.
     /// - Parameter known: The pattern that matches the path but not the method, if any.
     private func unmatched(_ path: String, _ known: Pattern?) -> WebRoute {
-        if request.method != "CONNECT", path != "/", let fixed = fixedPath(path) {
+        if request.method != "CONNECT", path != "/", let fixed = correctedPath(path) {
             let status = request.method == "GET" ? 301 : 307
             return WebRoute(
                 .answer(Responses.redirect(status, to: fixed + target.querySuffix, request.method)))
@@ -123,7 +123,7 @@ struct PageRouter {
     }
 
     /// Returns the known path that differs from `path` only in letter case or a trailing slash, if any.
-    private func fixedPath(_ path: String) -> String? {
+    private func correctedPath(_ path: String) -> String? {
         for pattern in Self.patterns where pattern.methods.contains(request.method) {
             let full = options.routePrefix + pattern.path
             switch pattern.kind {

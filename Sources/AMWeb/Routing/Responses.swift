@@ -43,7 +43,7 @@ enum Responses {
     }
 
     /// The response to a schema violation.
-    static func schema(_ fault: SchemaFault) -> HTTPResponse {
+    static func schema(_ fault: SchemaViolation) -> HTTPResponse {
         framework(422, code: fault.code, fault.text)
     }
 

@@ -61,10 +61,10 @@ struct ConfigDifference {
 
 extension ConfigDifference {
     /// The maximum number of label sets that the short text shows for one change.
-    private static let mostShown = 3
+    private static let maxShown = 3
 
     /// The maximum number of shifts that the short text shows for one receiver.
-    private static let mostShiftsShown = 10
+    private static let maxShiftsShown = 10
 
     /// The extended output shows all shifts and label sets.
     func text(_ formats: OutputFormats) -> String {
@@ -93,7 +93,7 @@ extension ConfigDifference {
         for change in changes {
             out += "  \(change.labels.count) \(plural(change.labels.count)):\n"
             out += change.lines.map { "      \(paint($0, nil))\n" }.joined()
-            let shown = isLong ? change.labels.count : min(Self.mostShown, change.labels.count)
+            let shown = isLong ? change.labels.count : min(Self.maxShown, change.labels.count)
             out += change.labels.prefix(shown).map { "    \(paint("\($0)", .faint))\n" }.joined()
             if shown < change.labels.count {
                 out += "    \(paint("and \(change.labels.count - shown) more", .faint))\n"
@@ -109,7 +109,7 @@ extension ConfigDifference {
         out += shifts.isEmpty ? ".\n" : ":\n"
         for changed in shifts {
             out += "  \(paint(changed.receiver, nil)):\n"
-            let shown = changed.shifts.prefix(formats.output == .extended ? .max : Self.mostShiftsShown)
+            let shown = changed.shifts.prefix(formats.output == .extended ? .max : Self.maxShiftsShown)
             out += shown.map { "      \(paint($0.text(formats), nil))\n" }.joined()
             if shown.count < changed.shifts.count {
                 out += "    \(paint("and \(changed.shifts.count - shown.count) more", .faint))\n"

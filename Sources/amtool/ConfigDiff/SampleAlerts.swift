@@ -22,7 +22,7 @@ struct SampleAlerts {
             Self.collect(settings.route, [], &lists)
             lists += settings.inhibitRules.flatMap { [$0.source, $0.target] }
         }
-        for matcher in lists.joined() { note(matcher) }
+        for matcher in lists.joined() { collectValues(matcher) }
         // These represent all values that no matcher names.
         for name in values.keys { values[name, default: []] += ["other", ""] }
         var bases: [[String: String]] = []
@@ -40,7 +40,7 @@ struct SampleAlerts {
         for child in route.children { collect(child, matchers, &lists) }
     }
 
-    private mutating func note(_ matcher: Matcher) {
+    private mutating func collectValues(_ matcher: Matcher) {
         let found: [String]
         switch matcher.op {
         case .equal, .notEqual: found = [matcher.value]

@@ -302,7 +302,7 @@ enum ValueDiff {
     }
 
     /// The maximum length of a value in a line, in Unicode scalars.
-    private static let mostShown = 200
+    private static let maxShown = 200
 
     static func words(_ value: YAMLValue) -> String {
         let text: String
@@ -319,7 +319,7 @@ enum ValueDiff {
         case .map(let pairs):
             text = "{\(pairs.map { "\(words($0.key)): \(words($0.value))" }.joined(separator: ", "))}"
         }
-        let cut = Truncate.runes(text, mostShown)
+        let cut = Truncate.runes(text, maxShown)
         return cut.text
     }
 }

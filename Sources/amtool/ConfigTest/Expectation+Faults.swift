@@ -3,7 +3,7 @@ import AMCore
 import AMText
 
 /// A difference between a notification and an expectation.
-struct ExpectationFault: Equatable {
+struct ExpectationMismatch: Equatable {
     /// What differs. `distance` uses the raw value as a weight. The first kinds weigh least, because they are
     /// most often the only difference.
     enum Kind: Int { case time, text, alerts, reason, group }
@@ -34,8 +34,8 @@ extension TestSuite.Expectation {
     }
 
     /// The kinds of all differences.
-    private func unmet(_ message: SimulatedMessage, _ content: MessageTexts?) -> [ExpectationFault.Kind] {
-        var kinds: [ExpectationFault.Kind] = []
+    private func unmet(_ message: SimulatedMessage, _ content: MessageTexts?) -> [ExpectationMismatch.Kind] {
+        var kinds: [ExpectationMismatch.Kind] = []
         if message.at < window.from || message.at > window.to { kinds.append(.time) }
         if let group, group != message.notification.groupLabels { kinds.append(.group) }
         if let reason, reason != message.notification.reason { kinds.append(.reason) }
@@ -50,11 +50,12 @@ extension TestSuite.Expectation {
     /// All differences, with their descriptions.
     func faults(
         _ message: SimulatedMessage, _ content: MessageTexts?, _ clock: SuiteClock
-    ) -> [ExpectationFault] {
-        var faults: [ExpectationFault] = []
-        func add(_ kind: ExpectationFault.Kind, _ name: String, _ wanted: String, _ got: String) {
+    ) -> [ExpectationMismatch] {
+        var faults: [ExpectationMismatch] = []
+        func add(_ kind: ExpectationMismatch.Kind, _ name: String, _ wanted: String, _ got: String) {
             faults.append(
-                ExpectationFault(kind: kind, place: place, text: "\(name): expected \(wanted), got \(got)"))
+                ExpectationMismatch(kind: kind, place: place, text: "\(name): expected \(wanted), got \(got)")
+            )
         }
         if message.at < window.from || message.at > window.to {
             add(.time, "at", SuiteReport.words(window, clock), clock.offset(message.at))
@@ -72,7 +73,7 @@ extension TestSuite.Expectation {
         }
         for condition in texts {
             guard let content, let text = condition.fault(content) else { continue }
-            faults.append(ExpectationFault(kind: .text, place: condition.place, text: text))
+            faults.append(ExpectationMismatch(kind: .text, place: condition.place, text: text))
         }
         return faults
     }
@@ -144,10 +145,10 @@ extension TestSuite.TextCondition {
     }
 
     /// The maximum length of a text in a report, in Unicode scalars.
-    private static let mostShown = 2_000
+    private static let maxShown = 2_000
 
     private static func shown(_ text: String) -> String {
-        let cut = Truncate.runes(text, mostShown)
+        let cut = Truncate.runes(text, maxShown)
         return Quote.quote(cut.text)
     }
 }

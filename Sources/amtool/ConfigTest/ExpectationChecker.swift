@@ -93,7 +93,7 @@ extension ExpectationChecker {
         var missing: [Int]
     }
 
-    private func faults(_ expected: Int, _ message: Int) -> [ExpectationFault] {
+    private func faults(_ expected: Int, _ message: Int) -> [ExpectationMismatch] {
         test.expected[expected].faults(notified[message], messageTexts(message), clock)
     }
 
@@ -188,7 +188,7 @@ extension ExpectationChecker {
     }
 
     /// The maximum number of messages on either side that are compared with an unmet expectation.
-    private static let reach = 32
+    private static let searchRadius = 32
 
     /// For each unmet expectation the most similar message that is still free.
     private func nearest(_ all: Alignment) -> [Int: Int] {
@@ -197,7 +197,8 @@ extension ExpectationChecker {
         for index in all.missing {
             let expected = test.expected[index]
             let middle = Self.first(in: free.count) { notified[free[$0]].at >= expected.window.from }
-            for message in free[max(0, middle - Self.reach)..<min(free.count, middle + Self.reach)]
+            for message in free[
+                max(0, middle - Self.searchRadius)..<min(free.count, middle + Self.searchRadius)]
             where expected.concerns(notified[message]) {
                 let weight = expected.distance(to: notified[message], messageTexts(message))
                 let distance = (notified[message].at - expected.window.from).magnitude.nanoseconds
@@ -220,7 +221,7 @@ extension ExpectationChecker {
         by expected: TestSuite.Expectation, _ near: Int, _ others: Set<Int>
     ) -> [Int] {
         guard expected.integration == nil else { return [near] }
-        let around = max(0, near - Self.reach)..<min(notified.count, near + Self.reach)
+        let around = max(0, near - Self.searchRadius)..<min(notified.count, near + Self.searchRadius)
         return around.filter { message in
             message == near || !others.contains(message) && notified[message].isSibling(of: notified[near])
         }

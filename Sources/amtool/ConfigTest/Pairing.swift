@@ -51,8 +51,8 @@ struct Pairing<Key: Hashable> {
     mutating func find(_ wishes: [Wish], fits: (_ wish: Int, _ right: Int) -> Bool) -> [Int?] {
         let ranges = wishes.map(slots(of:))
         partners = [Int?](repeating: nil, count: wishes.count)
-        for wish in wishes.indices where !takeFree(wish, ranges[wish], fits) {
-            if augment(for: wish, ranges, fits) { untried.restore() } else { untried.settle() }
+        for wish in wishes.indices where !assignFree(wish, ranges[wish], fits) {
+            if augment(for: wish, ranges, fits) { untried.restore() } else { untried.commit() }
         }
         return partners
     }
@@ -77,18 +77,18 @@ struct Pairing<Key: Hashable> {
         return low
     }
 
-    private mutating func take(_ right: Int, for wish: Int) {
+    private mutating func assign(_ right: Int, for wish: Int) {
         if holders[right] == nil { for slot in places[right] { free.remove(slot) } }
-        free.settle()
+        free.commit()
         holders[right] = wish
         partners[wish] = right
     }
 
-    private mutating func takeFree(_ wish: Int, _ range: Range<Int>, _ fits: (Int, Int) -> Bool) -> Bool {
+    private mutating func assignFree(_ wish: Int, _ range: Range<Int>, _ fits: (Int, Int) -> Bool) -> Bool {
         var slot = free.first(from: range.lowerBound)
         while slot < range.upperBound {
             if fits(wish, slots[slot]) {
-                take(slots[slot], for: wish)
+                assign(slots[slot], for: wish)
                 return true
             }
             slot = free.first(from: slot + 1)
@@ -130,7 +130,7 @@ struct Pairing<Key: Hashable> {
         var right = right
         while let finder = finders[right] {
             let before = partners[finder]
-            take(right, for: finder)
+            assign(right, for: finder)
             guard finder != wish, let before else { return }
             right = before
         }
@@ -141,7 +141,7 @@ struct Pairing<Key: Hashable> {
 private struct Remaining {
     /// For each number a lower bound of the next one that is left; the number itself if it is left.
     private var next: [Int]
-    /// The changes since the last `settle`, for `restore`.
+    /// The changes since the last `commit`, for `restore`.
     private var changes: [(place: Int, old: Int)] = []
 
     init(count: Int) { next = Array(0...count) }
@@ -161,14 +161,14 @@ private struct Remaining {
 
     mutating func remove(_ number: Int) { if next[number] == number { set(number, number + 1) } }
 
-    /// Undoes the removals since the last `settle`.
+    /// Undoes the removals since the last `commit`.
     mutating func restore() {
         for change in changes.reversed() { next[change.place] = change.old }
         changes = []
     }
 
     /// Makes the removals permanent.
-    mutating func settle() { changes = [] }
+    mutating func commit() { changes = [] }
 
     private mutating func set(_ place: Int, _ value: Int) {
         changes.append((place, next[place]))

@@ -113,14 +113,14 @@ struct Simulation {
     /// The time of the next event, or nil if there is none.
     private var nextMoment: Timestamp? {
         var next = engine.nextTimer
-        func note(_ moment: Timestamp?) {
+        func consider(_ moment: Timestamp?) {
             if let moment { next = min(next ?? moment, moment) }
         }
-        note(silences.last?.window.from)
-        note(posts.firstTime)
-        note(presses.last?.at)
-        note(telephones.next)
-        note(beats.next)
+        consider(silences.last?.window.from)
+        consider(posts.firstTime)
+        consider(presses.last?.at)
+        consider(telephones.next)
+        consider(beats.next)
         return next
     }
 
@@ -261,9 +261,9 @@ extension Simulation {
             return DeliveryOutcome(id: notification.id, result: failure, seconds: 0)
         }
         let dryRun = DryRun(behind: setup.redactor)
-        let notes = NoteBox()
+        let notes = TemplateErrorCollector()
         var context = dryRun.recordingContext(in: context())
-        context.noteTemplateFailure = { _, failure in notes.add(failure.description) }
+        context.reportTemplateFailure = { _, failure in notes.add(failure.description) }
         let ending = await setup.configuration.deliver(notification, in: context) { label, failure in
             notes.add("route label \(label): \(failure)")
         }
@@ -297,7 +297,7 @@ extension Simulation {
 }
 
 /// Collects the template errors of one delivery.
-private final class NoteBox: Sendable {
+private final class TemplateErrorCollector: Sendable {
     private let notes = Mutex<[String]>([])
 
     var all: [String] { notes.withLock { $0 } }

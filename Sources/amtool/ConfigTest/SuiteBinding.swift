@@ -14,7 +14,7 @@ struct SuiteBinding {
     private(set) var problems: [SourceError] = []
 
     /// The maximum number of unknown names that get a suggestion, and of names in one list.
-    private static let mostAdvised = 20
+    private static let maxAdvised = 20
 
     init(_ suite: TestSuite, _ settings: Settings) {
         self.suite = suite
@@ -66,10 +66,10 @@ struct SuiteBinding {
     }
 
     private func advice(on name: String) -> String {
-        guard unknown.count < Self.mostAdvised else { return "" }
+        guard unknown.count < Self.maxAdvised else { return "" }
         if let near = SuiteReader.nearest(name, names) { return "; is it \(near)?" }
-        let more = names.count - Self.mostAdvised
-        return "; there are: \(names.prefix(Self.mostAdvised).joined(separator: ", "))"
+        let more = names.count - Self.maxAdvised
+        return "; there are: \(names.prefix(Self.maxAdvised).joined(separator: ", "))"
             + (more > 0 ? " and \(more) more" : "")
     }
 

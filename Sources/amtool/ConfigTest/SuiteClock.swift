@@ -35,15 +35,15 @@ struct SuiteClock {
         guard date >= start else {
             throw InvalidTime(text: "\(Quote.quote(text)) is before the test begins, \(start)")
         }
-        guard date <= start + Self.longestTest else {
-            let days = Self.longestTest.prometheusText
+        guard date <= start + Self.maxTestDuration else {
+            let days = Self.maxTestDuration.prometheusText
             throw InvalidTime(text: "\(Quote.quote(text)) is more than \(days) behind the start, \(start)")
         }
         return date
     }
 
     /// The maximum length of a test.
-    static let longestTest = GoDuration.hours(400 * 24)
+    static let maxTestDuration = GoDuration.hours(400 * 24)
 
     /// Parses a date, with an offset or in the zone.
     static func date(_ text: String, in zone: Zone) -> Timestamp? {
@@ -98,9 +98,9 @@ struct SuiteClock {
         return numbers[0] * 3600 + numbers[1] * 60 + (numbers.count > 2 ? numbers[2] : 0)
     }
 
-    /// Parses `0`, `90s` or `1d12h`. Returns nil if the string is invalid or exceeds `longestTest`.
+    /// Parses `0`, `90s` or `1d12h`. Returns nil if the string is invalid or exceeds `maxTestDuration`.
     static func duration(_ text: String) -> GoDuration? {
-        guard let duration = try? GoDuration.parsePrometheus(text), duration <= longestTest else {
+        guard let duration = try? GoDuration.parsePrometheus(text), duration <= maxTestDuration else {
             return nil
         }
         return duration
@@ -133,7 +133,7 @@ struct SuiteClock {
     }
 
     /// The maximum number of times of one `every`.
-    static let mostMoments = 10_000
+    static let maxMoments = 10_000
 
     /// One period, or the times of `every DURATION from TIME to TIME`.
     func windows(_ text: String) throws(InvalidTime) -> [Window] {
@@ -149,8 +149,8 @@ struct SuiteClock {
         var all: [Window] = []
         var at = whole.from
         while at <= whole.to {
-            guard all.count < Self.mostMoments else {
-                throw InvalidTime(text: "\(Quote.quote(text)) are more than \(Self.mostMoments) times")
+            guard all.count < Self.maxMoments else {
+                throw InvalidTime(text: "\(Quote.quote(text)) are more than \(Self.maxMoments) times")
             }
             all.append(Window(from: at, to: at))
             at = at + step

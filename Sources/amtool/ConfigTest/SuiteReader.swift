@@ -7,7 +7,7 @@ struct SuiteReader {
     /// In the order of reading.
     private(set) var problems: [SourceError] = []
 
-    mutating func refuse(_ place: SourceLocation?, _ text: String) {
+    mutating func addError(_ place: SourceLocation?, _ text: String) {
         problems.append(SourceError(place, text))
     }
 
@@ -16,7 +16,7 @@ struct SuiteReader {
         _ node: SourceNode, _ what: String, _ known: [String]
     ) -> [String: SourceNode.Member]? {
         guard case .map(let members) = node.content else {
-            refuse(node.place, "\(what) has to be a mapping: \(known.joined(separator: ", "))")
+            addError(node.place, "\(what) has to be a mapping: \(known.joined(separator: ", "))")
             return nil
         }
         var found: [String: SourceNode.Member] = [:]
@@ -26,7 +26,7 @@ struct SuiteReader {
             } else {
                 let near = Self.nearest(member.key, known).map { "; is it \($0)?" }
                 let all = near ?? ", which has \(known.joined(separator: ", "))"
-                refuse(member.place, "\(member.key) is no key of \(what)\(all)")
+                addError(member.place, "\(member.key) is no key of \(what)\(all)")
             }
         }
         return found
@@ -43,7 +43,7 @@ struct SuiteReader {
         case .scalar(let text): return text
         case .null: return ""
         case .list, .map:
-            refuse(node.place, "\(what) has to be a text")
+            addError(node.place, "\(what) has to be a text")
             return nil
         }
     }
@@ -65,7 +65,7 @@ struct SuiteReader {
         case .list(let elements): return elements
         case .null: return []
         case .scalar, .map:
-            refuse(member.value.place, "\(member.key) has to be a list")
+            addError(member.value.place, "\(member.key) has to be a list")
             return []
         }
     }
@@ -74,7 +74,7 @@ struct SuiteReader {
         switch node.content {
         case .null: return LabelSet()
         case .scalar, .list:
-            refuse(node.place, "\(what) has to be a mapping of names to values")
+            addError(node.place, "\(what) has to be a mapping of names to values")
             return nil
         case .map(let members):
             var labels: [Label] = []
@@ -109,7 +109,7 @@ struct SuiteReader {
         do throws(SuiteClock.InvalidTime) {
             return try reading()
         } catch {
-            refuse(place, error.text)
+            addError(place, error.text)
             return nil
         }
     }

@@ -33,12 +33,12 @@ struct SuiteReport: Sendable {
     var code: Int32 { !problems.isEmpty ? 2 : failed > 0 ? 1 : 0 }
 
     /// The maximum number of label sets in one list.
-    private static let mostNamed = 50
+    private static let maxNamed = 50
 
     static func list(_ all: [LabelSet]) -> String {
         if all.isEmpty { return "none" }
-        let shown = all.prefix(mostNamed).map(\.description).joined(separator: ", ")
-        return all.count > mostNamed ? "\(shown) and \(all.count - mostNamed) more" : shown
+        let shown = all.prefix(maxNamed).map(\.description).joined(separator: ", ")
+        return all.count > maxNamed ? "\(shown) and \(all.count - maxNamed) more" : shown
     }
 
     static func words(_ window: SuiteClock.Window, _ clock: SuiteClock) -> String {

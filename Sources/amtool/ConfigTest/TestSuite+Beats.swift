@@ -15,7 +15,7 @@ extension TestSuite.Beats {
     static func read(_ node: SourceNode, _ clock: SuiteClock, _ reader: inout SuiteReader) -> Self? {
         guard let keys = reader.keys(node, "a beat", ["name", "at"]) else { return nil }
         guard let member = keys["name"], let text = reader.text(member) else {
-            reader.refuse(node.place, "a beat needs the name of a heartbeat")
+            reader.addError(node.place, "a beat needs the name of a heartbeat")
             return nil
         }
         let name = TestSuite.Named(text: text, place: member.value.place)
@@ -27,7 +27,7 @@ extension TestSuite.Beats {
                 try clock.windows(text)
             }
             if windows?.contains(where: { $0.from != $0.to }) == true {
-                reader.refuse(node.place, "at wants times: 1h, or every 1h from 0s to 1d")
+                reader.addError(node.place, "at wants times: 1h, or every 1h from 0s to 1d")
             }
             times += (windows ?? []).map(\.from)
         }

@@ -40,10 +40,10 @@ extension TestSuite.Call {
             let window = reader.active(keys, of: node, clock)
         else { return [] }
         let receivers = reader.names(keys["receivers"])
-        if receivers.isEmpty { reader.refuse(node.place, "a call needs receivers") }
+        if receivers.isEmpty { reader.addError(node.place, "a call needs receivers") }
         guard let answer = reader.text(keys["answer"]).flatMap(Answer.init) else {
             let words = Answer.allCases.map(\.rawValue).joined(separator: ", ")
-            reader.refuse(keys["answer"]?.value.place ?? node.place, "answer must be one of: \(words)")
+            reader.addError(keys["answer"]?.value.place ?? node.place, "answer must be one of: \(words)")
             return []
         }
         var delay = answer == .noAnswer ? ringing : usualDelay
@@ -51,7 +51,7 @@ extension TestSuite.Call {
             if let given = SuiteClock.duration(text), given >= .seconds(1), given <= .minutes(2) {
                 delay = given
             } else {
-                reader.refuse(member.value.place, "\(Quote.quote(text)) is no duration from 1s to 2m")
+                reader.addError(member.value.place, "\(Quote.quote(text)) is no duration from 1s to 2m")
             }
         }
         return receivers.map { Self(receiver: $0, window: window, answer: answer, delay: delay) }

@@ -15,8 +15,10 @@ extension TestSuite.Expectation {
     ) -> [TestSuite.Expectation] {
         guard let keys = reader.keys(node, "an expectation", Self.keys) else { return [] }
         let receiver = reader.names(keys["receiver"]).first
-        if receiver == nil { reader.refuse(node.place, "receiver is missing: the receiver that is notified") }
-        if keys["at"] == nil { reader.refuse(node.place, "at is missing: when the notification is sent") }
+        if receiver == nil {
+            reader.addError(node.place, "receiver is missing: the receiver that is notified")
+        }
+        if keys["at"] == nil { reader.addError(node.place, "at is missing: when the notification is sent") }
         var windows: [SuiteClock.Window] = []
         for node in reader.elements(keys["at"]) {
             guard let text = reader.text(node, "at") else { continue }
@@ -47,7 +49,7 @@ extension TestSuite.Expectation {
         guard let member, let text = reader.text(member) else { return nil }
         if let reason = NotifyReason(rawValue: text) { return reason }
         let all = NotifyReason.examples.map(\.rawValue).joined(separator: ", ")
-        reader.refuse(member.value.place, "\(Quote.quote(text)) is no reason; there are: \(all)")
+        reader.addError(member.value.place, "\(Quote.quote(text)) is no reason; there are: \(all)")
         return nil
     }
 
@@ -80,7 +82,8 @@ extension TestSuite.Expectation {
         }
         guard let fields = keys["fields"] else { return texts }
         guard case .map(let members) = fields.value.content else {
-            reader.refuse(fields.value.place, "fields has to be a mapping of places in the message to texts")
+            reader.addError(
+                fields.value.place, "fields has to be a mapping of places in the message to texts")
             return texts
         }
         for member in members {
@@ -93,7 +96,7 @@ extension TestSuite.Expectation {
                     texts += conditions(one, member.key, check, &reader)
                 } else {
                     let all = TestSuite.TextCondition.Check.allCases.map(\.rawValue)
-                    reader.refuse(
+                    reader.addError(
                         one.place,
                         "\(one.key) is no comparison; there are: \(all.joined(separator: ", "))")
                 }
@@ -121,7 +124,7 @@ extension TestSuite.Expectation {
                 do throws(RegexpError) {
                     condition.regexp = try Regexp(text)
                 } catch {
-                    reader.refuse(node.place, error.text)
+                    reader.addError(node.place, error.text)
                     return nil
                 }
             }

@@ -28,7 +28,7 @@ extension TestSuite.Press {
             return TestSuite.Named(text: text, place: member.value.place)
         }
         guard let time = named("at"), let receiver = named("receiver") else {
-            reader.refuse(node.place, "a press needs at and receiver")
+            reader.addError(node.place, "a press needs at and receiver")
             return nil
         }
         let integration = named("integration")

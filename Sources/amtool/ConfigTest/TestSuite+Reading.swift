@@ -54,7 +54,7 @@ extension TestSuite {
             do throws(TimeError) {
                 zone = try zones.zone(named: name)
             } catch {
-                reader.refuse(member.value.place, error.text)
+                reader.addError(member.value.place, error.text)
             }
         }
         let start = start(keys["start"], zone, &reader) ?? SuiteClock.defaultStart
@@ -63,7 +63,7 @@ extension TestSuite {
             if let duration = SuiteClock.duration(text), duration >= .seconds(1) {
                 resend = duration
             } else {
-                reader.refuse(member.value.place, "\(Quote.quote(text)) is no duration of a second or more")
+                reader.addError(member.value.place, "\(Quote.quote(text)) is no duration of a second or more")
             }
         }
         var suite = TestSuite(
@@ -74,7 +74,7 @@ extension TestSuite {
             FilePath.join(FilePath.folder(of: path), $0)
         }
         if keys["routes"] == nil && keys["tests"] == nil {
-            reader.refuse(root.place, "there is nothing to test: write routes or tests")
+            reader.addError(root.place, "there is nothing to test: write routes or tests")
         }
         let clock = SuiteClock(start: start, zone: zone)
         for node in reader.list(keys["routes"]) {
@@ -83,24 +83,24 @@ extension TestSuite {
         for node in reader.list(keys["tests"]) {
             if let test = Test.read(node, clock, &reader) { suite.tests.append(test) }
         }
-        suite.refuseRepeatedNames(&reader)
+        suite.rejectDuplicateNames(&reader)
         return source == nil ? nil : suite
     }
 
     static func start(_ member: SourceNode.Member?, _ zone: Zone, _ reader: inout SuiteReader) -> Timestamp? {
         guard let member, let text = reader.text(member) else { return nil }
         if let date = SuiteClock.date(text, in: zone) { return date }
-        reader.refuse(
+        reader.addError(
             member.value.place, "\(Quote.quote(text)) is no date: write 2026-03-02 08:00 or with an offset")
         return nil
     }
 
     /// Names must be unique, as reports and `--run` identify tests by them.
-    private func refuseRepeatedNames(_ reader: inout SuiteReader) {
+    private func rejectDuplicateNames(_ reader: inout SuiteReader) {
         var seen: [String: SourceLocation] = [:]
         for (name, place) in routes.map({ ($0.name, $0.place) }) + tests.map({ ($0.name, $0.place) }) {
             if let first = seen.updateValue(place, forKey: name) {
-                reader.refuse(
+                reader.addError(
                     place, "another test, on line \(first.line), has the name \(Quote.quote(name))")
             }
         }
@@ -111,7 +111,7 @@ extension TestSuite {
         _ reader: inout SuiteReader
     ) -> Source? {
         guard let member else {
-            reader.refuse(root.place, "config is missing: the path of a configuration, or one itself")
+            reader.addError(root.place, "config is missing: the path of a configuration, or one itself")
             return nil
         }
         switch member.value.content {
@@ -125,7 +125,7 @@ extension TestSuite {
         case .map:
             return .inline(Self.lines(of: member, in: root, bytes), member.value.place)
         case .list, .null, .scalar:
-            reader.refuse(
+            reader.addError(
                 member.place, "config has to be the path of a configuration, or the configuration itself")
             return nil
         }
@@ -167,8 +167,8 @@ extension TestSuite.RouteTest {
     ) -> TestSuite.RouteTest? {
         guard let keys = reader.keys(node, "a test of routes", Self.keys) else { return nil }
         let labels = reader.labels(keys["labels"])
-        if keys["labels"] == nil { reader.refuse(node.place, "labels are missing") }
-        if keys["receivers"] == nil { reader.refuse(node.place, "receivers are missing") }
+        if keys["labels"] == nil { reader.addError(node.place, "labels are missing") }
+        if keys["receivers"] == nil { reader.addError(node.place, "receivers are missing") }
         var at: Timestamp?
         if let member = keys["at"], let text = reader.text(member) {
             at = reader.read(member.value.place) { () throws(SuiteClock.InvalidTime) in try clock.time(text) }
@@ -178,7 +178,7 @@ extension TestSuite.RouteTest {
         if let member = keys["groups"] {
             let found = reader.list(member).compactMap { reader.labels($0, "a group") }
             if found.count != receivers.count {
-                reader.refuse(
+                reader.addError(
                     member.place, "there are \(found.count) groups for \(receivers.count) receivers")
             }
             groups = found

@@ -18,11 +18,11 @@ extension TestSuite.Test {
     ) -> TestSuite.Test? {
         guard let keys = reader.keys(node, "a test", Self.keys) else { return nil }
         guard let name = reader.text(keys["name"]), !name.isEmpty else {
-            reader.refuse(node.place, "a test needs a name")
+            reader.addError(node.place, "a test needs a name")
             return nil
         }
         if keys["expect"] == nil {
-            reader.refuse(node.place, "expect is missing; write expect: [] if no notification is expected")
+            reader.addError(node.place, "expect is missing; write expect: [] if no notification is expected")
         }
         let start = TestSuite.start(keys["start"], clock.zone, &reader) ?? clock.start
         let clock = SuiteClock(start: start, zone: clock.zone)
@@ -67,7 +67,7 @@ extension TestSuite.Test {
         }
         if end == nil { test.end = test.lastMoment + defaultRest }
         for expected in test.expected where expected.window.from > test.end {
-            reader.refuse(expected.place, "expected after the test's end, \(clock.offset(test.end))")
+            reader.addError(expected.place, "expected after the test's end, \(clock.offset(test.end))")
         }
         return test
     }
@@ -102,20 +102,20 @@ extension TestSuite.Alert {
     ) -> TestSuite.Alert? {
         guard let keys = reader.keys(node, "an alert", Self.keys) else { return nil }
         guard let labels = reader.labels(keys["labels"]), !labels.isEmpty else {
-            reader.refuse(node.place, "an alert needs labels")
+            reader.addError(node.place, "an alert needs labels")
             return nil
         }
         var alert = TestSuite.Alert(
             place: node.place, labels: labels, annotations: reader.labels(keys["annotations"]) ?? LabelSet(),
             generatorURL: reader.text(keys["generator_url"]) ?? "", fires: [], posts: [])
         if let posted = keys["posted"] {
-            if let fires = keys["fires"] { reader.refuse(fires.place, "an alert has fires or posted") }
+            if let fires = keys["fires"] { reader.addError(fires.place, "an alert has fires or posted") }
             alert.posts = posts(posted, keys, clock, &reader)
             return alert
         }
         for name in ["starts_at", "ends_at"] {
             guard let member = keys[name] else { continue }
-            reader.refuse(member.place, "\(name) goes with posted; with fires the times follow from it")
+            reader.addError(member.place, "\(name) goes with posted; with fires the times follow from it")
         }
         alert.fires = windows(keys["fires"], clock, &reader)
         return alert
@@ -130,7 +130,7 @@ extension TestSuite.Alert {
             guard let text = reader.text(node, "fires") else { continue }
             let words = text.split(separator: " ")
             guard words.count > 1, words.contains(where: { ["from", "to", "for"].contains($0) }) else {
-                reader.refuse(
+                reader.addError(
                     node.place, "\(Quote.quote(text)) has no end: write from 5m, 5m to 1h or 5m for 1h")
                 continue
             }
@@ -140,7 +140,7 @@ extension TestSuite.Alert {
             guard var window = found else { continue }
             if isOpen { window.to = open }
             if let last = windows.last, last.to == open || window.from <= last.to {
-                reader.refuse(node.place, "the alert still fires at \(clock.offset(window.from))")
+                reader.addError(node.place, "the alert still fires at \(clock.offset(window.from))")
             }
             windows.append(window)
         }
@@ -165,7 +165,7 @@ extension TestSuite.Alert {
             }
             for window in windows ?? [] {
                 if window.from != window.to {
-                    reader.refuse(node.place, "posted wants times: 1m, or every 1m from 0s to 1h")
+                    reader.addError(node.place, "posted wants times: 1m, or every 1m from 0s to 1h")
                 }
                 posts.append(TestSuite.Post(at: window.from, startsAt: start, endsAt: end))
             }
@@ -189,10 +189,10 @@ extension TestSuite.Silence {
                 matchers += all.map {
                     SilenceDraft.DraftMatcher(name: $0.name, value: $0.value, op: $0.op)
                 }
-            case .failure(let error): reader.refuse(node.place, error.text)
+            case .failure(let error): reader.addError(node.place, error.text)
             }
         }
-        if matchers.isEmpty { reader.refuse(node.place, "\(what) needs matchers") }
+        if matchers.isEmpty { reader.addError(node.place, "\(what) needs matchers") }
         guard let window = reader.active(keys, of: node, clock) else { return nil }
         return TestSuite.Silence(
             place: node.place, matchers: matchers, window: window,
@@ -212,9 +212,9 @@ extension TestSuite.Silence {
         }
         let member = reader.text(keys["member"])
         if member == nil {
-            reader.refuse(node.place, "an override needs member, the receiver that takes the shifts")
+            reader.addError(node.place, "an override needs member, the receiver that takes the shifts")
         }
-        if matchers.isEmpty { reader.refuse(node.place, "an override needs receiver, for or both") }
+        if matchers.isEmpty { reader.addError(node.place, "an override needs receiver, for or both") }
         guard let window = reader.active(keys, of: node, clock), let member else { return nil }
         return TestSuite.Silence(
             place: node.place, matchers: matchers, window: window, comment: "a test", createdBy: "amtool",
@@ -231,7 +231,7 @@ extension TestSuite.Outage {
             let window = reader.active(keys, of: node, clock)
         else { return [] }
         let receivers = reader.names(keys["receivers"])
-        if receivers.isEmpty { reader.refuse(node.place, "an outage needs receivers") }
+        if receivers.isEmpty { reader.addError(node.place, "an outage needs receivers") }
         let integration = reader.names(keys["integration"]).first
         return receivers.map { TestSuite.Outage(receiver: $0, integration: integration, window: window) }
     }
@@ -243,7 +243,7 @@ extension SuiteReader {
         _ keys: [String: SourceNode.Member], of node: SourceNode, _ clock: SuiteClock
     ) -> SuiteClock.Window? {
         guard let active = keys["active"], let text = text(active) else {
-            refuse(node.place, "active is missing: 1h to 2h, or from 1h for 2h")
+            addError(node.place, "active is missing: 1h to 2h, or from 1h for 2h")
             return nil
         }
         let window = read(active.value.place) { () throws(SuiteClock.InvalidTime) in
@@ -251,7 +251,7 @@ extension SuiteReader {
         }
         guard let window else { return nil }
         if window.from == window.to {
-            refuse(active.value.place, "\(Quote.quote(text)) has no length: write 1h to 2h")
+            addError(active.value.place, "\(Quote.quote(text)) has no length: write 1h to 2h")
         }
         return window
     }

@@ -36,7 +36,7 @@ struct HistorySummary {
     /// Alerts that are meant to fire all the time.
     private static let alwaysFiring = ["Watchdog", "DeadMansSwitch"]
     /// The maximum time between the deliveries of one notification, unless an integration has `after`.
-    private static let together = GoDuration.minutes(10)
+    private static let maxDeliveryGap = GoDuration.minutes(10)
 
     /// The newest comes first.
     private var deliveries: [Delivery] = []
@@ -100,7 +100,7 @@ struct HistorySummary {
         while let one = deliveries.popLast() {
             let key = [one.receiver, one.groupKey]
             if let last = latest[key], !last.integrations.contains(one.integration),
-                one.isEscalation || one.time - last.time < Self.together
+                one.isEscalation || one.time - last.time < Self.maxDeliveryGap
             {
                 latest[key]?.integrations.insert(one.integration)
                 continue

@@ -18,18 +18,20 @@ extension OutputFormats {
                 .init(date(record.time, zone)), event, .init(subject), .init(all.joined(separator: ", ")),
             ]
         }
-        if let width, width < Self.narrowestHistory { return rows.map { stacked($0, width: width) }.joined() }
+        if let width, width < Self.minHistoryTableWidth {
+            return rows.map { stacked($0, width: width) }.joined()
+        }
         return table([Self.header("Time", "Event", "Subject", "Details")] + rows)
     }
 
     /// The minimum terminal width for a table. Below it, the columns would leave too little space for labels.
-    private static let narrowestHistory = 120
+    private static let minHistoryTableWidth = 120
 
     /// The time and the event, and below them the other cells over the whole width.
     private func stacked(_ row: [FittedTable.Cell], width: Int) -> String {
         let texts = row.dropFirst(2).filter { !$0.text.isEmpty }.flatMap { FittedTable.plain($0.text) }
         return "\(paint(row[0].text, .bold))  \(paint(row[1].text, row[1].style))\n"
-            + FittedTable.broken(texts, width: max(1, width - 2)).map { "  \($0)\n" }.joined()
+            + FittedTable.wrapped(texts, width: max(1, width - 2)).map { "  \($0)\n" }.joined()
     }
 
     func date(_ time: APITime, _ zone: Zone) -> String {

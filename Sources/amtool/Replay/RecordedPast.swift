@@ -56,7 +56,8 @@ struct RecordedPast {
         var present = Present()
         for alert in alerts {
             // A `startsAt` that the server has filled in may be in the future.
-            present.alerts.append((note(alert.labels), min(alert.startsAt.moment, alert.updatedAt.moment)))
+            present.alerts.append(
+                (registerLabels(alert.labels), min(alert.startsAt.moment, alert.updatedAt.moment)))
         }
         present.silences = silences.map { Silence($0.content, changedAt: $0.updatedAt.moment) }
         self.present = present
@@ -65,12 +66,12 @@ struct RecordedPast {
     private mutating func content(of record: APIHistoryRecord) -> Entry.Content? {
         switch record.content {
         case .alert(let recorded, let start, let end):
-            let alert = note(recorded.labels)
+            let alert = registerLabels(recorded.labels)
             if Fingerprint(hex: recorded.fingerprint) ?? alert != alert { alteredAlerts += 1 }
             guard let end else { return .fired(alert, startsAt: start.moment) }
             return .resolved(alert, startsAt: start.moment, endsAt: end.moment)
         case .notification(let sent) where sent.outcome == "delivered":
-            let firing = sent.alerts.filter { $0.status == "firing" }.map { note($0.labels) }
+            let firing = sent.alerts.filter { $0.status == "firing" }.map { registerLabels($0.labels) }
             let took = GoDuration.milliseconds(Int64(min(max(sent.seconds, 0), 86_400) * 1000))
             return .notified(firing: firing, NotifyReason(rawValue: sent.reason), took: took)
         case .silence(let action, let silence):
@@ -83,7 +84,7 @@ struct RecordedPast {
         }
     }
 
-    private mutating func note(_ recorded: APILabels) -> Fingerprint {
+    private mutating func registerLabels(_ recorded: APILabels) -> Fingerprint {
         let set = LabelSet(recorded.pairs.filter { !$0.value.isEmpty }.map { Label($0.name, $0.value) })
         let fingerprint = Fingerprint(of: set)
         if labels[fingerprint] == nil { labels[fingerprint] = set }

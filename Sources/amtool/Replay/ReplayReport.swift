@@ -5,7 +5,7 @@ import AMText
 /// The result of playing the history through two configurations.
 struct ReplayReport {
     /// The maximum number of alerts that the short text shows.
-    private static let mostShown = 3
+    private static let maxShown = 3
     private static let assumptions = [
         "every delivery succeeds", "silences and acknowledgements come when they came",
         "older alerts count as notified", "heartbeats are off",
@@ -47,7 +47,7 @@ struct ReplayReport {
         ]
         found += lacking.filter { $0.0 > 0 }.map { "Left out for lack of records: \(counted($0.0, $0.1))." }
         if !past.unknownKinds.isEmpty {
-            let kinds = past.unknownKinds.sorted().prefix(mostShown).map { Quote.quote($0) }
+            let kinds = past.unknownKinds.sorted().prefix(maxShown).map { Quote.quote($0) }
             found.append("Left out: records of unknown kinds, such as \(kinds.joined(separator: ", ")).")
         }
         if past.alteredAlerts > 0 {
@@ -125,7 +125,7 @@ struct ReplayReport {
 
     private func unnotifiedLines(_ formats: OutputFormats) -> [String] {
         guard !unnotified.isEmpty else { return [] }
-        let shown = unnotified.prefix(formats.output == .extended ? .max : Self.mostShown)
+        let shown = unnotified.prefix(formats.output == .extended ? .max : Self.maxShown)
         let rest = unnotified.count - shown.count
         return [
             formats.paint("\(Self.counted(unnotified.count, "alert")) would notify nobody any more:", .red)

@@ -6,7 +6,7 @@ import AMText
 // `amtool config diff --replay` and `--replay-file`.
 extension Tool {
     /// The maximum time that a replay plays. A wrong year in a record would otherwise keep it busy for hours.
-    private static let longestReplay = GoDuration.hours(24 * 400)
+    private static let maxReplayDuration = GoDuration.hours(24 * 400)
     /// The maximum number of alerts read per notification. They serve only to correct backdated resolutions.
     private static let alertsOfNotification = 10
 
@@ -44,10 +44,10 @@ extension Tool {
     private func replaySpan() throws(ToolError) -> GoDuration? {
         guard let text = options.replaySpan else { return nil }
         guard let span = try? GoDuration.parseFlag(text), span > .zero,
-            span <= Self.longestReplay
+            span <= Self.maxReplayDuration
         else {
             throw ToolError(
-                "--replay must be a duration such as 12h or 7d, of at most \(Self.longestReplay.prometheusText), "
+                "--replay must be a duration such as 12h or 7d, of at most \(Self.maxReplayDuration.prometheusText), "
                     + "not \(Quote.quote(text))")
         }
         return span
@@ -64,10 +64,10 @@ extension Tool {
         }
         guard let all = past.span else { preconditionFailure("an export without records is refused") }
         let from = span.map { max(all.lowerBound, all.upperBound - $0) } ?? all.lowerBound
-        guard all.upperBound - from <= Self.longestReplay else {
+        guard all.upperBound - from <= Self.maxReplayDuration else {
             throw ToolError(
                 "\(path): its records are from \(from.apiText()) to \(all.upperBound.apiText()), which is more "
-                    + "than \(Self.longestReplay.prometheusText); choose the last part with --replay")
+                    + "than \(Self.maxReplayDuration.prometheusText); choose the last part with --replay")
         }
         return (past, from...all.upperBound)
     }

@@ -99,7 +99,7 @@ struct InboundSceneTests {
         var scene = Self.scene {
             ($0.perAlertnameLimit, $0.totalAlertLimit) = isByName ? (20, 0) : (0, 20)
             $0.limits.inbound.reserve = 3
-            $0.limits.overload.harmlessState = 10
+            $0.limits.overload.harmlessStateSize = 10
         }
         for i in 0..<40 { scene.post(["alertname": "A", "i": "\(i)"], until: 900) }
         let replies = (1...4).map { scene.report("A", "\($0)", isIdentified: false) }

@@ -232,15 +232,15 @@ import Testing
 
     @Test func `the list has the latest differences of each kind, and the counts have all`() {
         var result = ShadowResult(since: .epoch)
-        for second in 0..<Int64(ShadowResult.mostOfKind + 10) {
+        for second in 0..<Int64(ShadowResult.maxPerKind + 10) {
             result.add(
                 ShadowDifference(
                     second == 0 ? .wouldFail : .onlyOurs, .notSent, at: Timestamp(seconds: second),
                     receiver: "r",
                     integration: "i", groupKey: String(repeating: "k", count: 5_000), reason: ""))
         }
-        #expect(result.counts == [.wouldFail: 1, .onlyOurs: ShadowResult.mostOfKind + 9])
-        #expect(result.differences.count == ShadowResult.mostOfKind + 1)
+        #expect(result.counts == [.wouldFail: 1, .onlyOurs: ShadowResult.maxPerKind + 9])
+        #expect(result.differences.count == ShadowResult.maxPerKind + 1)
         #expect(result.differences.prefix(2).map(\.time.seconds) == [0, 10])
         #expect(result.differences[0].groupKey.utf8.count == 2_000)
     }

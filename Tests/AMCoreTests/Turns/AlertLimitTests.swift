@@ -7,7 +7,7 @@ import Testing
     private static func options(limit: Int = 0) -> EngineOptions {
         var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
         (options.totalAlertLimit, options.alertsWithinMemory) = (limit, 500)
-        options.limits.overload.harmlessState = 100
+        options.limits.overload.harmlessStateSize = 100
         return options
     }
 
@@ -187,7 +187,7 @@ import Testing
         network.add(
             "second",
             options: { options in
-                options.limits.overload.harmlessState = 100
+                options.limits.overload.harmlessStateSize = 100
                 options.alertsWithinMemory = 500
                 options.totalAlertLimit = isSafeStart ? 0 : 100
             })

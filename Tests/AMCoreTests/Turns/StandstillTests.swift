@@ -72,9 +72,9 @@ import Testing
         var notification = try #require(scene.notifications.first?.notification)
         // A single node may send at any time.
         #expect(
-            notification.latestDeparture == nil
+            notification.sendDeadline == nil
                 && notification.outcome(ifTooLateAt: notification.deadline) == nil)
-        notification.latestDeparture = scene.now.steady
+        notification.sendDeadline = scene.now.steady
         #expect(notification.outcome(ifTooLateAt: scene.now.steady) == nil)
         let later = scene.now.steady + .milliseconds(1)
         let outcome = try #require(notification.outcome(ifTooLateAt: later))

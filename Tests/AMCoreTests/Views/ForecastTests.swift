@@ -67,7 +67,7 @@ struct ForecastTests {
         scene.advance(to: (last.dueAt - scene.wall(0)).inSeconds + 0.01)
         var paged = Set<IntegrationID>()
         let firstPages = scene.notifications.map(\.notification).filter {
-            $0.needsAnswer && !$0.reason.isNotice && $0.reason != .someAlertsResolved
+            $0.needsAcknowledgement && !$0.reason.isNotice && $0.reason != .someAlertsResolved
                 && paged.insert(IntegrationID($0)).inserted
         }
         #expect(

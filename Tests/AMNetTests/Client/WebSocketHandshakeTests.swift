@@ -84,7 +84,7 @@ import Testing
         var other = handshake
         #expect(try handshake.take(Array(Self.accepted.utf8) + [0x81]) == [.open([0x81])])
         #expect(throws: TransportFailure.self) {
-            try other.take(repeatElement(0x41, count: WebSocketHandshake.longestHead))
+            try other.take(repeatElement(0x41, count: WebSocketHandshake.maxHeadBytes))
         }
     }
 }

@@ -43,7 +43,7 @@ import Testing
         for number in 0..<50 { a.transport.perform(.send(to: b.endpoint, [UInt8(number)])) }
         var seen = (0..<8).map { _ in b.next() }
         while b.transport.counts.packetsDropped < 42 { sched_yield() }
-        b.transport.tookPackets(8)
+        b.transport.didHandlePackets(8)
         a.transport.perform(.send(to: b.endpoint, [99]))
         seen.append(b.next())
         #expect(seen == (0..<8).map { "packet 1: [\($0)]" } + ["packet 1: [99]"])

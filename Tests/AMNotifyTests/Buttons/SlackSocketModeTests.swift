@@ -126,7 +126,7 @@ import Testing
 
     @Test mutating func `presses that cannot wait are not confirmed`() {
         connect()
-        for _ in 0..<SlackSocketMode.mostPresses { say(Self.press) }
+        for _ in 0..<SlackSocketMode.maxPresses { say(Self.press) }
         #expect(say(Self.press) == [])
         handle(.acknowledged)
         #expect(say(Self.press).count == 2)

@@ -83,7 +83,7 @@ import Testing
 
     @Test func `a mail whose retries have stopped is forgotten`() async throws {
         let rig = try await Self.deferred()
-        rig.wait(UnfinishedMails.longestPause)
+        rig.wait(UnfinishedMails.maxPause)
         await rig.attempt()
         #expect(rig.seen.mails == ["a", "a"])
     }
@@ -106,7 +106,7 @@ import Testing
         rig.change { $0.token = "Bearer HUSH-HUSH" }
         rig.answer("b", 550, String(repeating: "Bearer HUSH-HUSH ", count: 200))
         let result = await rig.attempt()
-        #expect(result.utf8.count <= "partial: ".count + DeliveryAttempt.longestUnreached)
+        #expect(result.utf8.count <= "partial: ".count + DeliveryAttempt.maxUnreachedBytes)
         #expect(result.contains("<secret>"))
         #expect(!result.contains("HUSH"))
     }
@@ -121,6 +121,6 @@ import Testing
             return mails.keep(mails.resume(notification, at: now), of: notification)
         }
         #expect(["a", "b", "c", "a"].map { keeps($0, at: now) } == [true, true, false, true])
-        #expect(keeps("c", at: now + UnfinishedMails.longestPause))
+        #expect(keeps("c", at: now + UnfinishedMails.maxPause))
     }
 }

@@ -78,7 +78,7 @@ final class MailRig: Sendable {
             userAgent: "AM/1", millisecondsLeft: { _ in 300_000 })
         context.machine.now = { [self] in seen.now }
         context.mail = connector.withLock { $0 } ?? .closed
-        context.noteRefusedRecipient = { [self] _, address, _ in change { $0.reported.append(address) } }
+        context.reportRejectedRecipient = { [self] _, address, _ in change { $0.reported.append(address) } }
         let ending = await DeliveryAttempt.make(notification, by: ready.integration, over: context)
         switch ending.result {
         case .delivered: return ending.unreached.map { "partial: \($0)" } ?? "delivered"

@@ -103,7 +103,8 @@ final class Attempts: Sendable {
                 now: { [self] in state.withLock { $0.now } }, variable: { [self] in variables[$0] },
                 randomSource: { 1500 },
                 pause: { [self] milliseconds in state.withLock { $0.pauses.append(milliseconds) } }))
-        context.noteTemplateFailure = { [self] _, failure in state.withLock { $0.failures.append(failure) } }
+        context.reportTemplateFailure = { [self] _, failure in state.withLock { $0.failures.append(failure) }
+        }
         return context
     }
 

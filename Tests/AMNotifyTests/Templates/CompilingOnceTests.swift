@@ -58,7 +58,7 @@ struct CompilingOnceTests {
 
     @Test func `a long pattern is not kept`() throws {
         let cache = PatternCache()
-        let pattern = TemplateText(String(repeating: "a", count: PatternCache.longestPattern + 1))
+        let pattern = TemplateText(String(repeating: "a", count: PatternCache.maxPatternBytes + 1))
         let first = try cache.regexp(pattern)
         #expect(try cache.regexp(pattern) !== first)
     }

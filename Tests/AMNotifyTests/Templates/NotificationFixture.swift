@@ -44,7 +44,7 @@ struct NotificationFixture {
             readFile: { path in .failure(TextFailure("open \(path): no such file or directory")) },
             externalURL: "http://am.example:9093", userAgent: "Alertmanager/0.34.0",
             millisecondsLeft: { _ in 1000 })
-        context.noteTemplateFailure = { [noted] _, failure in noted.add(failure.description) }
+        context.reportTemplateFailure = { [noted] _, failure in noted.add(failure.description) }
         return context
     }
 

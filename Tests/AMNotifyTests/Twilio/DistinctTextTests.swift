@@ -138,7 +138,7 @@ struct DistinctTextTests {
             rule.things.map { rule.alert(about: $0, adding: Self.surroundings) }
         }
         #expect(
-            TelephoneText(alerts, groupLabels: [:], isSpoken: false).shortText.count < TwilioText.longest
+            TelephoneText(alerts, groupLabels: [:], isSpoken: false).shortText.count < TwilioText.maxLength
                 .message
                 - 300)
     }

@@ -7,7 +7,7 @@ internal import AMText
 /// spare. Version 0.4.0 forwards the annotation, and treats the alerts as acknowledged.
 struct EscalatedAlerts: Sendable, Hashable {
     /// The maximum number of escalated alerts in one acknowledgement.
-    static let most = 10_000
+    static let maxCount = 10_000
 
     var times: [Fingerprint: Timestamp] = [:]
 

@@ -37,7 +37,7 @@ package struct EscalationRequest: Sendable {
     /// Requests within this time count as one.
     private static let sameTime = GoDuration.seconds(10)
     /// The maximum number of groups in one request.
-    private static let mostGroups = 1_000
+    private static let maxGroups = 1_000
 
     let author: String
     private(set) var steps: [Step] = []
@@ -67,7 +67,7 @@ package struct EscalationRequest: Sendable {
     ) {
         (self.author, self.now) = (author, now)
         askers = Set([receiver, view.settings.receiver(ofAuthor: author)].compactMap(\.self))
-        self.seenAt = min(seenAt ?? now, CallKey.promiseTime(ofCallAt: now))
+        self.seenAt = min(seenAt ?? now, CallKey.nextStepCutoff(ofCallAt: now))
         var reader = StatusReader(view, at: now)
         var statusesOfHeld: [AlertSlot: AlertStatus] = [:]
         var passedOn: [(slot: AlertSlot, status: AlertStatus)] = []
@@ -96,7 +96,7 @@ package struct EscalationRequest: Sendable {
             }
         }
         if !statusesOfHeld.isEmpty { addAcknowledged(statusesOfHeld, view) }
-        if steps.count > Self.mostGroups || obstacle == .tooMany { (outcomes, obstacle) = ([], .tooMany) }
+        if steps.count > Self.maxGroups || obstacle == .tooMany { (outcomes, obstacle) = ([], .tooMany) }
         if receivers.isEmpty { (steps, heldAlerts) = ([], [:]) }
         if !outcomes.isEmpty { obstacle = nil }
         outcomes.sort { $0.groupLabels.description < $1.groupLabels.description }
@@ -158,7 +158,7 @@ package struct EscalationRequest: Sendable {
         for alert in freed.sorted().map({ view.alerts[taken: $0] }) {
             _ = view.silences.muting(of: alert, at: now) { silence, _ in
                 heldAlerts[silence.id, default: []].append(alert.fingerprint)
-                if silence.terms.escalated.times.count + freed.count > EscalatedAlerts.most {
+                if silence.terms.escalated.times.count + freed.count > EscalatedAlerts.maxCount {
                     obstacle = .tooMany
                 }
             }

@@ -44,10 +44,10 @@ extension OnCall {
     func addSteps(
         to page: inout Notification, of flush: Flush, _ i: Int, _ tables: Tables, at moment: Timestamp
     ) {
-        guard let escalation = watches[flush.group]?.escalation, page.needsAnswer else { return }
+        guard let escalation = watches[flush.group]?.escalation, page.needsAcknowledgement else { return }
         let route = tables.route(of: flush.group)
         let progress = StepProgress(of: escalation, on: route.route, tables.settings, at: moment)
-        page.nextReceivers = progress.next(seenAt: CallKey.promiseTime(ofCallAt: moment))?.receivers ?? []
+        page.nextReceivers = progress.next(seenAt: CallKey.nextStepCutoff(ofCallAt: moment))?.receivers ?? []
         guard page.reason.announcesFiring || page.reason == .repeatIntervalElapsed,
             case .step(_, let since, _, let reason) = flush.plan.role(of: flush.deliveries[i].receiver)
         else { return }

@@ -11,7 +11,7 @@ extension Escalation {
         for i in steps.indices {
             let condition = steps[i].step.condition
             guard let next = steps[(i + 1)...].firstIndex(where: { $0.step.condition == condition }),
-                settings.isSpentByOverride(steps[i], after: steps[..<i], of: route)
+                settings.isRedundantByOverride(steps[i], after: steps[..<i], of: route)
             else { continue }
             steps[next].step.after = steps[i].step.after
             steps.insert(steps.remove(at: next), at: i + 1)
@@ -25,7 +25,7 @@ extension Settings {
 
     /// Whether a step reaches somebody whom the route or an earlier step has already reached, only because of
     /// overrides. It uses the time at which the step is due, so the result does not change later.
-    func isSpentByOverride(
+    func isRedundantByOverride(
         _ step: Escalation.RunningStep, after earlier: ArraySlice<Escalation.RunningStep>, of route: Route
     ) -> Bool {
         let notified = [(route.receiver, step.since)] + earlier.map { ($0.step.receiver, $0.dueAt) }

@@ -18,21 +18,21 @@ extension AlertmanagerView {
                 "The override \(silence.id) is ignored, and the file decides who is on call: \($0)."
             }
         }
-        let rest = warnings.count - Override.mostWarnings
-        return warnings.prefix(Override.mostWarnings)
+        let rest = warnings.count - Override.maxWarnings
+        return warnings.prefix(Override.maxWarnings)
             + (rest > 0 ? ["\(rest) more overrides are ignored."] : [])
     }
 }
 
 extension Override {
     /// The maximum number of overrides that the status warns about individually.
-    fileprivate static let mostWarnings = 20
+    fileprivate static let maxWarnings = 20
 }
 
 extension Schedule {
     /// Returns a warning for the first of `moments` at which another override takes the shift from the posted
     /// stand-in, or keeps the replaced person on call.
-    fileprivate func detour(of posted: Override, at moments: [Timestamp]) -> String? {
+    fileprivate func redirectionWarning(of posted: Override, at moments: [Timestamp]) -> String? {
         for moment in moments {
             let chain = chain(at: moment)
             guard let last = chain.last, last.id != posted.id, !last.standIn.sameBytes(as: posted.standIn)
@@ -86,7 +86,9 @@ extension Settings {
         changed.apply(others.filter { listed.insert($0.id).inserted } + [posted])
         let after = concerned.compactMap { changed.schedule(named: $0.name) }
         let moments = Schedule.divide(range, by: after).map(\.lowerBound)
-        if let text = after.lazy.compactMap({ $0.detour(of: posted, at: moments) }).first { return text }
+        if let text = after.lazy.compactMap({ $0.redirectionWarning(of: posted, at: moments) }).first {
+            return text
+        }
         let takesShift = moments.contains { moment in
             after.contains { schedule in
                 posted.takes(from: schedule.participantInFile(at: moment), at: moment)
@@ -106,14 +108,16 @@ extension Settings {
             guard concerned.contains(where: { route.addressees.contains(where: $0.name.sameBytes) }) else {
                 continue
             }
-            if let text = changed.spentStep(of: route, by: posted, in: range) { return text }
+            if let text = changed.redundantStepWarning(of: route, by: posted, in: range) { return text }
         }
         return nil
     }
 
     /// Returns a warning for the first time at which a step would notify the override's stand-in a second
     /// time.
-    private func spentStep(of route: Route, by posted: Override, in range: Range<Timestamp>) -> String? {
+    private func redundantStepWarning(of route: Route, by posted: Override, in range: Range<Timestamp>)
+        -> String?
+    {
         let ordered = route.escalation.sorted { $0.after < $1.after }
         for moment in Schedule.divide(range, by: route.addressees.compactMap(schedule)).map(\.lowerBound) {
             for condition in EscalationStep.Condition.allCases {
@@ -126,7 +130,7 @@ extension Settings {
                     guard
                         asSchedule(running.step.receiver).participant(at: moment).sameBytes(
                             as: posted.standIn),
-                        isSpentByOverride(running, after: steps[..<i], of: route)
+                        isRedundantByOverride(running, after: steps[..<i], of: route)
                     else { continue }
                     let (start, name) = (
                         moment.rfc3339(fractionDigits: 0), Quote.quote(running.step.receiver)

@@ -50,10 +50,10 @@ package struct ShiftSwap: Sendable {
         }
         // The engine checks the limit for each override separately, so check both together here.
         if let full = settings.schedules.first(where: {
-            $0.overrides.count { $0.endsAt > now } > Override.most
+            $0.overrides.count { $0.endsAt > now } > Override.maxCount
         }) {
             throw .invalid(
-                "\(Quote.quote(full.name)) has too many overrides that have not ended (limit: \(Override.most))"
+                "\(Quote.quote(full.name)) has too many overrides that have not ended (limit: \(Override.maxCount))"
             )
         }
         // The final state is what counts: after the first override alone, a step may reach the same person twice.

@@ -34,10 +34,10 @@ extension SilenceDraft {
             // Clients round the start time. That handover is in the past and must not move.
             if known.startsAt <= now { startsAt = known.startsAt }
         } else if let full = settings.schedules.first(where: {
-            $0.overrides.count { $0.endsAt > now } >= Override.most && candidate.concerns($0)
+            $0.overrides.count { $0.endsAt > now } >= Override.maxCount && candidate.concerns($0)
         }) {
             throw .override(
-                "\(Quote.quote(full.name)) has too many overrides that have not ended (limit: \(Override.most))"
+                "\(Quote.quote(full.name)) has too many overrides that have not ended (limit: \(Override.maxCount))"
             )
         }
     }

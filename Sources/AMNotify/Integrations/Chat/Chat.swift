@@ -22,7 +22,7 @@ struct Chat: Sendable {
 /// The message of one attempt to a chat.
 struct ChatMessage {
     /// The maximum length of the title, in Unicode scalars.
-    private static let longestTitle = 200
+    private static let maxTitleLength = 200
 
     let rendering: Rendering
     /// Plain text of one line, never blank.
@@ -35,7 +35,7 @@ struct ChatMessage {
         rendering = Rendering(notification, over: context, markup: markup)
         sender = AttemptHTTPClient(notification, over: context, by: chat.client)
         let line = rendering.plain.mainTitle(chat.title, "title").onOneLine.trimmingWhiteSpace()
-        title = rendering.cut(line, toRunes: Self.longestTitle, warning: "Truncated title")
+        title = rendering.cut(line, toRunes: Self.maxTitleLength, warning: "Truncated title")
     }
 
     /// Whom the message mentions.
@@ -86,7 +86,7 @@ extension Notification {
     /// Whether the notification has unacknowledged firing alerts and is not just a notice, such as a
     /// handover.
     var asksForAttention: Bool {
-        !reason.isNotice && needsAnswer
+        !reason.isNotice && needsAcknowledgement
     }
 }
 

@@ -1,9 +1,9 @@
 /// Whom a message mentions: the result of the template `mentions`.
 struct Mentions {
     /// The maximum number of IDs, which is DingTalk's limit.
-    private static let most = 50
+    private static let maxCount = 50
     /// The maximum total size of the IDs, in bytes, so that they leave space for the message.
-    private static let longest = 1_500
+    private static let maxBytes = 1_500
 
     /// The id that stands for everybody.
     static let everybody = "all"
@@ -17,17 +17,17 @@ struct Mentions {
 
     /// - Parameter text: Ids, separated by commas.
     init(_ text: String, where isUsable: (String) -> Bool) {
-        var room = Self.longest
+        var remaining = Self.maxBytes
         for id in text.commaSeparated where !ids.contains(id) {
             let isValid = id.allSatisfy {
                 $0.isASCII && ($0.isLetter || $0.isNumber || "_-+.:@=/".contains($0))
             }
-            guard isValid, isUsable(id), ids.count < Self.most, id.utf8.count <= room else {
+            guard isValid, isUsable(id), ids.count < Self.maxCount, id.utf8.count <= remaining else {
                 leftOut += 1
                 continue
             }
             ids.append(id)
-            room -= id.utf8.count
+            remaining -= id.utf8.count
         }
     }
 

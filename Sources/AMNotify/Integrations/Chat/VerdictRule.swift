@@ -7,7 +7,7 @@ import AMText
 struct VerdictRule: Sendable {
     /// What the body of a 2xx response must contain. Without it, the response is assumed to come from a
     /// proxy.
-    enum Proof: Sendable {
+    enum SuccessMarker: Sendable {
         case none
         case codeZero
         case member(String)
@@ -16,22 +16,22 @@ struct VerdictRule: Sendable {
     /// The retry delay after a rate limit error if the service specifies none.
     private static let usualWait = GoDuration.seconds(30)
     /// The maximum length of the error message, in Unicode scalars.
-    private static let longestText = 500
+    private static let maxTextLength = 500
 
     let service: String
     /// The JSON keys of the error code and the error message.
     let keys: (code: String, words: String)
-    let proof: Proof
-    var tooFast: Set<String> = []
+    let successMarker: SuccessMarker
+    var rateLimitCodes: Set<String> = []
     /// Ambiguous error codes, each with the lowercase message substring that indicates a rate limit.
-    var tooFastIfSaying: [String: String] = [:]
+    var rateLimitMessages: [String: String] = [:]
     /// Codes for a wrong token, or a request that the robot's security settings reject.
     var denied: Set<String> = []
     /// Codes for a temporary server error.
     var busy: Set<String> = []
 
     /// Checks that the service accepted the message.
-    /// - Throws: The service's error. Rate limits, `busy` codes, 5xx, and a 2xx without `proof` are
+    /// - Throws: The service's error. Rate limits, `busy` codes, 5xx, and a 2xx without `successMarker` are
     ///   retryable.
     func check(_ answer: IncomingResponse) throws(DeliveryFailure) {
         let json = answer.verdictJSON
@@ -43,19 +43,19 @@ struct VerdictRule: Sendable {
         var failure = DeliveryFailure(
             "unexpected status code \(status)" + (body.isEmpty ? "" : ": " + body),
             mayRetry: status / 100 == 5, reason: isAccepted ? .clientError : StatusRule.reason(status))
-        failure.longestText = Self.longestText
+        failure.maxTextLength = Self.maxTextLength
         if let code, code != "0" {
             let words = refusal[keys.words]?.string.map { ": " + $0 } ?? ""
             failure.text = "\(service) refused the message with status \(status), code \(code)\(words)"
-            if tooFast.contains(code)
-                || tooFastIfSaying[code].map({ words.lowercased().contains($0) }) == true
+            if rateLimitCodes.contains(code)
+                || rateLimitMessages[code].map({ words.lowercased().contains($0) }) == true
             {
                 failure.reason = .rateLimited
             }
             if denied.contains(code) { failure.reason = .authError }
             if busy.contains(code) { (failure.mayRetry, failure.reason) = (true, .serverError) }
         } else if isAccepted {
-            if isProven(by: json) { return }
+            if hasSuccessMarker(by: json) { return }
             failure.text = "status code \(status) without the confirmation of \(service): \(body)"
             (failure.mayRetry, failure.reason) = (true, .other)
         }
@@ -66,8 +66,8 @@ struct VerdictRule: Sendable {
         throw failure
     }
 
-    private func isProven(by json: JSONValue) -> Bool {
-        switch proof {
+    private func hasSuccessMarker(by json: JSONValue) -> Bool {
+        switch successMarker {
         case .none: true
         case .codeZero: json[keys.code]?.code == "0"
         case .member(let key): json[key]?.string?.isEmpty == false
@@ -77,8 +77,8 @@ struct VerdictRule: Sendable {
     /// Older Matrix servers give the retry delay only in the body.
     private static func wait(_ json: JSONValue) -> GoDuration {
         guard let milliseconds = json["retry_after_ms"]?.integer, milliseconds > 0 else { return usualWait }
-        let longest = DeliveryAttempt.longestPause.nanoseconds / 1_000_000
-        return GoDuration(nanoseconds: min(Int64(milliseconds), longest) * 1_000_000)
+        let limit = DeliveryAttempt.maxPause.nanoseconds / 1_000_000
+        return GoDuration(nanoseconds: min(Int64(milliseconds), limit) * 1_000_000)
     }
 }
 

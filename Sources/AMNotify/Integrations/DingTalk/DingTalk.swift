@@ -7,11 +7,11 @@ import AMText
 /// Source: DingTalk, "Custom bot sends group messages" and "Custom bot security settings".
 struct DingTalk: Integration {
     /// The maximum size of the request, in bytes.
-    private static let largest = 20_000
+    private static let maxRequestBytes = 20_000
     /// DingTalk does not document 130101, 300001, 300005 and 660026; its users report them.
     private static let verdict = VerdictRule(
-        service: "DingTalk", keys: ("errcode", "errmsg"), proof: .codeZero,
-        tooFast: ["130101", "410100", "660026"], denied: ["300001", "300005", "310000", "400101"],
+        service: "DingTalk", keys: ("errcode", "errmsg"), successMarker: .codeZero,
+        rateLimitCodes: ["130101", "410100", "660026"], denied: ["300001", "300005", "310000", "400101"],
         busy: ["-1"])
 
     private let chat: Chat
@@ -33,7 +33,7 @@ struct DingTalk: Integration {
         let line = mentions.people.map { "@" + $0 }.joined(separator: " ")
         let body = { Self.body(title: message.title, text: $0, mentions) }
         let text = message.text(after: message.heading(bold: "**"), before: line) {
-            body($0).count <= Self.largest
+            body($0).count <= Self.maxRequestBytes
         }
         try Self.verdict.check(try await message.send(body(text), to: signedURL(context)))
         return Receipt()
@@ -60,7 +60,7 @@ struct DingTalk: Integration {
         let signature = Base64.standard.encode(
             Digest.hmacSHA256(key: Array(key.utf8), message: Array("\(time)\n\(key)".utf8)))
         // The signature is a secret, because it is valid for any message for an hour.
-        context.noteSecret(signature)
+        context.recordSecret(signature)
         return url.addingQuery([("timestamp", time), ("sign", signature)])
     }
 }

@@ -70,7 +70,7 @@ package struct Email: Integration {
         }
         for recipient in session.refused where !recipient.isDeferred {
             progress.refused[recipient.address] = recipient.reply
-            context.noteRefusedRecipient(notification, recipient.address, recipient.reply)
+            context.reportRejectedRecipient(notification, recipient.address, recipient.reply)
         }
         let waiting = progress.waiting(among: everybody)
         if !waiting.isEmpty, !progress.isOverdue(at: now) {
@@ -84,7 +84,7 @@ package struct Email: Integration {
         for address in waiting {
             let reason = session.reason(for: address)
             progress.refused[address] = "given up: \(reason)"
-            context.noteRefusedRecipient(notification, address, reason)
+            context.reportRejectedRecipient(notification, address, reason)
         }
         return Receipt(unreached: progress.unreached(among: everybody))
     }
@@ -92,7 +92,7 @@ package struct Email: Integration {
     /// The result of one SMTP session.
     private struct Session {
         var accepted: [String] = []
-        var refused: [MailConversation.RefusedRecipient] = []
+        var refused: [MailConversation.RejectedRecipient] = []
         var failure: DeliveryFailure?
 
         /// Why a recipient did not get the email.
@@ -191,7 +191,7 @@ package struct Email: Integration {
             transport.token = {
                 let fetched = await context.mail.token(
                     tokens, context.userAgent, context.millisecondsLeft(notification))
-                if case .success(let token) = fetched { context.noteSecret(token.authorization) }
+                if case .success(let token) = fetched { context.recordSecret(token.authorization) }
                 return fetched.mapError { TextFailure($0.text) }
             }
         }

@@ -28,11 +28,11 @@ struct MailConversation {
     /// The recipients for whom the server accepted the email, even if the session failed later.
     private(set) var accepted: [String] = []
     /// The recipients that the server rejected, temporarily or permanently, with its last reply.
-    private(set) var refused: [RefusedRecipient] = []
+    private(set) var refused: [RejectedRecipient] = []
     /// The server's last response if that was an error, or nil. It explains a connection that then closes.
     private var lastRejection: MailReply?
 
-    struct RefusedRecipient: Sendable, Equatable {
+    struct RejectedRecipient: Sendable, Equatable {
         var address: String
         var code: Int
         /// The server's reply, including the code.
@@ -44,11 +44,11 @@ struct MailConversation {
         /// Whether a later attempt may succeed. Source: RFC 5321 §4.2.1, §4.5.3.1.10.
         var isDeferred: Bool { code / 100 == 4 || (code == 552 && !wasAlone) }
         /// Whether the reason may be the number of recipients. Source: RFC 5321 §4.5.3.1.10.
-        var mayBeOneTooMany: Bool { code / 100 == 4 || code == 552 }
+        var mayExceedRecipientLimit: Bool { code / 100 == 4 || code == 552 }
     }
 
     /// The maximum size of a command with its line ending, in bytes. Source: RFC 5321 §4.5.3.1.4.
-    private static let longestCommand = 512
+    private static let maxCommandBytes = 512
 
     /// - Parameter connection: A new connection, on which nothing was read yet.
     init(_ connection: any MailConnection, _ settings: EmailTransport) {
@@ -67,7 +67,7 @@ struct MailConversation {
         }
         do throws(Failure) {
             try await prepare()
-            try await handOver(envelope)
+            try await transmit(envelope)
         } catch {
             // End the session cleanly if the server still responds. The reply is ignored.
             _ = await quit()
@@ -136,11 +136,11 @@ struct MailConversation {
     /// Sends the email to all recipients that the server accepts. Deferred recipients are retried in another
     /// transaction, because many servers limit a transaction to about 100 recipients.
     /// Source: RFC 5321 §3.3, §4.5.3.1.10.
-    private mutating func handOver(_ envelope: Envelope) async throws(Failure) {
+    private mutating func transmit(_ envelope: Envelope) async throws(Failure) {
         var recipients = envelope.recipients
         while true {
-            try await handOver(envelope, to: recipients)
-            let later = refused.filter(\.mayBeOneTooMany).map(\.address)
+            try await transmit(envelope, to: recipients)
+            let later = refused.filter(\.mayExceedRecipientLimit).map(\.address)
             if later.isEmpty { return }
             recipients = .success(later)
         }
@@ -148,7 +148,7 @@ struct MailConversation {
 
     /// Runs one SMTP transaction.
     /// - Throws: `Failure` if a command fails or the server accepts none of the recipients.
-    private mutating func handOver(
+    private mutating func transmit(
         _ envelope: Envelope, to recipients: Result<[String], Failure>
     ) async throws(Failure) {
         let from = try envelope.from.get()
@@ -160,28 +160,28 @@ struct MailConversation {
         if offers["SMTPUTF8"] != nil && !isPlain { mail += " SMTPUTF8" }
         try expect(try await command(mail, "send MAIL command"), 250, "send MAIL command")
         var taken: [String] = []
-        var refusals: [RefusedRecipient] = []
+        var refusals: [RejectedRecipient] = []
         for recipient in try recipients.get() {
             let reply = try await command("RCPT TO:<\(recipient)>", "send RCPT command")
             if reply.code / 10 == 25 {
                 taken.append(recipient)
             } else {
                 refusals.append(
-                    RefusedRecipient(address: recipient, code: reply.code, reply: Self.shown(reply)))
+                    RejectedRecipient(address: recipient, code: reply.code, reply: Self.shown(reply)))
             }
         }
         if taken.isEmpty, !refusals.isEmpty { refusals[0].wasAlone = true }
         // This transaction has retried these recipients, so their earlier rejections are obsolete.
-        refused.removeAll(where: \.mayBeOneTooMany)
+        refused.removeAll(where: \.mayExceedRecipientLimit)
         refused += refusals
         if let first = refusals.first, taken.isEmpty {
             throw Failure(text: "send RCPT command: \(first.reply)", mayRetry: true)
         }
-        try await handOver(envelope.message)
+        try await transmit(envelope.message)
         accepted += taken
     }
 
-    private mutating func handOver(_ message: Result<[UInt8], Failure>) async throws(Failure) {
+    private mutating func transmit(_ message: Result<[UInt8], Failure>) async throws(Failure) {
         // DATA starts only when the message is complete, so that the server never gets half of it.
         let message = try message.get()
         try expect(try await command("DATA", "send DATA command"), 354, "send DATA command")
@@ -403,7 +403,7 @@ extension MailConversation {
             return try await command(mechanism.command, step)
         }
         let line = "\(mechanism.command) \(response)"
-        if line.utf8.count + 2 <= Self.longestCommand { return try await command(line, step) }
+        if line.utf8.count + 2 <= Self.maxCommandBytes { return try await command(line, step) }
         let reply = try await command(mechanism.command, step)
         return reply.code == 334 ? try await command(response, step) : reply
     }

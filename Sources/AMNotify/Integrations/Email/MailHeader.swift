@@ -11,7 +11,7 @@ enum MailHeader {
     /// The preferred line length, in bytes. Longer lines are folded at whitespace.
     private static let usualLength = 78
     /// The maximum length, in bytes, of a run without whitespace, which cannot be folded.
-    private static let longestPiece = 900
+    private static let maxPieceBytes = 900
 
     static func line(_ name: String, _ value: String) -> [UInt8] {
         // Email clients show an encoded line ending as a box, or hide what follows it.
@@ -21,7 +21,7 @@ enum MailHeader {
 
     private static func encoded(_ name: String, _ value: String) -> [UInt8] {
         let pieces = value.utf8.split { $0 == 0x20 || $0 == 0x09 }
-        if EncodedWord.isPlain(value), pieces.allSatisfy({ $0.count <= longestPiece }) {
+        if EncodedWord.isPlain(value), pieces.allSatisfy({ $0.count <= maxPieceBytes }) {
             return Array(value.utf8)
         }
         if withMailboxes.contains(name), let list = try? MailAddressList.mailboxes(in: value), !list.isEmpty {

@@ -7,7 +7,7 @@ internal import AMText
 /// change that the notification log would also treat as new, such as an added or resolved alert.
 struct MailProgress: Sendable {
     /// How long deferred recipients are retried. Meanwhile the group keeps its resolved alerts.
-    static let longestWait = GoDuration.hours(4)
+    static let maxWait = GoDuration.hours(4)
 
     /// What an email says about an alert.
     private struct Fact: Sendable, Hashable {
@@ -53,7 +53,7 @@ struct MailProgress: Sendable {
     /// The number of alerts and addresses that it holds.
     var size: Int { facts.count + reached.count + refused.count }
 
-    func isOverdue(at now: Timestamp) -> Bool { now - firstAttempt >= Self.longestWait }
+    func isOverdue(at now: Timestamp) -> Bool { now - firstAttempt >= Self.maxWait }
 
     func hasReached(anyOf recipients: [String]) -> Bool { recipients.contains { reached.contains($0) } }
 

@@ -1,7 +1,7 @@
 /// Text as lines of at most 76 printable characters.
 /// Source: RFC 2045 §6.7; Go mime/quotedprintable.
 struct QuotedPrintable {
-    private static let longest = 76
+    private static let maxLength = 76
     private static let digits = Array("0123456789ABCDEF".utf8)
 
     private var out: [UInt8] = []
@@ -11,12 +11,12 @@ struct QuotedPrintable {
     /// The encoded form of a text; every kind of line ending becomes CRLF.
     static func encode(_ text: String) -> [UInt8] {
         var writer = QuotedPrintable()
-        for byte in text.utf8 { writer.take(byte) }
+        for byte in text.utf8 { writer.encodeByte(byte) }
         writer.protectLastBlank()
         return writer.out + writer.line
     }
 
-    private mutating func take(_ byte: UInt8) {
+    private mutating func encodeByte(_ byte: UInt8) {
         switch byte {
         case 0x0A, 0x0D:
             if isAfterReturn && byte == 0x0A {
@@ -27,7 +27,7 @@ struct QuotedPrintable {
             endLine()
             isAfterReturn = byte == 0x0D
         case 0x20, 0x09, 0x21...0x3C, 0x3E...0x7E:
-            if line.count == Self.longest - 1 { breakSoftly() }
+            if line.count == Self.maxLength - 1 { breakSoftly() }
             line.append(byte)
             isAfterReturn = false
         default:
@@ -37,7 +37,7 @@ struct QuotedPrintable {
     }
 
     private mutating func escape(_ byte: UInt8) {
-        if Self.longest - 1 - line.count < 3 { breakSoftly() }
+        if Self.maxLength - 1 - line.count < 3 { breakSoftly() }
         line += [UInt8(ascii: "="), Self.digits[Int(byte >> 4)], Self.digits[Int(byte & 15)]]
     }
 

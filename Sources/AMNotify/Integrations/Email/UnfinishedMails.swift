@@ -6,7 +6,7 @@ internal import Synchronization
 /// in memory. If it is lost, some recipients get a duplicate.
 final class UnfinishedMails: Sendable {
     /// An email is forgotten after this time without an attempt: its group is muted, or a peer has sent it.
-    static let longestPause = GoDuration.minutes(10)
+    static let maxPause = GoDuration.minutes(10)
 
     private struct Key: Hashable {
         var integration: IntegrationID
@@ -71,6 +71,6 @@ final class UnfinishedMails: Sendable {
 
     /// Checks both directions, because the clock may have been set back.
     private static func isRecent(_ moment: Timestamp, at now: Timestamp) -> Bool {
-        now < moment + longestPause && moment < now + longestPause
+        now < moment + maxPause && moment < now + maxPause
     }
 }

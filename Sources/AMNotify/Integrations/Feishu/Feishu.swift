@@ -7,10 +7,10 @@ import AMText
 /// Source: Feishu, "Custom bot usage guide".
 struct Feishu: Integration {
     /// The maximum size of the request, in bytes.
-    private static let largest = 20_000
+    private static let maxRequestBytes = 20_000
     private static let verdict = VerdictRule(
-        service: "Feishu", keys: ("code", "msg"), proof: .codeZero, tooFast: ["11232"],
-        tooFastIfSaying: ["9499": "too many request"],
+        service: "Feishu", keys: ("code", "msg"), successMarker: .codeZero, rateLimitCodes: ["11232"],
+        rateLimitMessages: ["9499": "too many request"],
         denied: ["19001", "19021", "19022", "19024"])
     /// A substring of the error message for a card that mentions an unknown ID.
     private static let unknownUser = "ErrCode: 100290"
@@ -34,7 +34,7 @@ struct Feishu: Integration {
         let line = message.mentions { !$0.contains("@") && !Mentions.isPhoneNumber($0) }
             .line { "<at id=\($0)></at>" }
         let body = { Self.body(envelope, message, text: $0) }
-        let text = message.text(before: line) { body($0).count <= Self.largest }
+        let text = message.text(before: line) { body($0).count <= Self.maxRequestBytes }
         let answer = try await message.send(body(text), to: url)
         guard !line.isEmpty, answer.verdictJSON["msg"]?.string?.contains(Self.unknownUser) == true else {
             try Self.verdict.check(answer)
@@ -59,7 +59,7 @@ struct Feishu: Integration {
         // Time and secret are the key, and the signed text is empty.
         let signature = Base64.standard.encode(
             Digest.hmacSHA256(key: Array("\(time)\n\(key)".utf8), message: []))
-        context.noteSecret(signature)
+        context.recordSecret(signature)
         envelope.text("timestamp", time)
         envelope.text("sign", signature)
         return envelope

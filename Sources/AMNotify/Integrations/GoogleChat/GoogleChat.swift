@@ -7,9 +7,9 @@ import AMText
 /// Source: Google Chat API, spaces.messages.create.
 struct GoogleChat: Integration {
     /// The maximum size of the request, in bytes.
-    private static let largest = 32_000
+    private static let maxRequestBytes = 32_000
     private static let verdict = VerdictRule(
-        service: "Google Chat", keys: ("status", "message"), proof: .none)
+        service: "Google Chat", keys: ("status", "message"), successMarker: .none)
 
     private let chat: Chat
     private let address: SecretAddress
@@ -40,7 +40,7 @@ struct GoogleChat: Integration {
             return body.body()
         }
         let text = message.text(after: message.heading(bold: "*"), before: line) {
-            body($0).count <= Self.largest
+            body($0).count <= Self.maxRequestBytes
         }
         try Self.verdict.check(try await message.send(body(text), to: url))
         return Receipt()

@@ -8,9 +8,9 @@ internal import AMText
 /// 429 and 5xx are retried.
 package struct Incidentio: Integration {
     /// The maximum body size that incident.io accepts, in bytes.
-    private static let largestBody = 512 << 10
+    private static let maxBodyBytes = 512 << 10
     /// The length, in Unicode scalars, to which annotations are truncated if a single alert is too large.
-    private static let longestAnnotation = 10_000
+    private static let maxAnnotationLength = 10_000
 
     private let address: SecretAddress
     private let client: HTTPClientOptions
@@ -78,15 +78,15 @@ package struct Incidentio: Integration {
             return message
         }
         let whole = message(notification).bytes()
-        guard whole.count > Self.largestBody else { return whole }
+        guard whole.count > Self.maxBodyBytes else { return whole }
         var short = message(notification).bytes(showing: 1)
-        if short.count > Self.largestBody {
+        if short.count > Self.maxBodyBytes {
             var notification = notification
             notification.alerts = notification.alerts.map { alert in
                 var alert = alert
                 alert.annotations = LabelSet(
                     sorted: alert.annotations.labels.map {
-                        Label($0.name, Truncate.runes($0.value, Self.longestAnnotation).text)
+                        Label($0.name, Truncate.runes($0.value, Self.maxAnnotationLength).text)
                     })
                 return alert
             }
@@ -94,10 +94,10 @@ package struct Incidentio: Integration {
         }
         let sizes = [
             LogField("original_size", .int(whole.count)), LogField("final_size", .int(short.count)),
-            LogField("max_size", .int(Self.largestBody)),
+            LogField("max_size", .int(Self.maxBodyBytes)),
         ]
         let words = "Truncated alert content due to incident.io payload size limit"
-        if short.count > Self.largestBody {
+        if short.count > Self.maxBodyBytes {
             context.log(.error, words + ", but still exceeds limit", notification, sizes)
         } else {
             context.log(.warn, words, notification, sizes)

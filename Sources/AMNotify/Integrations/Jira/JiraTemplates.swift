@@ -29,9 +29,9 @@ struct JiraTemplates: Sendable {
     }
 
     /// The maximum lengths that Jira accepts, in UTF-16 code units.
-    private static let longestSummary = 255
-    private static let longestDescription = 32_767
-    private static let longestLabel = 255
+    private static let maxSummaryLength = 255
+    private static let maxDescriptionLength = 32_767
+    private static let maxLabelLength = 255
 
     /// The fields with which an issue is created or updated. Configured fields replace those of the same
     /// name. A field whose template fails is left out.
@@ -59,7 +59,7 @@ struct JiraTemplates: Sendable {
     /// Renders the summary on one line, because Jira rejects line breaks in it.
     private func summaryText(_ rendering: Rendering) -> String {
         let text = rendering.plain.mainTitle(summary, "summary").onOneLine
-        return rendering.cut(text, toUTF16: Self.longestSummary, warning: "Truncated summary")
+        return rendering.cut(text, toUTF16: Self.maxSummaryLength, warning: "Truncated summary")
     }
 
     /// The labels without whitespace, which Jira rejects in them.
@@ -68,7 +68,7 @@ struct JiraTemplates: Sendable {
             rendering.optional(label, "labels[\(place)]")
                 .unicodeScalars.split(whereSeparator: \.properties.isWhitespace)
                 .map { String($0) }.joined(separator: "_")
-        }.map { Truncate.utf16($0, Self.longestLabel).text }
+        }.map { Truncate.utf16($0, Self.maxLabelLength).text }
         return (own.filter { !$0.isEmpty } + ["ALERT{\(group)}"])
             .sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
     }
@@ -96,14 +96,14 @@ extension JiraTemplates {
         if isVersion3, let document = try? JSONValue(parsing: Array(text.utf8)),
             document["type"]?.string == "doc"
         {
-            guard Truncate.utf16(text, Self.longestDescription).isCut else { return document }
+            guard Truncate.utf16(text, Self.maxDescriptionLength).isCut else { return document }
             // A document that is cut is no longer valid.
             rendering.warn("Description is too long, the plain facts are sent instead")
-            return facts(rendering, atMost: Self.longestDescription, isVersion3: true)
+            return facts(rendering, atMost: Self.maxDescriptionLength, isVersion3: true)
         }
         if text.isEmpty || isVersion3 && text.isBlank { return nil }
         guard isVersion3 else {
-            let limit = Self.longestDescription
+            let limit = Self.maxDescriptionLength
             _ = rendering.cut(text, toUTF16: limit, warning: "Truncated description")
             return .string(rendering.fitted(text, of: description) { $0.utf16.count <= limit })
         }
@@ -115,10 +115,10 @@ extension JiraTemplates {
 
     /// Jira applies the limit to the JSON of the document, in which each line takes some 50 more characters.
     private static func fitsAsDocument(_ text: String) -> Bool {
-        guard !Truncate.utf16(text, longestDescription).isCut else { return false }
+        guard !Truncate.utf16(text, maxDescriptionLength).isCut else { return false }
         var json: [UInt8] = []
         JiraDocument.paragraphs(of: text).append(to: &json)
-        return String(decoding: json, as: UTF8.self).utf16.count <= longestDescription
+        return String(decoding: json, as: UTF8.self).utf16.count <= maxDescriptionLength
     }
 
     /// Returns the truncated `PlainMessage` that replaces a description that Jira rejects.

@@ -15,7 +15,7 @@ package struct MSTeams: Integration {
     private let text: MessageTemplate
 
     /// The maximum length of the summary, in Unicode scalars.
-    private static let longestSummary = 1_000
+    private static let maxSummaryLength = 1_000
 
     init(_ section: MSTeamsSection, _ resources: IntegrationResources) throws(ConfigError) {
         address = SecretAddress(section.webhookURL, file: section.webhookURLFile)
@@ -38,7 +38,7 @@ package struct MSTeams: Integration {
             card.text("@context", "http://schema.org/extensions")
             card.text("type", "MessageCard")
             card.text("title", title)
-            card.text("summary", Truncate.runes(summary, Self.longestSummary).text)
+            card.text("summary", Truncate.runes(summary, Self.maxSummaryLength).text)
             card.text("text", text)
             card.text(
                 "themeColor",

@@ -8,10 +8,10 @@ import AMText
 struct Matrix: Integration {
     /// The maximum request size, in bytes. An event is limited to 65,536 bytes, including what the server
     /// adds.
-    private static let largest = 60_000
+    private static let maxRequestBytes = 60_000
     private static let verdict = VerdictRule(
-        service: "Matrix", keys: ("errcode", "error"), proof: .member("event_id"),
-        tooFast: ["M_LIMIT_EXCEEDED"])
+        service: "Matrix", keys: ("errcode", "error"), successMarker: .member("event_id"),
+        rateLimitCodes: ["M_LIMIT_EXCEEDED"])
 
     private let chat: Chat
     /// The URL before the transaction id, and the query of `homeserver_url` after it.
@@ -40,10 +40,10 @@ struct Matrix: Integration {
         let mentions = message.mentions(where: Self.canMention)
         let line = mentions.line { $0 == Mentions.everybody ? "@room" : $0 }
         let text = message.text(after: message.heading(bold: ""), before: line) {
-            Self.body($0, mentions).count <= Self.largest
+            Self.body($0, mentions).count <= Self.maxRequestBytes
         }
         var body = Self.body(text, html: message.rendering.optional(html, "html"), mentions)
-        if body.count > Self.largest {
+        if body.count > Self.maxRequestBytes {
             message.rendering.warn("Left out html", [LogField("group_key", notification.groupKey)])
             body = Self.body(text, mentions)
         }

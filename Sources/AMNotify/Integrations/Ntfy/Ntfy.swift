@@ -8,8 +8,9 @@ import AMText
 struct Ntfy: Integration {
     /// The size limits, in bytes. ntfy turns a longer message into an attachment, and rejects a larger
     /// request.
-    private static let longest = (message: 4_095, request: 8_000)
-    private static let verdict = VerdictRule(service: "ntfy", keys: ("code", "error"), proof: .member("id"))
+    private static let maxBytes = (message: 4_095, request: 8_000)
+    private static let verdict = VerdictRule(
+        service: "ntfy", keys: ("code", "error"), successMarker: .member("id"))
 
     private let chat: Chat
     private let url: String
@@ -60,7 +61,7 @@ struct Ntfy: Integration {
             return body.body()
         }
         let text = message.text {
-            $0.utf8.count <= Self.longest.message && body($0).count <= Self.longest.request
+            $0.utf8.count <= Self.maxBytes.message && body($0).count <= Self.maxBytes.request
         }
         try Self.verdict.check(try await message.send(body(text), to: url))
         return Receipt()
@@ -85,7 +86,7 @@ struct Ntfy: Integration {
         let tags = rendering.optional(tags, "tags").commaSeparated
         if !tags.isEmpty { envelope.texts("tags", tags) }
         envelope.textIfAny("click", rendering.optional(clickURL, "click_url").trimmingWhiteSpace())
-        if envelope.body().count <= Self.longest.request / 2 { return envelope }
+        if envelope.body().count <= Self.maxBytes.request / 2 { return envelope }
         rendering.warn(
             "Left out tags and click_url", [LogField("group_key", rendering.notification.groupKey)])
         return needed
@@ -96,7 +97,7 @@ struct Ntfy: Integration {
     private func button(_ rendering: Rendering) -> JSONObject? {
         let notification = rendering.notification
         guard let ackDuration, notification.reason != .handover,
-            notification.needsAnswer
+            notification.needsAcknowledgement
         else { return nil }
         let testURL = rendering.context.ackBaseURL + AckLink.path + ButtonPress.testToken
         let link = notification.ackToken == ButtonPress.testToken ? testURL : notification.ackURL

@@ -33,7 +33,7 @@ package struct OpsGenie: Integration {
     /// The maximum lengths that OpsGenie accepts, in UTF-16 code units (the stricter meaning of
     /// "characters").
     /// Source: OpsGenie, "Alert API", "Alerts and Alert Fields".
-    private enum Longest {
+    private enum MaxLength {
         static let message = 130
         static let description = 15_000
         static let source = 100
@@ -43,8 +43,8 @@ package struct OpsGenie: Integration {
         static let details = 8_000
         static let tag = 50
     }
-    private static let mostTags = 20
-    private static let mostActions = 10
+    private static let maxTags = 20
+    private static let maxActions = 10
 
     init(_ section: OpsGenieSection, _ resources: IntegrationResources) throws(ConfigError) {
         base = section.apiURL?.url ?? GoURL()
@@ -74,7 +74,7 @@ package struct OpsGenie: Integration {
         let rendering = Rendering(notification, over: context)
         let steps: [Step]
         let key: String
-        let keyText = try await self.key.template(context, refusal: "read key_file error: ")
+        let keyText = try await self.key.template(context, errorPrefix: "read key_file error: ")
         do throws(DeliveryFailure) {
             key = try rendering.required(keyText, "api_key").trimmingWhiteSpace()
             steps = notification.isFiring ? try creation(rendering) : [closing(rendering)]
@@ -120,16 +120,16 @@ package struct OpsGenie: Integration {
     }
 
     private func sourceText(_ rendering: Rendering) -> String {
-        Truncate.utf16(rendering.optional(source, "source"), Longest.source).text
+        Truncate.utf16(rendering.optional(source, "source"), MaxLength.source).text
     }
 
     private func creation(_ rendering: Rendering) throws(DeliveryFailure) -> [Step] {
         let notification = rendering.notification
         let message = rendering.cut(
-            rendering.mainTitle(message, "message"), toUTF16: Longest.message, warning: "Truncated message",
+            rendering.mainTitle(message, "message"), toUTF16: MaxLength.message, warning: "Truncated message",
             fields: [LogField("group_key", notification.groupKey), LogField("alert", notification.groupKey)])
         let description = rendering.message(description, "description") {
-            !Truncate.utf16($0, Longest.description).isCut
+            !Truncate.utf16($0, MaxLength.description).isCut
         }
         var body = JSONObject()
         body.text("alias", notification.groupHash)
@@ -139,12 +139,12 @@ package struct OpsGenie: Integration {
         body.text("source", sourceText(rendering))
         let responders = try responders(rendering)
         if !responders.isEmpty { body.objects("responders", responders) }
-        let tags = Self.list(rendering.optional(tags, "tags"), atMost: Self.mostTags)
+        let tags = Self.list(rendering.optional(tags, "tags"), atMost: Self.maxTags)
         if !tags.isEmpty { body.texts("tags", tags) }
-        body.textIfAny("note", Truncate.utf16(rendering.optional(note, "note"), Longest.note).text)
+        body.textIfAny("note", Truncate.utf16(rendering.optional(note, "note"), MaxLength.note).text)
         body.textIfAny("priority", priorityText(rendering))
-        body.textIfAny("entity", Truncate.utf16(rendering.optional(entity, "entity"), Longest.entity).text)
-        let actions = Self.list(rendering.optional(actions, "actions"), atMost: Self.mostActions)
+        body.textIfAny("entity", Truncate.utf16(rendering.optional(entity, "entity"), MaxLength.entity).text)
+        let actions = Self.list(rendering.optional(actions, "actions"), atMost: Self.maxActions)
         if !actions.isEmpty { body.texts("actions", actions) }
         var steps = [Step(method: "POST", url: url("v2/alerts", byAlias: false), body: body.body())]
         guard updatesAlerts else { return steps }
@@ -166,7 +166,7 @@ package struct OpsGenie: Integration {
             all.removeAll { $0.name == name }
             all.append((name, rendering.optional(template, "details.\(name)")))
         }
-        var left = Longest.details
+        var left = MaxLength.details
         var kept: [(name: String, value: String)] = []
         for (name, value) in all {
             left -= name.utf16.count
@@ -230,7 +230,7 @@ package struct OpsGenie: Integration {
 
     /// The parts between commas, as many and as long as OpsGenie accepts.
     private static func list(_ text: String, atMost count: Int) -> [String] {
-        split(text).prefix(count).map { Truncate.utf16($0, Longest.tag).text }
+        split(text).prefix(count).map { Truncate.utf16($0, MaxLength.tag).text }
     }
 
     /// The parts between commas that are not empty. Whitespace is trimmed from the whole text, not from the

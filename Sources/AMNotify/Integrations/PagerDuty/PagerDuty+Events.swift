@@ -5,20 +5,20 @@ internal import AMText
 // The events as JSON.
 extension PagerDuty {
     /// The maximum length of the summary, in Unicode scalars.
-    private static let longestSummary = 1024
+    private static let maxSummaryLength = 1024
     /// The maximum event size that PagerDuty accepts, in bytes.
-    private static let largestEvent = 512_000
+    private static let maxEventBytes = 512_000
 
     /// The maximum length of other fields, in Unicode scalars, so that an event without details always fits.
-    private static let longestField = 4_096
+    private static let maxFieldLength = 4_096
 
     private static func short(_ template: MessageTemplate, _ field: String, _ rendering: Rendering) -> String
     {
-        Truncate.runes(rendering.optional(template, field), longestField).text
+        Truncate.runes(rendering.optional(template, field), maxFieldLength).text
     }
 
     /// An event of version 1.
-    func firstBody(
+    func version1Body(
         _ rendering: Rendering, _ details: JSONValue, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> [UInt8] {
         let notification = rendering.notification
@@ -42,7 +42,7 @@ extension PagerDuty {
     }
 
     /// An event of version 2.
-    func secondBody(
+    func version2Body(
         _ rendering: Rendering, _ details: JSONValue, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> [UInt8] {
         let notification = rendering.notification
@@ -88,7 +88,7 @@ extension PagerDuty {
     ) async throws(DeliveryFailure) -> String {
         let template: MessageTemplate
         do throws(DeliveryFailure) {
-            template = try await key.template(context, refusal: "failed to read \(kind) key from file: ")
+            template = try await key.template(context, errorPrefix: "failed to read \(kind) key from file: ")
         } catch {
             throw DeliveryFailure(error.text, mayRetry: error.mayRetry, reason: .fileReadError)
         }
@@ -108,7 +108,7 @@ extension PagerDuty {
 
     private func summary(_ rendering: Rendering, warning: String) -> String {
         rendering.cut(
-            rendering.mainText(description, "description"), toRunes: Self.longestSummary, warning: warning,
+            rendering.mainText(description, "description"), toRunes: Self.maxSummaryLength, warning: warning,
             fields: [LogField("key", rendering.notification.groupKey)])
     }
 
@@ -151,9 +151,9 @@ extension PagerDuty {
         _ rendering: Rendering, _ details: JSONValue, _ event: (JSONValue) -> [UInt8]
     ) -> [UInt8] {
         let whole = event(details)
-        guard whole.count > Self.largestEvent else { return whole }
+        guard whole.count > Self.maxEventBytes else { return whole }
         let size = Self.metric(whole.count)
-        let limit = Self.metric(Self.largestEvent)
+        let limit = Self.metric(Self.maxEventBytes)
         rendering.warn("Truncated Details because message of size \(size) exceeds limit \(limit)")
         let words =
             "Custom details have been removed because the original event exceeds the maximum size of \(limit)"

@@ -44,7 +44,7 @@ package struct PagerDuty: Integration {
     let timeout: GoDuration
 
     /// The URL of version 1, which cannot be configured.
-    private static let firstURL = "https://events.pagerduty.com/generic/2010-04-15/create_event.json"
+    private static let version1URL = "https://events.pagerduty.com/generic/2010-04-15/create_event.json"
 
     init(_ section: PagerDutySection, _ resources: IntegrationResources) throws(ConfigError) {
         let isFirst = !section.serviceKey.isEmpty || !section.serviceKeyFile.isEmpty
@@ -53,7 +53,7 @@ package struct PagerDuty: Integration {
             isFirst
             ? SecretText(section.serviceKey, file: section.serviceKeyFile, resources)
             : SecretText(section.routingKey, file: section.routingKeyFile, resources)
-        url = isFirst ? Self.firstURL : section.url?.text ?? ""
+        url = isFirst ? Self.version1URL : section.url?.text ?? ""
         http = try HTTPClientOptions(section.http ?? .standard, resources.files)
         client = resources.text(section.client)
         clientURL = resources.text(section.clientURL)
@@ -80,8 +80,8 @@ package struct PagerDuty: Integration {
         let details = renderedDetails(rendering)
         let body =
             switch version {
-            case .one: try await firstBody(rendering, details, context)
-            case .two: try await secondBody(rendering, details, context)
+            case .one: try await version1Body(rendering, details, context)
+            case .two: try await version2Body(rendering, details, context)
             }
         let sender = AttemptHTTPClient(notification, over: context, by: http).limited(
             to: timeout, of: "pagerduty")

@@ -20,10 +20,10 @@ package struct Pushover: Integration {
     let receipts: PushoverReceipts?
 
     /// The maximum lengths that Pushover accepts, in Unicode scalars.
-    private static let longestTitle = 250
-    private static let longestMessage = 1024
-    private static let longestURL = 512
-    private static let longestURLTitle = 100
+    private static let maxTitleLength = 250
+    private static let maxMessageLength = 1024
+    private static let maxURLLength = 512
+    private static let maxURLTitleLength = 100
 
     init(_ section: PushoverSection, _ resources: IntegrationResources) throws(ConfigError) {
         client = try HTTPClientOptions(section.http ?? .standard, resources.files)
@@ -90,24 +90,24 @@ package struct Pushover: Integration {
     private func parameters(
         _ rendering: Rendering, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> [(String, String)] {
-        let userText = try await userKey.template(context, refusal: "read user_key_file error: ")
-        let tokenText = try await token.template(context, refusal: "read token_file error: ")
+        let userText = try await userKey.template(context, errorPrefix: "read user_key_file error: ")
+        let tokenText = try await token.template(context, errorPrefix: "read token_file error: ")
         var all = [
             ("user", try rendering.required(userText, "user_key")),
             ("token", try rendering.required(tokenText, "token")),
         ]
-        all.append(("title", cut(rendering, rendering.title(title, "title"), Self.longestTitle, "title")))
+        all.append(("title", cut(rendering, rendering.title(title, "title"), Self.maxTitleLength, "title")))
         if isHTML { all.append(("html", "1")) }
         if isMonospace { all.append(("monospace", "1")) }
         let text = rendering.cut(
-            rendering.message(message, "message"), of: message, toRunes: Self.longestMessage,
-            warning: "Truncated message", fields: Self.places(rendering)
+            rendering.message(message, "message"), of: message, toRunes: Self.maxMessageLength,
+            warning: "Truncated message", fields: Self.logFields(rendering)
         ).trimmingWhiteSpace()
         // Pushover rejects empty messages.
         all.append(("message", text.isBlank ? "(no details)" : text))
-        all.append(("url", cut(rendering, rendering.optional(url, "url"), Self.longestURL, "URL")))
+        all.append(("url", cut(rendering, rendering.optional(url, "url"), Self.maxURLLength, "URL")))
         let urlTitle = rendering.optional(urlTitle, "url_title")
-        all.append(("url_title", cut(rendering, urlTitle, Self.longestURLTitle, "URL title")))
+        all.append(("url_title", cut(rendering, urlTitle, Self.maxURLTitleLength, "URL title")))
         all.append(("priority", priorityText(rendering)))
         all.append(("retry", Self.seconds(retry)))
         all.append(("expire", Self.seconds(expire)))
@@ -127,11 +127,11 @@ package struct Pushover: Integration {
     }
 
     private func cut(_ rendering: Rendering, _ text: String, _ limit: Int, _ name: String) -> String {
-        rendering.cut(text, toRunes: limit, warning: "Truncated \(name)", fields: Self.places(rendering))
+        rendering.cut(text, toRunes: limit, warning: "Truncated \(name)", fields: Self.logFields(rendering))
     }
 
     /// The log fields that identify the group.
-    private static func places(_ rendering: Rendering) -> [LogField] {
+    private static func logFields(_ rendering: Rendering) -> [LogField] {
         let key = rendering.notification.groupKey
         return [LogField("group_key", key), LogField("incident", key)]
     }

@@ -25,21 +25,21 @@ package struct PushoverReceipts: Sendable {
     var secrets = LazyValue { SecretRedactor(hiding: []) }
 
     package func send(_ request: ReceiptRequest, over context: IntegrationContext) async -> Answer {
-        let seen = SeenSecrets(secrets, over: context)
+        let collector = SecretCollector(secrets, over: context)
         do throws(DeliveryFailure) {
             var observed = context
-            seen.observe(&observed)
+            collector.observe(&observed)
             let token = try await token.current(observed)
             let outgoing = outgoing(request, token: token, userAgent: context.userAgent)
-            if let late = await seen.note(outgoing) { throw DeliveryFailure(late.text, mayRetry: true) }
+            if let late = await collector.note(outgoing) { throw DeliveryFailure(late.text, mayRetry: true) }
             let response = try await context.http(outgoing).mapError { $0.delivery(ownLimit: nil) }.get()
             if let answer = Self.answer(in: response) { return answer }
             let body = String(decoding: response.body, as: UTF8.self)
             return .failed(
-                seen.hide("unexpected answer with status code \(response.status): \(body)"),
+                collector.hide("unexpected answer with status code \(response.status): \(body)"),
                 retryAfter: DeliveryAttempt.pause(response, at: context.machine.now()))
         } catch {
-            return .failed(seen.hide(error.text), retryAfter: .zero)
+            return .failed(collector.hide(error.text), retryAfter: .zero)
         }
     }
 

@@ -122,13 +122,13 @@ extension PushoverSection: IntegrationSection {
 // The limits of Pushover for messages of the highest priority.
 extension PushoverSection {
     /// Source: Pushover, "Message API", "Emergency Priority".
-    private static let shortestRetry = GoDuration.seconds(30)
-    private static let longestExpire = GoDuration.seconds(10_800)
+    private static let minRetry = GoDuration.seconds(30)
+    private static let maxExpire = GoDuration.seconds(10_800)
 
     /// `retry` within the limits.
-    var possibleRetry: GoDuration { max(retry, Self.shortestRetry) }
+    var possibleRetry: GoDuration { max(retry, Self.minRetry) }
     /// `expire` within the limits.
-    var possibleExpire: GoDuration { min(expire, Self.longestExpire) }
+    var possibleExpire: GoDuration { min(expire, Self.maxExpire) }
 
     /// Warns of values outside the limits.
     package func review() -> [ReviewFinding] {

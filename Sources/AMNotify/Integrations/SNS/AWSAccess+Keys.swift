@@ -5,7 +5,7 @@ internal import AMText
 // Finds the credentials that sign requests: the configured ones, or the ones that Amazon's SDK would find.
 extension AWSAccess {
     /// The timeout of requests to the container and instance metadata services, in milliseconds.
-    private static let nearbyTimeout = 2000
+    private static let metadataTimeout = 2000
 
     /// Returns the credentials of the configured role, or else the base credentials.
     /// - Throws: An error if there are no credentials or the role cannot be assumed.
@@ -87,7 +87,8 @@ extension AWSAccess {
     private func keysOfWebIdentity(
         tokenFile: String, role: String
     ) async throws(DeliveryFailure) -> AWSKeys {
-        let token = try await context.secret(of: tokenFile, refusal: "failed to read web identity token: ")
+        let token = try await context.secret(
+            of: tokenFile, errorPrefix: "failed to read web identity token: ")
         var form = AWSForm(action: "AssumeRoleWithWebIdentity", version: "2011-06-15")
         form.add("RoleArn", role)
         let name = variable("AWS_ROLE_SESSION_NAME")
@@ -135,10 +136,10 @@ extension AWSAccess {
         let file = variable("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE")
         if !file.isEmpty {
             token = try await context.secret(
-                of: file, refusal: "failed to read container authorization token: ")
+                of: file, errorPrefix: "failed to read container authorization token: ")
         }
         let fields = token.isEmpty ? [] : [HTTPFields.Field("Authorization", token)]
-        return try await nearby("GET", url, fields).flatMap(Self.keys(json:))
+        return try await requestMetadata("GET", url, fields).flatMap(Self.keys(json:))
     }
 
     /// Source: AWS, "Use IMDSv2".
@@ -147,24 +148,26 @@ extension AWSAccess {
         let given = variable("AWS_EC2_METADATA_SERVICE_ENDPOINT")
         let base = (given.isEmpty ? "http://169.254.169.254" : given) + "/latest"
         let lifetime = HTTPFields.Field("X-Aws-Ec2-Metadata-Token-Ttl-Seconds", "21600")
-        guard let token = try await nearby("PUT", base + "/api/token", [lifetime]) else { return nil }
+        guard let token = try await requestMetadata("PUT", base + "/api/token", [lifetime]) else {
+            return nil
+        }
         let tokenField = HTTPFields.Field("X-Aws-Ec2-Metadata-Token", String(decoding: token, as: UTF8.self))
         let roles = base + "/meta-data/iam/security-credentials/"
-        guard let names = try await nearby("GET", roles, [tokenField]),
+        guard let names = try await requestMetadata("GET", roles, [tokenField]),
             let role = String(decoding: names, as: UTF8.self).split(whereSeparator: \.isNewline).first
         else { return nil }
-        return try await nearby("GET", roles + role, [tokenField]).flatMap(Self.keys(json:))
+        return try await requestMetadata("GET", roles + role, [tokenField]).flatMap(Self.keys(json:))
     }
 
     /// Sends a request to a metadata service. Returns the response body if the status is 200, and otherwise
     /// nil.
-    private func nearby(
+    private func requestMetadata(
         _ method: String, _ url: String, _ fields: [HTTPFields.Field]
     ) async throws(DeliveryFailure) -> [UInt8]? {
         let request = OutgoingRequest(
             method: method, url: url,
             headers: HTTPFields([HTTPFields.Field("User-Agent", context.userAgent)] + fields),
-            timeoutMilliseconds: min(Self.nearbyTimeout, context.millisecondsLeft(notification)))
+            timeoutMilliseconds: min(Self.metadataTimeout, context.millisecondsLeft(notification)))
         switch await context.http(request) {
         case .success(let answer): return answer.status == 200 ? answer.body : nil
         case .failure(let failure):

@@ -15,7 +15,7 @@ struct AWSAccess: Sendable {
     /// The maximum number of requests within one attempt, as in Amazon's SDK.
     private static let tries = 3
     /// The maximum delay between two requests, in milliseconds.
-    private static let longestPause = 20_000
+    private static let maxPause = 20_000
     /// The error codes with which AWS asks for a retry.
     private static let busy: Set = [
         "Throttling", "ThrottlingException", "ThrottledException", "RequestThrottledException",
@@ -133,8 +133,8 @@ struct AWSAccess: Sendable {
     /// Sleeps with exponential backoff and jitter. Returns false at once if the delay would pass the
     /// deadline.
     private func pause(after number: Int) async -> Bool {
-        let longest = min(1000 << number, Self.longestPause)
-        let milliseconds = Int(context.machine.randomSource() % UInt64(longest))
+        let limit = min(1000 << number, Self.maxPause)
+        let milliseconds = Int(context.machine.randomSource() % UInt64(limit))
         guard milliseconds < context.millisecondsLeft(notification) else { return false }
         await context.machine.pause(milliseconds)
         return true

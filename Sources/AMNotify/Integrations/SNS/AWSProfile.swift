@@ -18,7 +18,7 @@ struct AWSProfile: Sendable {
     private let source: [String: String]
 
     /// The maximum number of lines of one file.
-    private static let mostLines = 10_000
+    private static let maxLines = 10_000
 
     /// Files that cannot be read count as empty.
     /// - Parameter name: The profile's name. If empty, `AWS_PROFILE` or else `default` is used.
@@ -103,7 +103,7 @@ struct AWSProfile: Sendable {
         let headings = isConfig ? ["profile \(name)", name == "default" ? name : ""] : [name]
         var values: [String: String] = [:]
         var isInside = false
-        for line in text.split(whereSeparator: \.isNewline).prefix(mostLines) {
+        for line in text.split(whereSeparator: \.isNewline).prefix(maxLines) {
             let line = String(line).trimmingWhiteSpace()
             if line.isEmpty || line.hasPrefix("#") || line.hasPrefix(";") { continue }
             if line.hasPrefix("[") {

@@ -17,8 +17,8 @@ package struct SNS: Integration {
     let attributes: [(name: MessageTemplate, value: MessageTemplate)]
 
     /// The maximum message sizes for an SMS and for all other targets, in bytes.
-    private static let longestText = 1600
-    private static let longestMessage = 256 * 1024
+    private static let maxTextLength = 1600
+    private static let maxMessageLength = 256 * 1024
     /// The attribute of a message that was cut.
     private static let cutMark = (name: "truncated", value: "true")
 
@@ -122,11 +122,11 @@ package struct SNS: Integration {
         }
         var attributes = attributes(rendering)
         let message = Array(rendering.mainText(message, "message").utf8)
-        let limit = phoneNumber.isEmpty ? Self.longestMessage - Self.size(attributes) : Self.longestText
+        let limit = phoneNumber.isEmpty ? Self.maxMessageLength - Self.size(attributes) : Self.maxTextLength
         if message.count > limit {
             attributes.removeAll { $0.name == Self.cutMark.name }
             attributes.append(Self.cutMark)
-            let limit = phoneNumber.isEmpty ? Self.longestMessage - Self.size(attributes) : limit
+            let limit = phoneNumber.isEmpty ? Self.maxMessageLength - Self.size(attributes) : limit
             form.add("Message", Self.wholeCharacters(message, atMost: limit))
         } else {
             form.add("Message", message)
@@ -150,7 +150,7 @@ package struct SNS: Integration {
             attributes.removeAll { $0.name == name }
             if !name.isEmpty && !value.isEmpty { attributes.append((name, value)) }
         }
-        while Self.size(attributes) > Self.longestMessage / 2, let last = attributes.popLast() {
+        while Self.size(attributes) > Self.maxMessageLength / 2, let last = attributes.popLast() {
             rendering.warn("Left out an attribute that is too large", [LogField("name", last.name)])
         }
         return attributes

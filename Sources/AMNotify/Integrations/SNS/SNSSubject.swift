@@ -8,7 +8,7 @@ struct SNSSubject {
     let forms: [String?]
 
     /// The maximum length in UTF-16 code units, which Amazon counts.
-    private static let longest = 99
+    private static let maxLength = 99
 
     init(_ text: String) {
         let scalars = text.unicodeScalars.prefix(10_000)
@@ -20,7 +20,7 @@ struct SNSSubject {
     }
 
     private static func isFitting(_ text: String) -> Bool {
-        text.utf16.count <= longest && text.utf8.first != UInt8(ascii: " ")
+        text.utf16.count <= maxLength && text.utf8.first != UInt8(ascii: " ")
             && text.unicodeScalars.allSatisfy { printable($0) == String($0) }
     }
 
@@ -32,11 +32,11 @@ struct SNSSubject {
             if piece == " " && (out.isEmpty || out.hasSuffix(" ")) { continue }
             if piece == unknown && out.hasSuffix(unknown) { continue }
             out += piece
-            if out.utf16.count > 2 * longest { break }
+            if out.utf16.count > 2 * maxLength { break }
         }
         out = out.trimmingWhiteSpace()
-        guard out.utf16.count > longest else { return out }
-        while out.utf16.count > longest - 3 { out.unicodeScalars.removeLast() }
+        guard out.utf16.count > maxLength else { return out }
+        while out.utf16.count > maxLength - 3 { out.unicodeScalars.removeLast() }
         return out + "..."
     }
 

@@ -70,7 +70,7 @@ package struct Slack: ButtonIntegration {
     private func url(_ context: IntegrationContext) async throws(DeliveryFailure) -> String {
         switch address {
         case .url(let url): return url
-        case .file(let path): return try await context.secret(of: path, refusal: "")
+        case .file(let path): return try await context.secret(of: path, errorPrefix: "")
         }
     }
 }

@@ -27,7 +27,7 @@ struct SlackLayout: Sendable {
     }
 
     /// The maximum length of the title, in Unicode scalars.
-    private static let longestTitle = 1024
+    private static let maxTitleLength = 1024
 
     init(_ section: SlackSection, _ resources: IntegrationResources) {
         title = resources.text(section.title)
@@ -86,7 +86,7 @@ struct SlackLayout: Sendable {
 
     private func attachment(_ rendering: Rendering) -> JSONObject {
         let title = rendering.cut(
-            rendering.title(title, "title"), toRunes: Self.longestTitle, warning: "Truncated title")
+            rendering.title(title, "title"), toRunes: Self.maxTitleLength, warning: "Truncated title")
         var attachment = JSONObject()
         attachment.textIfAny("title", title)
         attachment.textIfAny("title_link", rendering.optional(titleLink, "title_link"))

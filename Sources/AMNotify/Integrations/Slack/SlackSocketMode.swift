@@ -34,18 +34,18 @@ package struct SlackSocketMode: Sendable {
         var heardAt: SteadyTime
         var greetedAt: SteadyTime?
         var pingedAt: SteadyTime
-        var isProven = false
+        var isStable = false
     }
 
     package static let pingInterval = GoDuration.seconds(10)
-    package static let longestSilence = GoDuration.seconds(30)
+    package static let idleTimeout = GoDuration.seconds(30)
     /// How long a socket must stay open after `hello` to count as working. This keeps the backoff growing if
     /// Slack closes each socket right after `hello`.
     package static let trial = GoDuration.seconds(2)
     /// The maximum number of presses that wait for the engine.
-    package static let mostPresses = 100
+    package static let maxPresses = 100
     /// The maximum size of the id of an envelope, in bytes.
-    private static let longestID = 256
+    private static let maxIDBytes = 256
     /// The reasons of `disconnect` with which Slack renews a socket that works.
     private static let routine = ["warning", "refresh_requested"]
 
@@ -54,7 +54,7 @@ package struct SlackSocketMode: Sendable {
     private var lastNumber = 0
     /// When to reconnect, or nil to connect immediately.
     private var retryAt: SteadyTime?
-    private var pause = GrowingPause()
+    private var pause = ExponentialBackoff()
     private var presses = 0
 
     package init() {}
@@ -64,9 +64,9 @@ package struct SlackSocketMode: Sendable {
         case .tick: return tick(now)
         case .message(let number, let bytes):
             guard number == current?.number || number == retiring?.number else { return [] }
-            hear(number, at: now)
-            return (try? JSONValue(parsing: bytes)).map { take($0, from: number, at: now) } ?? []
-        case .signOfLife(let number): hear(number, at: now)
+            recordActivity(number, at: now)
+            return (try? JSONValue(parsing: bytes)).map { receive($0, from: number, at: now) } ?? []
+        case .signOfLife(let number): recordActivity(number, at: now)
         case .closed(let number, let failure): return end(number, failure, at: now)
         case .acknowledged: presses -= 1
         }
@@ -75,16 +75,16 @@ package struct SlackSocketMode: Sendable {
 
     private mutating func tick(_ now: SteadyTime) -> [Action] {
         var actions: [Action] = []
-        for case let socket? in [retiring, current] where now - socket.heardAt >= Self.longestSilence {
+        for case let socket? in [retiring, current] where now - socket.heardAt >= Self.idleTimeout {
             let words =
                 socket.greetedAt == nil ? "Slack has not greeted the socket" : "the socket has been silent"
-            actions += end(socket.number, AckChannelFailure("\(words) for \(Self.longestSilence)"), at: now)
+            actions += end(socket.number, AckChannelFailure("\(words) for \(Self.idleTimeout)"), at: now)
         }
         guard var socket = current else { return actions + (now >= retryAt ?? now ? open(at: now) : []) }
         guard let greetedAt = socket.greetedAt else { return actions }
-        if !socket.isProven, now - greetedAt >= Self.trial {
-            socket.isProven = true
-            pause = GrowingPause()
+        if !socket.isStable, now - greetedAt >= Self.trial {
+            socket.isStable = true
+            pause = ExponentialBackoff()
             actions.append(.works)
         }
         if now - socket.pingedAt >= Self.pingInterval {
@@ -101,13 +101,13 @@ package struct SlackSocketMode: Sendable {
         return [.open(socket: lastNumber)]
     }
 
-    private mutating func hear(_ number: Int, at now: SteadyTime) {
+    private mutating func recordActivity(_ number: Int, at now: SteadyTime) {
         if number == retiring?.number { retiring?.heardAt = now }
         if number == current?.number, current?.greetedAt != nil { current?.heardAt = now }
     }
 
-    private mutating func take(_ message: JSONValue, from number: Int, at now: SteadyTime) -> [Action] {
-        if let id = message["envelope_id"]?.string { return take(envelope: id, message, from: number) }
+    private mutating func receive(_ message: JSONValue, from number: Int, at now: SteadyTime) -> [Action] {
+        if let id = message["envelope_id"]?.string { return receive(envelope: id, message, from: number) }
         guard var socket = current, socket.number == number else { return [] }
         switch message["type"]?.string {
         case "hello":
@@ -117,7 +117,7 @@ package struct SlackSocketMode: Sendable {
             return retiring.map { [.close(socket: $0.number)] } ?? []
         case "disconnect":
             let reason = message["reason"]?.string ?? "no reason"
-            guard socket.isProven, Self.routine.contains(reason) else {
+            guard socket.isStable, Self.routine.contains(reason) else {
                 return end(number, AckChannelFailure("Slack has closed the socket: \(reason)"), at: now)
             }
             retiring = socket
@@ -126,13 +126,13 @@ package struct SlackSocketMode: Sendable {
         }
     }
 
-    private mutating func take(envelope id: String, _ message: JSONValue, from number: Int) -> [Action] {
-        guard id.utf8.count <= Self.longestID else { return [] }
+    private mutating func receive(envelope id: String, _ message: JSONValue, from number: Int) -> [Action] {
+        guard id.utf8.count <= Self.maxIDBytes else { return [] }
         var confirmation: [UInt8] = []
         JSONObject(sorting: [("envelope_id", id)]).append(to: &confirmation)
         guard let press = SlackPress(message["payload"]) else { return [.send(socket: number, confirmation)] }
         // Without the confirmation, Slack shows the user that the press has failed.
-        guard presses < Self.mostPresses else { return [] }
+        guard presses < Self.maxPresses else { return [] }
         presses += 1
         return [.send(socket: number, confirmation), .acknowledge(press)]
     }

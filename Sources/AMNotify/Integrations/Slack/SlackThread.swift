@@ -20,9 +20,9 @@ struct SlackThread {
     /// sent only after these requests, and the next peer would send a duplicate after 15 seconds.
     private static let followUpTime = GoDuration.seconds(3)
     /// The limit on `SlackFirstMessage.outdated`.
-    private static let mostOutdated = 10
+    private static let maxOutdated = 10
     /// The maximum size of `SlackFirstMessage.unsavedWords`, in bytes.
-    private static let longestWords = 2_000
+    private static let maxUnsavedBytes = 2_000
 
     func deliver() async throws(DeliveryFailure) -> Receipt {
         guard let first = SlackFirstMessage(notification) else { return try await begin(after: nil) }
@@ -95,13 +95,13 @@ struct SlackThread {
         if let failure = await followUp(copy.quoting(previous?.unsavedWords), .replying(posted)) {
             warn("The first message in Slack was not copied to its thread, the next reply quotes it", failure)
             let words = [previous?.unsavedWords, message.words].compactMap(\.self).joined(separator: "\n\n")
-            first.unsavedWords = Truncate.bytes(words, Self.longestWords).text
+            first.unsavedWords = Truncate.bytes(words, Self.maxUnsavedBytes).text
         }
         first.outdated = previous?.outdated ?? []
         if let previous, let failure = await followUp(pointer, .replacing(previous.id)) {
             warn("The previous message of the group in Slack was not updated", failure)
             if !SlackResponse.isFinal(failure) {
-                first.outdated = Array((first.outdated + [previous.id]).suffix(Self.mostOutdated))
+                first.outdated = Array((first.outdated + [previous.id]).suffix(Self.maxOutdated))
             }
         }
         return Receipt(keep: first.values)

@@ -18,10 +18,10 @@ package struct TelegramPoll: Sendable {
     private static let wait = 25
     /// The maximum number of updates in one response, and its maximum size in bytes. Each update includes the
     /// whole message that has the button.
-    private static let mostUpdates = 10
-    private static let longestAnswer = 4 << 20
+    private static let maxUpdates = 10
+    private static let maxResponseBytes = 4 << 20
     /// The maximum length of the reply to a button press, in UTF-16 code units.
-    private static let longestText = 200
+    private static let maxTextLength = 200
 
     private let connection: AckConnection
     /// The next update ID to fetch, which confirms all earlier updates. It is reset after an empty response,
@@ -41,13 +41,13 @@ package struct TelegramPoll: Sendable {
     package var request: OutgoingRequest {
         var body = JSONObject()
         if let offset { body.integer("offset", offset) }
-        body.integer("limit", Self.mostUpdates)
+        body.integer("limit", Self.maxUpdates)
         body.integer("timeout", isProbing ? 0 : Self.wait)
         // Telegram keeps this list for the bot, also after the button is removed. An empty one restores the
         // default, so that other programs get the bot's messages.
         body.texts("allowed_updates", [])
         var request = connection.post(body, to: url(of: "getUpdates"), within: Self.wait + 10)
-        request.keptBodyLimit = Self.longestAnswer
+        request.keptBodyLimit = Self.maxResponseBytes
         return request
     }
 
@@ -64,7 +64,7 @@ package struct TelegramPoll: Sendable {
         } catch {
             throw isConflict ? AckChannelFailure("the bot is used elsewhere: " + error.text) : error
         }
-        let updates = listed?.prefix(Self.mostUpdates).compactMap(Self.update) ?? []
+        let updates = listed?.prefix(Self.maxUpdates).compactMap(Self.update) ?? []
         guard let listed, updates.isEmpty == listed.isEmpty else {
             throw AckChannelFailure("getUpdates: the answer has no list of updates")
         }
@@ -123,10 +123,10 @@ package struct TelegramPoll: Sendable {
     /// As many whole sentences as fit, or else the beginning of the first.
     private static func fitted(_ notice: AckNotice) -> String {
         var text = notice.text[...]
-        while text.utf16.count > longestText, let end = text.ranges(of: ". ").last {
+        while text.utf16.count > maxTextLength, let end = text.ranges(of: ". ").last {
             text = text[...end.lowerBound]
         }
-        return text.utf16.count > longestText
-            ? Truncate.runes(String(text), longestText / 2).text : String(text)
+        return text.utf16.count > maxTextLength
+            ? Truncate.runes(String(text), maxTextLength / 2).text : String(text)
     }
 }

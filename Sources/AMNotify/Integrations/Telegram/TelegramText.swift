@@ -7,20 +7,20 @@ struct TelegramText: Sendable, Equatable {
     var parseMode: String
 
     /// The maximum length of the text, without its markup, in UTF-16 code units.
-    static let longest = 4_096
+    static let maxLength = 4_096
 
     /// The maximum length of the text with its markup, in bytes.
-    private static let longestWithMarkup = 32_768
+    private static let maxBytesWithMarkup = 32_768
     /// The maximum size of the markup, in bytes. Telegram converts markup to entities, and rejects more than
     /// about 9,500 bytes of them. Link URLs make up most of that size.
-    private static let mostMarkup = 9_000
+    private static let maxMarkup = 9_000
 
     /// Whether Telegram accepts its length.
     var fits: Bool {
-        guard text.utf8.count <= Self.longestWithMarkup, markupBytes <= Self.mostMarkup else { return false }
+        guard text.utf8.count <= Self.maxBytesWithMarkup, markupBytes <= Self.maxMarkup else { return false }
         // Markup only adds to the length.
-        return text.utf16.count <= Self.longest
-            || parseMode == "HTML" && plain.text.utf16.count <= Self.longest
+        return text.utf16.count <= Self.maxLength
+            || parseMode == "HTML" && plain.text.utf16.count <= Self.maxLength
     }
 
     /// The size of the tags of HTML, or of the URLs in the links of Markdown.
@@ -68,8 +68,8 @@ struct TelegramText: Sendable, Equatable {
 
     /// The text truncated to Telegram's limit.
     var cut: TelegramText {
-        guard text.utf16.count > Self.longest else { return self }
-        let beginning = Rendering.cut(text, before: "") { $0.utf16.count <= Self.longest }
+        guard text.utf16.count > Self.maxLength else { return self }
+        let beginning = Rendering.cut(text, before: "") { $0.utf16.count <= Self.maxLength }
         return TelegramText(text: beginning, parseMode: parseMode)
     }
 

@@ -57,7 +57,7 @@ struct Twilio: Integration {
             headers: HTTPFields([.init("User-Agent", context.userAgent)]), options: client,
             timeoutMilliseconds: Int(StatusInquiry.interval.nanoseconds / 1_000_000))
         var receipt = Receipt()
-        receipt.question = StatusQuestion(request: request) { TwilioResponse($0).status }
+        receipt.question = StatusRequest(request: request) { TwilioResponse($0).status }
         return receipt
     }
 
@@ -86,7 +86,7 @@ struct Twilio: Integration {
         guard SMSLength(short).isWithinLimit else { return short }
         rendering.data = rendering.data.summarizing(.filling(SMSLength(short)))
         // Failures were reported for the short message.
-        rendering.context.noteTemplateFailure = { _, _ in }
+        rendering.context.reportTemplateFailure = { _, _ in }
         let long = prefix + render(message, rendering)
         // A user's template may use the summary twice.
         return SMSLength(long).isWithinLimit ? long : short
@@ -125,7 +125,7 @@ extension Notification {
         all.alerts = parts.flatMap(\.alerts).filter { listed.insert($0.labels).inserted }
         all.groupLabels = LabelSet(commonTo: parts.map(\.groupLabels))
         // If a page is bundled with a notice, use the page's reason, so that it does not look like a notice.
-        all.reason = parts.first { $0.needsAnswer && !$0.reason.isNotice }?.reason ?? reason
+        all.reason = parts.first { $0.needsAcknowledgement && !$0.reason.isNotice }?.reason ?? reason
         return all
     }
 }

@@ -6,7 +6,7 @@ import AMText
 /// Twilio's response to a new call or message, or to a status request.
 struct TwilioResponse {
     /// The maximum lengths of an error message and of a status, in Unicode scalars.
-    private static let longest = (text: 500, status: 40)
+    private static let maxLength = (text: 500, status: 40)
 
     private let answer: IncomingResponse
     private let json: JSONValue
@@ -27,18 +27,18 @@ struct TwilioResponse {
         if isAccepted, let sid = json["sid"]?.string, Twilio.isSID(sid) { return sid }
         let isUnconfirmed = isAccepted && json["code"]?.code == nil
         var failure = DeliveryFailure(
-            refusal, mayRetry: isUnconfirmed || answer.status == 429 || answer.status / 100 == 5,
+            errorMessage, mayRetry: isUnconfirmed || answer.status == 429 || answer.status / 100 == 5,
             reason: isAccepted && !isUnconfirmed ? .clientError : StatusRule.reason(answer.status))
-        failure.longestText = Self.longest.text
+        failure.maxTextLength = Self.maxLength.text
         throw failure
     }
 
     /// The delivery status. An unrecognized status counts as pending, because Twilio adds new ones.
     var status: MessageStatus {
         guard isAccepted, let word = json["status"]?.string,
-            (1...Self.longest.status).contains(word.utf8.count),
+            (1...Self.maxLength.status).contains(word.utf8.count),
             word.allSatisfy({ $0.isASCII && ($0.isLetter || "-_".contains($0)) })
-        else { return .unknown(refusal) }
+        else { return .unknown(errorMessage) }
         switch word {
         case "completed", "delivered", "read": return .ended(word)
         case "busy", "no-answer": return .unanswered(word)
@@ -50,7 +50,7 @@ struct TwilioResponse {
     }
 
     /// Twilio's errors have `message`, or `detail` and `title` as in RFC 9457.
-    private var refusal: String {
+    private var errorMessage: String {
         guard let code = json["code"]?.code else {
             let body = String(decoding: answer.body, as: UTF8.self)
             return isAccepted

@@ -43,7 +43,7 @@ extension TwilioSection: IntegrationSection {
     static var globalFields: [Field<GlobalSettings>] { Global.fields }
 
     /// The maximum size of `language` and `voice`, in bytes, so that they leave space for the message.
-    private static let longestName = 100
+    private static let maxNameLength = 100
 
     static let section = Section<TwilioSection>(
         "twilio.plain", zero: TwilioSection(), defaults: TwilioSection(),
@@ -82,8 +82,8 @@ extension TwilioSection: IntegrationSection {
         }
         for (key, value) in [("language", language), ("voice", voice)] where !value.isEmpty {
             guard isCall else { throw ConfigError("\(key) needs call: true") }
-            guard value.utf8.count <= Self.longestName else {
-                throw ConfigError("\(key) must have at most \(Self.longestName) bytes")
+            guard value.utf8.count <= Self.maxNameLength else {
+                throw ConfigError("\(key) must have at most \(Self.maxNameLength) bytes")
             }
         }
     }

@@ -5,9 +5,9 @@ import AMText
 /// The body of an SMS, or the TwiML of a call, within Twilio's limits.
 struct TwilioText {
     /// The maximum lengths that Twilio accepts, in UTF-16 code units (the stricter meaning of "characters").
-    static let longest = (message: 1_600, call: 4_000)
+    static let maxLength = (message: 1_600, call: 4_000)
     /// The maximum length that Polly voices speak, in UTF-16 code units. Source: Twilio's error 13521.
-    private static let longestSaid = 3_000
+    private static let maxSpokenLength = 3_000
     /// One character outside GSM-7, such as `…`, would more than double the segments that are billed.
     private static let omission = "..."
 
@@ -16,7 +16,7 @@ struct TwilioText {
 
     /// A link at the end of the text stays, unless it is too long by itself. No URL is cut.
     init(message whole: String) {
-        isCut = whole.utf16.count > Self.longest.message
+        isCut = whole.utf16.count > Self.maxLength.message
         guard isCut else {
             value = whole
             return
@@ -25,11 +25,11 @@ struct TwilioText {
         let start = text.lastIndex(where: \.properties.isWhitespace).map(text.index(after:))
         if let start, case let link = String(text[start...]),
             link.hasPrefix("http://") || link.hasPrefix("https://"),
-            link.utf16.count + tail.utf16.count < Self.longest.message
+            link.utf16.count + tail.utf16.count < Self.maxLength.message
         {
             (text, tail) = (text[..<start], tail + " " + link)
         }
-        let length = Self.beginning(of: text) { ($0 + tail).utf16.count <= Self.longest.message }
+        let length = Self.beginning(of: text) { ($0 + tail).utf16.count <= Self.maxLength.message }
             .unicodeScalars.count
         let kept = Self.withoutCutURL(String(text), at: length)
         value = kept + tail
@@ -45,8 +45,8 @@ struct TwilioText {
             return call.xml
         }
         func fits(_ text: String) -> Bool {
-            text.utf16.count + ". \(prompt)".utf16.count <= Self.longestSaid
-                && xml(text).utf16.count <= Self.longest.call
+            text.utf16.count + ". \(prompt)".utf16.count <= Self.maxSpokenLength
+                && xml(text).utf16.count <= Self.maxLength.call
         }
         isCut = !fits(whole)
         value = xml(
@@ -58,19 +58,21 @@ struct TwilioText {
     /// Returns the first `length` scalars of a string. If that would split a URL, the result ends before the
     /// URL.
     private static func withoutCutURL(_ text: String, at length: Int) -> String {
-        var (kept, room) = ("", length)
+        var (kept, remaining) = ("", length)
         for (piece, isURL) in TextURLs.split(text) {
             let scalars = piece.unicodeScalars
-            guard scalars.count <= room else { return isURL ? kept : kept + String(scalars.prefix(room)) }
+            guard scalars.count <= remaining else {
+                return isURL ? kept : kept + String(scalars.prefix(remaining))
+            }
             kept += piece
-            room -= scalars.count
+            remaining -= scalars.count
         }
         return kept
     }
 
     /// Returns the longest prefix that fits.
     private static func beginning(of text: Substring.UnicodeScalarView, fits: (String) -> Bool) -> String {
-        var (length, tooLong) = (0, longest.call)
+        var (length, tooLong) = (0, maxLength.call)
         while tooLong - length > 1 {
             let middle = (length + tooLong) / 2
             if fits(String(text.prefix(middle))) { length = middle } else { tooLong = middle }

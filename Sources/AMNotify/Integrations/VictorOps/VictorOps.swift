@@ -17,7 +17,7 @@ package struct VictorOps: Integration {
     private let customFields: [(name: String, value: MessageTemplate)]
 
     /// The maximum length of the state message, in Unicode scalars.
-    private static let longestStateMessage = 20_480
+    private static let maxStateMessageLength = 20_480
 
     init(_ section: VictorOpsSection, _ resources: IntegrationResources) throws(ConfigError) {
         base = section.apiURL?.url ?? GoURL()
@@ -37,7 +37,7 @@ package struct VictorOps: Integration {
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
         let rendering = Rendering(notification, over: context)
-        let key = try await key.current(context, refusal: "failed to read API key from file: ")
+        let key = try await key.current(context, errorPrefix: "failed to read API key from file: ")
         var url = base
         url.setPath(
             url.path + "\(key)/\(try rendering.required(routingKey, "routing_key"))")
@@ -61,7 +61,7 @@ package struct VictorOps: Integration {
         }
         let message = rendering.cut(
             rendering.mainText(stateMessage, "state_message"), of: stateMessage,
-            toRunes: Self.longestStateMessage, warning: "Truncated state_message")
+            toRunes: Self.maxStateMessageLength, warning: "Truncated state_message")
         var members: [(name: String, value: String)] = [
             ("message_type", type), ("entity_id", notification.groupHash), ("state_message", message),
             ("entity_display_name", rendering.title(entityDisplayName, "entity_display_name")),

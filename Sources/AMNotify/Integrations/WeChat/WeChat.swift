@@ -32,7 +32,7 @@ package final class WeChat: Integration {
     /// The error code of a busy system.
     private static let busy = -1
     /// The maximum message size, in bytes. WeChat truncates a longer message and reports success.
-    private static let longestMessage = 2_048
+    private static let maxMessageLength = 2_048
     /// The members of a successful response that list recipients who do not get the message.
     /// Source: WeChat Work, "Send application messages".
     private static let unreachedLists = [
@@ -99,7 +99,7 @@ package final class WeChat: Integration {
             return token?.text
         }
         if let known { return known }
-        let secretText = try await secret.template(context, refusal: "could not read api_secret_file: ")
+        let secretText = try await secret.template(context, errorPrefix: "could not read api_secret_file: ")
         let secret = try Self.required(secretText, "api_secret", rendering)
         let corporation = try Self.required(corpID, "corp_id", rendering)
         var url = base
@@ -153,7 +153,7 @@ package final class WeChat: Integration {
     }
 
     private func body(_ rendering: Rendering) throws(DeliveryFailure) -> [UInt8] {
-        let content = rendering.message(message, "message") { $0.utf8.count <= Self.longestMessage }
+        let content = rendering.message(message, "message") { $0.utf8.count <= Self.maxMessageLength }
         var body = JSONObject()
         body.object("text", Self.content(isMarkdown ? "" : content))
         body.textIfAny("touser", try Self.required(toUser, "to_user", rendering))

@@ -7,9 +7,10 @@ import AMText
 /// Source: WeCom, "Group robot configuration".
 struct WeCom: Integration {
     /// The maximum size of the content, in bytes.
-    private static let longest = (markdown: 4_096, text: 2_048)
+    private static let maxBytes = (markdown: 4_096, text: 2_048)
     private static let verdict = VerdictRule(
-        service: "WeCom", keys: ("errcode", "errmsg"), proof: .codeZero, tooFast: ["45009", "45033"],
+        service: "WeCom", keys: ("errcode", "errmsg"), successMarker: .codeZero,
+        rateLimitCodes: ["45009", "45033"],
         denied: ["93000"], busy: ["-1"])
 
     private let chat: Chat
@@ -38,7 +39,7 @@ struct WeCom: Integration {
     private static func markdown(_ message: ChatMessage) -> JSONObject {
         let mentions = message.mentions { $0 != Mentions.everybody && !Mentions.isPhoneNumber($0) }
         let text = message.text(after: message.heading(bold: "**"), before: mentions.line { "<@\($0)>" }) {
-            $0.utf8.count <= longest.markdown
+            $0.utf8.count <= maxBytes.markdown
         }
         return JSONObject(sorting: [("content", text)])
     }
@@ -47,7 +48,8 @@ struct WeCom: Integration {
         let mentions = message.mentions()
         let users = mentions.people.filter { !Mentions.isPhoneNumber($0) }
         var part = JSONObject()
-        part.text("content", message.text(after: message.heading(bold: "")) { $0.utf8.count <= longest.text })
+        part.text(
+            "content", message.text(after: message.heading(bold: "")) { $0.utf8.count <= maxBytes.text })
         part.texts("mentioned_list", users + (mentions.hasEverybody ? ["@all"] : []))
         part.texts("mentioned_mobile_list", mentions.people.filter(Mentions.isPhoneNumber))
         return part

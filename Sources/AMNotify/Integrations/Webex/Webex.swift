@@ -13,7 +13,7 @@ package struct Webex: Integration {
     private let roomID: MessageTemplate
 
     /// The maximum message size, in bytes.
-    private static let longestMessage = 7439
+    private static let maxMessageLength = 7439
 
     init(_ section: WebexSection, _ resources: IntegrationResources) throws(ConfigError) {
         url = section.apiURL?.text ?? ""
@@ -29,8 +29,8 @@ package struct Webex: Integration {
     ) async throws(DeliveryFailure) -> Receipt {
         let rendering = Rendering(notification, over: context, markup: .markdown)
         var text = rendering.mainText(message, "message")
-        if text.utf8.count > Self.longestMessage {
-            text = rendering.shortened(text, of: message) { $0.utf8.count <= Self.longestMessage }
+        if text.utf8.count > Self.maxMessageLength {
+            text = rendering.shortened(text, of: message) { $0.utf8.count <= Self.maxMessageLength }
             context.log(
                 .debug, "message truncated due to exceeding maximum allowed length by webex", notification)
         }

@@ -20,7 +20,7 @@ struct PayloadString {
 
     /// Returns the type, such as `a number`, to which YAML parsing has converted output that was probably
     /// meant as a string. Returns nil if it is still a string or is intentional JSON.
-    func accident(_ result: String, readAs value: JSONValue) -> String? {
+    func unintendedType(_ result: String, readAs value: JSONValue) -> String? {
         let form: String
         // `{{ len .Alerts }}` is a number on purpose. `'007'` and the value of a label are not.
         var mayBeMeant = hasActions && !insertsValues

@@ -55,7 +55,7 @@ enum WebhookBody: Sendable {
                 if asText == true { return .string(text) }
                 let value = TemplatedYAML.read(text)
                 let string = PayloadString(source: template.source)
-                if asText == nil, let form = string.accident(text, readAs: value) {
+                if asText == nil, let form = string.unintendedType(text, readAs: value) {
                     Self.warn(of: ConfigPath().key("payload").appending(path), form, rendering, warned)
                 }
                 return value

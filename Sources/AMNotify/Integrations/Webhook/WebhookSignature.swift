@@ -4,11 +4,11 @@ import AMText
 /// Signs requests. Source: Standard Webhooks 1.0.0, "Signature scheme".
 struct WebhookSignature {
     /// The maximum number of secrets that sign at the same time.
-    private static let most = 8
+    private static let maxCount = 8
     private static let prefix = "whsec_"
 
     static let requirement =
-        "signing_secret must be \(prefix) and Base64; separate at most \(most) secrets by white space"
+        "signing_secret must be \(prefix) and Base64; separate at most \(maxCount) secrets by white space"
 
     /// Each key as its Base64 and as bytes.
     private var keys: [(text: String, bytes: [UInt8])] = []
@@ -16,7 +16,7 @@ struct WebhookSignature {
     /// Returns nil if the secrets do not meet `requirement`.
     init?(secrets: String) {
         let words = secrets.split(whereSeparator: \.isWhitespace)
-        guard (1...Self.most).contains(words.count) else { return nil }
+        guard (1...Self.maxCount).contains(words.count) else { return nil }
         for word in words {
             let text = String(word.dropFirst(Self.prefix.count))
             guard word.hasPrefix(Self.prefix), let bytes = try? Base64.standard.decode(text), !bytes.isEmpty
@@ -31,7 +31,7 @@ struct WebhookSignature {
         let signed = Array("\(id).\(time).".utf8) + body
         let signatures = keys.map { key in
             // Register each key, because the configuration knows multiple keys only as one string.
-            context.noteSecret(key.text)
+            context.recordSecret(key.text)
             return "v1," + Base64.standard.encode(Digest.hmacSHA256(key: key.bytes, message: signed))
         }
         return [

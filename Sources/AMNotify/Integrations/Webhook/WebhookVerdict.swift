@@ -4,7 +4,7 @@ import AMText
 /// Reads what a webhook's response with status 2xx says.
 enum WebhookVerdict {
     /// The maximum length of a quoted response, in Unicode scalars.
-    private static let longestQuotation = 200
+    private static let maxQuotationLength = 200
 
     /// - Throws: An error if the body does not match. It is retryable only if the body was incomplete.
     static func check(_ answer: IncomingResponse, matches pattern: Regexp) throws(DeliveryFailure) {
@@ -13,7 +13,7 @@ enum WebhookVerdict {
         if let failure = answer.bodyFailure { throw failure.delivery(ownLimit: nil) }
         let words = "the response with status code \(answer.status) does not match success_pattern: "
         var failure = DeliveryFailure(words + (body.isEmpty ? "it has no body" : body), mayRetry: false)
-        failure.longestText = words.count + longestQuotation
+        failure.maxTextLength = words.count + maxQuotationLength
         throw failure
     }
 
@@ -35,7 +35,7 @@ enum WebhookVerdict {
         }
         guard !facts.isEmpty else { return nil }
         // Drop long strings instead of truncating them: a truncated secret would escape redaction.
-        return (facts + [words ?? ""]).filter { (1...longestQuotation).contains($0.unicodeScalars.count) }
+        return (facts + [words ?? ""]).filter { (1...maxQuotationLength).contains($0.unicodeScalars.count) }
             .joined(separator: ": ")
     }
 }

@@ -7,12 +7,12 @@ struct TelephoneText {
     private typealias Kind = PageSummary.Kind
 
     /// The maximum lengths of the first description and of each other string, in Unicode scalars.
-    private static let longest = (first: 300, other: 100)
+    private static let maxLength = (first: 300, other: 100)
     /// The maximum number of kinds that are named for each state. The rest are only counted.
-    private static let mostKinds = 8
+    private static let maxKinds = 8
     /// The character budget for the locations of the other kinds. Once it is used up, the less urgent kinds
     /// get no locations.
-    private static let roomForPlaces = (written: 450, spoken: 300)
+    private static let placesBudget = (written: 450, spoken: 300)
     /// The maximum number of further labels to try for an SMS, which is more than can ever fit.
     private static let maxFurtherLabels = 100
 
@@ -104,7 +104,7 @@ struct TelephoneText {
         var known = LabelSet()
         if let lead {
             let text = texts(of: lead)
-            leadTexts = Self.distinct(lead.alerts.prefix(PageSummary.mostNamed).map(text))
+            leadTexts = Self.distinct(lead.alerts.prefix(PageSummary.maxNamed).map(text))
             // The labels of a manual page only serve its routing, and say nothing about what is broken.
             if !lead.alerts[0].labels.isManualPage {
                 places[0] = AlertPlaces(
@@ -113,15 +113,15 @@ struct TelephoneText {
             }
             known = LabelSet(pageLabels.labels + groupLabels.labels)
         }
-        var room = isSpoken ? Self.roomForPlaces.spoken : Self.roomForPlaces.written
+        var remaining = isSpoken ? Self.placesBudget.spoken : Self.placesBudget.written
         for index in sections.flatMap(Self.named)
-        where room > 0 && !kinds[index].alerts[0].labels.isManualPage {
+        where remaining > 0 && !kinds[index].alerts[0].labels.isManualPage {
             let (first, headline) = (kinds[index].alerts[0], addedHeadline(at: index))
             let chosen = AlertPlaces(
                 of: kinds[index], among: kinds, pageLabels: pageLabels, known: known, isSpoken: isSpoken
             ) { $0.fingerprint == first.fingerprint ? headline : "" }
             places[index] = chosen
-            room -= chosen.phrase.count
+            remaining -= chosen.phrase.count
         }
     }
 
@@ -154,17 +154,17 @@ struct TelephoneText {
                 words(
                     ofPage: $0,
                     limit: $0.fingerprint == kind.alerts[0].fingerprint
-                        ? ManualPage.maxSummaryLength : Self.longest.other)
+                        ? ManualPage.maxSummaryLength : Self.maxLength.other)
             }
         }
         let common = CommonLabels.annotations(of: kind.alerts)
         let details = ["description", "message"].compactMap { common[$0] }.first { !$0.isEmpty } ?? ""
         let firstHeadline = kind.alerts[0].headline
-        let hasOneHeadline = kind.alerts.prefix(PageSummary.mostNamed).allSatisfy {
+        let hasOneHeadline = kind.alerts.prefix(PageSummary.maxNamed).allSatisfy {
             $0.headline == firstHeadline
         }
         let parts = (hasOneHeadline ? [firstHeadline, details] : [firstHeadline]).map(excerpt)
-        let first = line(Self.join(Self.distinct(parts)), limit: Self.longest.first)
+        let first = line(Self.join(Self.distinct(parts)), limit: Self.maxLength.first)
         return { [self] in $0.headline == firstHeadline ? first : line(excerpt($0.headline)) }
     }
 
@@ -172,7 +172,7 @@ struct TelephoneText {
     private func words(ofPage page: NotifiedAlert, limit: Int) -> String {
         Self.join([
             line(page.headline, limit: limit),
-            line(excerpt(page.annotations["description"] ?? ""), limit: Self.longest.first),
+            line(excerpt(page.annotations["description"] ?? ""), limit: Self.maxLength.first),
         ])
     }
 
@@ -180,7 +180,7 @@ struct TelephoneText {
     /// given.
     private func describe(_ kind: Kind) -> String {
         let (shared, each) = (places[0]?.shared ?? "", places[0]?.each ?? "")
-        let unnamed = kind.alerts.count - PageSummary.mostNamed
+        let unnamed = kind.alerts.count - PageSummary.maxNamed
         let start: [String] = age.map { ["Firing for \($0)."] } ?? []
         let end: [String] = [
             each.isEmpty && unnamed > 0 ? "And \(unnamed) more." : "", shared.isEmpty ? "" : "On \(shared).",
@@ -192,7 +192,7 @@ struct TelephoneText {
     /// Returns the kinds of a section that are named. A single extra kind is named too, which is shorter than
     /// counting it.
     private static func named(of section: [Int]) -> ArraySlice<Int> {
-        section.prefix(mostKinds + (section.count == mostKinds + 1 ? 1 : 0))
+        section.prefix(maxKinds + (section.count == maxKinds + 1 ? 1 : 0))
     }
 
     /// Returns the headline of a kind that does not lead the page, if it is a manual page or the new alert
@@ -205,7 +205,7 @@ struct TelephoneText {
             return ""
         }
         let headline =
-            isPage ? words(ofPage: first, limit: Self.longest.first) : line(excerpt(first.headline))
+            isPage ? words(ofPage: first, limit: Self.maxLength.first) : line(excerpt(first.headline))
         return headline.hasSuffix(".") ? String(headline.dropLast()) : headline
     }
 
@@ -257,7 +257,7 @@ struct TelephoneText {
 
     /// Shortens a string to one line. For a call, identifiers and URLs are removed first, because they would
     /// not be recognised after truncation.
-    private func line(_ text: String, limit: Int = Self.longest.other) -> String {
+    private func line(_ text: String, limit: Int = Self.maxLength.other) -> String {
         PageSummary.line(
             isSpoken
                 ? SpokenText.of(PageSummary.line(text, limit: 4 * limit, urlAllowance: TextURLs.allowance))

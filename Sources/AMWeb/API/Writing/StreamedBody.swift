@@ -22,7 +22,7 @@ enum StreamedBody {
         first.reserveCapacity(4096)
         guard fill(&first, &maker) else { return Responses.json(200, first) }
         var answer = Responses.json(200, [])
-        let stream = PieceStream(first, maker)
+        let stream = ChunkStream(first, maker)
         answer.body = .stream { stream.next() }
         return answer
     }
@@ -39,7 +39,7 @@ enum StreamedBody {
 }
 
 /// The unsent chunks of a response. A class, because its state changes between calls from the connection.
-private final class PieceStream<Maker: ResponseWriter>: Sendable {
+private final class ChunkStream<Maker: ResponseWriter>: Sendable {
     private struct State: Sendable {
         var ready: [UInt8]?
         var maker: Maker

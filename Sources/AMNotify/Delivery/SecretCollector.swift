@@ -6,7 +6,7 @@ internal import Synchronization
 
 /// Collects the secrets that one attempt uses, so that none of them reaches the log: a service may repeat
 /// what it was sent, and an error may quote it.
-final class SeenSecrets: Sendable {
+final class SecretCollector: Sendable {
     private struct Content: Sendable {
         var texts: [String] = []
         /// Searched for secrets lazily, only when there is a string to redact.
@@ -30,15 +30,16 @@ final class SeenSecrets: Sendable {
             if case .success(let bytes) = found { note(String(decoding: bytes, as: UTF8.self)) }
             return found
         }
-        context.noteSecret = { [self, report = context.noteSecret] text in
+        context.recordSecret = { [self, report = context.recordSecret] text in
             note(text)
             report(text)
         }
         context.log = { [self, log = context.log] line in log(hide(line)) }
-        context.noteRefusedRecipient = { [self, report = context.noteRefusedRecipient] in
+        context.reportRejectedRecipient = { [self, report = context.reportRejectedRecipient] in
             report($0, $1, hide($2))
         }
-        context.noteTemplateFailure = { [self, report = context.noteTemplateFailure] notification, failure in
+        context.reportTemplateFailure = {
+            [self, report = context.reportTemplateFailure] notification, failure in
             var failure = failure
             failure.error = hide(failure.error)
             report(notification, failure)
@@ -113,7 +114,7 @@ final class SeenSecrets: Sendable {
 
 extension SecretRedactor {
     /// The minimum length, in bytes, at which a part of a secret URL is redacted for all integrations.
-    private static let shortestPart = 16
+    private static let minPartBytes = 16
 
     /// Creates a redactor for every form in which a service may echo these secrets. Create it only once per
     /// configuration, which may have thousands of secrets.
@@ -121,7 +122,9 @@ extension SecretRedactor {
 
     /// Returns the secrets, their parts, and the substrings that they produce inside Base64 data.
     fileprivate static func traces(of secrets: [String]) -> [String] {
-        let texts = secrets.map { $0.trimmingWhiteSpace() }.filter { $0.utf8.count >= Secret.shortestHidden }
+        let texts = secrets.map { $0.trimmingWhiteSpace() }.filter {
+            $0.utf8.count >= Secret.minRedactedLength
+        }
         return texts + texts.flatMap(parts) + texts.flatMap(Base64.standard.certainParts)
     }
 
@@ -129,10 +132,10 @@ extension SecretRedactor {
     private static func parts(of text: String) -> [String] {
         guard text.contains("://"), let url = try? GoURL(parsing: text) else { return [] }
         let user = [url.user?.password ?? url.user?.name ?? ""].filter {
-            $0.utf8.count >= Secret.shortestHidden
+            $0.utf8.count >= Secret.minRedactedLength
         }
         let path = url.path.split(separator: "/").map(String.init)
-        return user + (path + url.query.map(\.1)).filter { $0.utf8.count >= shortestPart }
+        return user + (path + url.query.map(\.1)).filter { $0.utf8.count >= minPartBytes }
     }
 }
 
@@ -170,6 +173,6 @@ extension HTTPClientOptions.Proxy {
     /// The password in the proxy's URL, or an empty array if there is none.
     fileprivate var password: [String] {
         guard case .url(let text, _) = self else { return [] }
-        return SeenSecrets.password(of: text)
+        return SecretCollector.password(of: text)
     }
 }

@@ -2,7 +2,7 @@ internal import AMBytes
 internal import AMText
 
 /// Repairs JSON in which a script has pasted a message into a string without escaping it.
-enum PastedTexts {
+enum JSONRepair {
     /// Escapes line breaks, other control characters, and backslashes that begin no escape, as in `C:\Windows`.
     /// - Returns: The repaired JSON, or nil if there is nothing to escape or the result would be too large.
     static func escaped(_ json: [UInt8]) -> [UInt8]? {

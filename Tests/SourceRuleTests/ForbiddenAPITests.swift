@@ -1,13 +1,13 @@
 import Testing
 
-@Suite struct BannedWordTests {
-    @Test func `code uses no banned words`() throws {
-        let banned = Dictionary(uniqueKeysWithValues: BannedWord.all.map { ($0.name, $0) })
+@Suite struct ForbiddenAPITests {
+    @Test func `code uses no forbidden API`() throws {
+        let forbidden = Dictionary(uniqueKeysWithValues: ForbiddenAPI.all.map { ($0.name, $0) })
         let faults = try SourceTree.swift().flatMap { file in
             let own = file.ownNames
             return file.code.indices.flatMap { number in
                 file.words(inLine: number).compactMap { word -> String? in
-                    guard let ban = banned[word.text], ban.isMeant(word), !own.contains(word.text) else {
+                    guard let ban = forbidden[word.text], ban.isMeant(word), !own.contains(word.text) else {
                         return nil
                     }
                     if ban.except.contains(where: { file.path.hasPrefix($0) }) { return nil }
@@ -18,7 +18,7 @@ import Testing
         #expect(faults.isEmpty, "\(faults.joined(separator: "\n"))")
     }
 
-    @Test func `each banned word is found`() {
+    @Test func `each forbidden API is found`() {
         let samples = [
             "import Foundation", "let a = Date()", "let a = Int.random(in: 0..<4)", "let b = a.shuffled()",
             "Task { await go() }", "Task.detached { }", "DispatchQueue.main", "print(a)", "let c = try! f()",
@@ -28,7 +28,7 @@ import Testing
         let missed = samples.filter { sample in
             let file = SourceFile(path: "Sources/AMCore/Sample.swift", raw: Array(sample.utf8))
             return !file.words(inLine: 0).contains { word in
-                BannedWord.all.contains { $0.name == word.text && $0.isMeant(word) }
+                ForbiddenAPI.all.contains { $0.name == word.text && $0.isMeant(word) }
             }
         }
         #expect(missed.isEmpty)

@@ -1,7 +1,7 @@
 internal import AMText
 
 /// Says what the shadow's pipeline decided about a notification that differs, as `amtool alert explain` would.
-struct DifferenceWords {
+struct DifferenceExplainer {
     private let notification: ComparedNotification
     /// The first unexplained alert, and how many there are.
     private let hash: UInt64

@@ -1,39 +1,41 @@
-/// A word that code must not use.
-struct BannedWord: Sendable {
+/// An API or keyword that code must not use.
+struct ForbiddenAPI: Sendable {
     var name: String
     /// What to use instead.
     var instead: String
     /// Files and directories that may use it.
     var except: [String] = []
-    /// Whether an occurrence of the word is the banned one.
+    /// Whether an occurrence of the word is the forbidden one.
     var isMeant: @Sendable (Word) -> Bool
 
-    static let all: [BannedWord] = [
-        BannedWord(name: "Foundation", instead: "types of the project, or Glibc where it is allowed") { _ in
+    static let all: [ForbiddenAPI] = [
+        ForbiddenAPI(name: "Foundation", instead: "types of the project, or Glibc where it is allowed") { _ in
             true
         },
-        BannedWord(name: "FoundationEssentials", instead: "types of the project") { _ in true },
-        BannedWord(name: "Date", instead: "a `Now` parameter") { $0.isFollowed(by: "()") },
-        BannedWord(name: "random", instead: "a generator as a parameter: `random(in:using:)`") {
+        ForbiddenAPI(name: "FoundationEssentials", instead: "types of the project") { _ in true },
+        ForbiddenAPI(name: "Date", instead: "a `Now` parameter") { $0.isFollowed(by: "()") },
+        ForbiddenAPI(name: "random", instead: "a generator as a parameter: `random(in:using:)`") {
             $0.before == 0x2E && $0.isFollowed(by: "(") && !$0.rest.contains("using:")
         },
-        BannedWord(name: "randomElement", instead: "`randomElement(using:)`") { !$0.rest.contains("using:") },
-        BannedWord(name: "shuffled", instead: "`shuffled(using:)`") { $0.isFollowed(by: "()") },
-        BannedWord(name: "shuffle", instead: "`shuffle(using:)`") {
+        ForbiddenAPI(name: "randomElement", instead: "`randomElement(using:)`") {
+            !$0.rest.contains("using:")
+        },
+        ForbiddenAPI(name: "shuffled", instead: "`shuffled(using:)`") { $0.isFollowed(by: "()") },
+        ForbiddenAPI(name: "shuffle", instead: "`shuffle(using:)`") {
             $0.before == 0x2E && $0.isFollowed(by: "()")
         },
-        BannedWord(
+        ForbiddenAPI(
             name: "SystemRandomNumberGenerator", instead: "`SeededRandom`",
             except: ["Sources/AMBytes/SecureRandom.swift", "Sources/AMServer/", "Tests/"]
         ) { _ in true },
-        BannedWord(
+        ForbiddenAPI(
             name: "Task", instead: "`Tasks`, which works without /proc",
             except: ["Sources/AMSystem/Tasks.swift", "Tests/"]
         ) { use in
             use.isFollowed(by: "{") || use.isFollowed(by: "(")
                 || [".detached", ".sleep"].contains { use.rest.hasPrefix($0) }
         },
-        BannedWord(
+        ForbiddenAPI(
             name: "Tasks",
             instead: "an effect that the engine returns; only the senders of requests start tasks",
             except: [
@@ -42,31 +44,31 @@ struct BannedWord: Sendable {
                 "Sources/AMServer/Events/WebhookEventOutput.swift", "Sources/amtool/Main.swift", "Tests/",
             ]
         ) { $0.rest.hasPrefix(".start") || $0.rest.hasPrefix(".wait") },
-        BannedWord(
+        ForbiddenAPI(
             name: "CommandLine", instead: "`ProgramArguments`, which works without /proc",
             except: ["Tests/AMServerTests/ProgramTests.swift"]
         ) { _ in true },
-        BannedWord(
+        ForbiddenAPI(
             name: "DispatchQueue", instead: "a thread of the project",
             except: ["Sources/AMNet/ThreadShutdown.swift"]
         ) { _ in true },
-        BannedWord(
+        ForbiddenAPI(
             name: "shutdownGracefully", instead: "`stop`", except: ["Sources/AMNet/ThreadShutdown.swift"]
         ) { _ in true },
-        BannedWord(name: "syncShutdownGracefully", instead: "`stop`", except: ["Tests/"]) { _ in true },
-        BannedWord(name: "NSLock", instead: "`Mutex` or `ConditionLock`") { _ in true },
-        BannedWord(name: "print", instead: "a log line, or bytes written to descriptor 1") {
+        ForbiddenAPI(name: "syncShutdownGracefully", instead: "`stop`", except: ["Tests/"]) { _ in true },
+        ForbiddenAPI(name: "NSLock", instead: "`Mutex` or `ConditionLock`") { _ in true },
+        ForbiddenAPI(name: "print", instead: "a log line, or bytes written to descriptor 1") {
             $0.before != 0x2E && $0.isFollowed(by: "(")
         },
-        BannedWord(name: "debugPrint", instead: "a log line") { $0.isFollowed(by: "(") },
-        BannedWord(name: "try", instead: "`try`, and an error that the caller handles") {
+        ForbiddenAPI(name: "debugPrint", instead: "a log line") { $0.isFollowed(by: "(") },
+        ForbiddenAPI(name: "try", instead: "`try`, and an error that the caller handles") {
             $0.rest.hasPrefix("!")
         },
-        BannedWord(name: "as", instead: "`as?`, and code for the other case") { $0.rest.hasPrefix("!") },
-        BannedWord(
+        ForbiddenAPI(name: "as", instead: "`as?`, and code for the other case") { $0.rest.hasPrefix("!") },
+        ForbiddenAPI(
             name: "fatalError", instead: "`precondition` with a text", except: ["Sources/Precondition.swift"]
         ) { $0.isFollowed(by: "(") },
-        BannedWord(
+        ForbiddenAPI(
             name: "unchecked", instead: "a value type, or a `Mutex`",
             except: [
                 "Sources/AMServer/HTTP/RequestHandler.swift",
@@ -75,14 +77,14 @@ struct BannedWord: Sendable {
                 "Sources/AMSystem/ThreadWork.swift",
             ]
         ) { $0.before == 0x40 },
-        BannedWord(
+        ForbiddenAPI(
             name: "nonisolated", instead: "isolated state or a `Mutex`",
             except: [
                 "Sources/AMBytes/Certificates/CertificateAuthorities.swift",
                 "Sources/AMText/Regexp/Regexp.swift",
             ]
         ) { $0.rest.hasPrefix("(unsafe)") },
-        BannedWord(
+        ForbiddenAPI(
             name: "sleep", instead: "a clock that the test controls",
             except: ["Sources/", "Tests/AMServerTests/TasksTests.swift"]
         ) {
