@@ -44,7 +44,7 @@ package enum Event: Sendable {
 
     /// An alert was received and is in this group.
     indirect case alertGrouped(EventAlert, EventGroup)
-    /// A group released an alert after it had sent its resolved notification.
+    /// A group removed a resolved alert after it had sent the resolved notification.
     indirect case alertReleased(EventAlert, EventGroup)
     /// A flush left an alert out.
     indirect case alertSilenced(LabelSet, by: Silence)
@@ -124,11 +124,11 @@ package struct NotificationEvent: Sendable {
     package var group: EventGroup
     /// The integration's kind, and its index among those of its kind in the receiver.
     package var integration: (kind: String, index: Int)
-    /// `IntegrationRef.medium`.
+    /// A name for the integration's messages, such as `call`, or empty if its kind says enough.
     package var medium = ""
     package var alerts: [NotifiedAlert]
     package var origin: Origin
-    /// Only with `EventScope.all`, for what this node delivered.
+    /// Set only with `EventScope.all`, and only for notifications that this node has delivered.
     package var flush: FlushDetails?
 
     package init(

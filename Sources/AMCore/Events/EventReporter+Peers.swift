@@ -4,7 +4,8 @@ internal import AMText
 
 /// Finds groups by the hash of the group key, which is how entries of the notification log refer to them.
 struct GroupKeyIndex: Sendable {
-    /// May name groups that are gone.
+    /// The groups by the hash of their key. Entries of removed groups remain, so check `number` before using
+    /// one.
     var groups: [UInt64: (index: GroupIndex, number: UInt64)] = [:]
     /// Indexes of the groups that were created since the last search.
     var added: [GroupIndex]

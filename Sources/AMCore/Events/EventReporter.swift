@@ -15,11 +15,12 @@ struct EventReporter: Sendable {
     private var flushCounts: [GroupIndex: (group: UInt64, count: UInt64)] = [:]
     private var mutes = MuteReporter()
     private var shifts: ShiftReporter
-    /// `IntegrationRef.medium` of the integrations that have one, or nil after a configuration change.
+    /// The name of each integration's messages, such as `call`, if it has one. Nil until it is rebuilt after
+    /// a configuration change.
     private var media: [IntegrationID: String]?
     /// The other nodes of the cluster.
     var nodes: [ClusterView.Peer] = []
-    /// Built when a peer first reports a notification.
+    /// An index for finding the group of a peer's log entry. Nil until a peer first reports a notification.
     var groupsByKey: GroupKeyIndex?
 
     /// Returns nil if events are off.
@@ -51,7 +52,7 @@ struct EventReporter: Sendable {
     /// When to call `reviewIfDue`.
     var wakeAt: SteadyTime? { shifts.wakeAt }
 
-    /// The configuration or an override has changed.
+    /// Schedules an immediate review. Call when the configuration or an override has changed.
     mutating func reviewSoon(at now: Now) { (shifts.wakeAt, media) = (now.steady, nil) }
 
     mutating func reviewIfDue(_ tables: Tables, at now: Now) {
@@ -88,9 +89,9 @@ struct EventReporter: Sendable {
         }
     }
 
-    /// Updates the event just reported for an alert with its new details, which an update stores after the
-    /// times. A new incident has its own annotations, and those of a resolving update say who or what
-    /// resolved the alert.
+    /// Puts an alert's new annotations into the event that was just reported for it. An update stores the
+    /// times first, so that event still has the old annotations. The new ones describe the new incident, or
+    /// say who or what resolved the alert.
     mutating func detailsChanged(_ slot: AlertSlot, _ tables: Tables) {
         switch latest.last {
         case .alertFiredAgain(let alert) where alert.fingerprint == tables.alerts[slot].fingerprint:
@@ -102,7 +103,8 @@ struct EventReporter: Sendable {
         }
     }
 
-    /// Call while the alert still lists the group that releases it.
+    /// Reports that a group removes a resolved alert. Call before the group is removed from the alert's
+    /// `groups`.
     mutating func alertReleased(
         _ slot: AlertSlot, from group: GroupIndex, _ tables: Tables, at now: Timestamp
     ) {
@@ -120,8 +122,9 @@ struct EventReporter: Sendable {
         if !times.isEndedBySender { reportedEnds[slot] = times.endsAt }
     }
 
-    /// A resolution from the sender is reported at once, and a timeout by the next flush. So the result
-    /// mostly follows from what the journal contains, and is the same after a restart.
+    /// Whether the alert's resolution has already been reported. A resolution from the sender is reported at
+    /// once, and a timeout by the next flush. So the result mostly follows from data that is in the journal,
+    /// and is the same after a restart.
     private func isEndReported(_ slot: AlertSlot, _ tables: Tables, at now: Timestamp) -> Bool {
         let times = tables.alerts[slot].times
         return times.isResolved(at: now)
@@ -170,7 +173,8 @@ struct EventReporter: Sendable {
             integration: (id.kind, id.index), alerts: attempt.alerts, origin: .own(own))
         if reportsAll, own.failure == nil {
             let muted = Set(flush.snapshot.indices).subtracting(flush.remaining).sorted()
-            // The slots of an earlier flush may no longer hold its alerts.
+            // If the attempt belongs to a flush that was replaced, list no unsent alerts, because their slots
+            // may have been reused.
             let reported = flush.deliveries[i].isOutdated ? [] : flush.positions(of: i)
             let unsent = Set(reported).subtracting(flush.sentPositions(of: i)).sorted()
             event.flush = NotificationEvent.FlushDetails(

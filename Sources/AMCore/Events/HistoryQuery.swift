@@ -42,9 +42,9 @@ package struct HistoryPosition: Sendable, Comparable, LosslessStringConvertible 
 
 /// Selects records of the history. A record must meet all conditions.
 package struct HistoryQuery: Sendable {
-    /// Included.
+    /// The position at which the range begins, inclusive.
     package var start = HistoryPosition.first
-    /// Excluded.
+    /// The position at which the range ends, exclusive.
     package var end = HistoryPosition.last
     package var kinds = HistoryKind.allCases
     package var matchers: [Matcher] = []

@@ -30,13 +30,13 @@ package struct HistoryRecord: Sendable, Equatable {
         package var group: EventGroup
         /// Has the form `KIND[INDEX]`.
         package var integration: String
-        /// `IntegrationRef.medium`.
+        /// A name for the integration's messages, such as `call`, or empty if its kind says enough.
         package var medium = ""
         /// Nil if a peer delivered the notification.
         package var attempt: NotificationAttempt?
         /// Why a peer sent the notification, or empty if unknown.
         package var peerReason = ""
-        /// The numbers of all its alerts, listed or not.
+        /// How many firing and resolved alerts the notification had. `alerts` may list fewer.
         package var firing = 0
         package var resolved = 0
         package var alerts: [Alert] = []

@@ -1,6 +1,6 @@
 package import AMText
 
-/// The records that have a quota of their own when the history is full.
+/// A category of history records. Each category has its own quota when the history is full.
 package enum HistoryShare: String, Sendable, CaseIterable {
     /// Alerts that fired, resolved, or were muted or unmuted.
     case alerts

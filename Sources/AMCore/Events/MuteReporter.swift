@@ -11,7 +11,8 @@ package enum MuteCause: Sendable, Equatable {
 /// Reports when flushes start and stop muting an alert. It keeps nothing on disk, so the first flush after a
 /// restart reports each muted alert again.
 struct MuteReporter: Sendable {
-    /// A hash of an alert's start time and the mute cause that was reported for it.
+    /// A hash of an alert's start time and of the mute cause that was reported for it. A new event is
+    /// reported when this changes.
     private typealias Mark = UInt64
 
     /// For each group with muted alerts: the group's number, and the mark of each muted alert by its hash.
@@ -68,7 +69,8 @@ struct MuteReporter: Sendable {
         }
     }
 
-    /// The first cause, in the order of the pipeline.
+    /// Returns the first cause that mutes alert `i` of the flush, checked in the same order as in the
+    /// pipeline.
     private static func find(for i: Int, in flush: Flush, _ intervals: [String], _ tables: Tables) -> Found? {
         let slot = flush.snapshot[i].slot
         if let source = tables.inhibitionCause(of: slot, at: flush.startedAt.wall) {

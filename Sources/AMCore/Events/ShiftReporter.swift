@@ -24,7 +24,8 @@ struct ShiftReporter: Sendable {
                 let isValid =
                     last.startsAt <= moment && moment < min(last.endsAt, last.startsAt + ShiftRecord.renewal)
                 if isValid, last.isSameShift(as: record), last.endsAt <= record.endsAt { return last }
-                // The review comes a little after a planned handover.
+                // If the last record has only just ended, start the new one at its end. A review runs
+                // slightly after a planned handover, which would otherwise leave a gap.
                 if last.endsAt <= moment, moment - last.endsAt < maxPause {
                     record.startsAt = last.endsAt
                 }

@@ -69,8 +69,8 @@ extension Alertmanager {
         if owed.notice.isReminder, owed.delivery.attempts >= options.limits.quickReminderAttempts {
             return owed.dueAt = now.steady + options.limits.handoverNotice
         }
-        // After a non-retryable failure a group waits for its next flush. Notices have no flush, so use a
-        // fixed delay.
+        // After a non-retryable failure, retry after a fixed delay. A group would retry at its next flush,
+        // but a notice has no flushes.
         let asked = Backoff.asked(in: outcome, options.limits)
         let wait = max(mayRetry ? .zero : options.limits.refusedHandoverRetry, asked)
         let (id, firing) = (owed.id, [owed.notice.alertHash])

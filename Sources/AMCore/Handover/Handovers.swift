@@ -5,7 +5,7 @@ struct OwedNotice: Sendable {
     let notice: HandoverNotice
     let id: QueueItem.ID
     var delivery: Delivery
-    /// When this node makes its next attempt, or nil if its position wait has not begun.
+    /// When this node makes its next attempt, or nil if it has not yet begun to wait for the nodes before it.
     var dueAt: SteadyTime?
 
     init(_ notice: HandoverNotice, to integration: IntegrationRef, of receiver: Receiver, at now: Now) {
@@ -33,9 +33,9 @@ enum HandoverAction {
 /// no timer.
 struct Handovers: Sendable {
     private let limits: Limits
-    /// Each id once, in the order of the configuration.
+    /// The undelivered notices, in the order of the configuration. Their IDs are unique.
     private var owed: [OwedNotice] = []
-    /// When to call `review`, or nil if not before `reviewSoon`.
+    /// When to call `review`, or nil if no review is needed until `reviewSoon` is called.
     private(set) var wakeAt: SteadyTime?
 
     init(_ limits: Limits, at now: Now) { (self.limits, wakeAt) = (limits, now.steady) }
@@ -47,7 +47,7 @@ struct Handovers: Sendable {
         owed.first { $0.delivery.state == .delivering(attempt) }
     }
 
-    /// The configuration or an override has changed.
+    /// Schedules an immediate review. Call when the configuration or an override has changed.
     mutating func reviewSoon(at now: Now) { wakeAt = now.steady }
 
     /// Updates the pending notices and returns the actions that are due.
@@ -112,8 +112,9 @@ struct Handovers: Sendable {
         }
     }
 
-    /// Replaces the pending notices, keeping the delivery state of those that remain. An attempt in flight
-    /// ends before the notice of a later shift replaces it, so that they arrive in order.
+    /// Replaces the pending notices by `current`, keeping the delivery state of those that remain. A notice
+    /// with an attempt in flight stays until that attempt ends, so that the notices of two shifts arrive in
+    /// order.
     private mutating func replaceOwed(by current: [OwedNotice], _ tables: Tables) -> [HandoverAction] {
         let old = owed
         var known = Dictionary(uniqueKeysWithValues: old.map { ($0.id, $0) })

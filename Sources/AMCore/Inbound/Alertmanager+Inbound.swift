@@ -19,7 +19,7 @@ extension AlertBatch {
     }
 }
 
-/// Performs the plans of inbound webhooks.
+/// Applies the events of inbound webhooks to the alerts, as `InboundPlan` decides.
 extension Alertmanager {
     /// Receives the events of one request, or of a piece of it, in order.
     mutating func storeInboundEvents(_ post: InboundPost, _ batch: AlertBatch, _ request: RequestID) {
@@ -28,7 +28,8 @@ extension Alertmanager {
         for (event, var posted) in zip(post.events, batch.alerts) {
             makeRoomForAlert()
             if let correction = sharing?.time.correction { posted.times.move(by: correction) }
-            // The server has set `endsAt` from `lasts`, so the resolve grace does not apply.
+            // The server has set `endsAt` from the webhook's `lasts` setting, so `--alerts.resolve-grace`
+            // does not apply.
             posted.times.isTimeout = !posted.times.isEndedBySender
             let plan = InboundPlan(event, posted.fingerprint, of: post.webhook, tables, at: now.wall)
             if case .firing = plan.posted,
@@ -86,7 +87,8 @@ extension Alertmanager {
         case .firing:
             let known = tables.alerts.find(posted.fingerprint)
             storeAlert(posted, batch, sharesBytes: false)
-            // A later `endsAt` is otherwise written with a delay, and nobody will post it again.
+            // Write the new `endsAt` to the journal at once. Updates of known alerts are normally written
+            // with a delay, but the service would not send this one again after a crash.
             if let known {
                 out.changes.append(
                     .refresh([Change.Refresh(slot: known, times: tables.alerts.times(of: known))]))
@@ -133,13 +135,15 @@ extension Alertmanager {
                 "firing alerts have reached the limit of \(limits.records) records, so only equal labels end further alerts"
             return warn(text, of: webhook)
         }
-        // A service that repeats its alerts need not renew their origin each time.
+        // If the service only repeats an alert, do not rewrite its record while more than half of the
+        // record's lifetime is left.
         if case .inboundAlert = record, let known, LogRecord(known) == record,
             (known.expiresAt - end) * 2 > limits.recordLife
         {
             return
         }
-        // A peer that is away must still find the recovery while its copy of the alert fires.
+        // Never shorten the expiry: a peer that is down must still find the recovery for as long as its copy
+        // of the alert fires.
         let expiry = max(end + limits.recordLife, known?.expiresAt ?? end)
         write(tables.notificationLog.entry(for: record, at: now.wall, life: expiry - now.wall))
     }

@@ -1,7 +1,7 @@
 internal import AMText
 
-/// Chooses the records of inbound webhooks to evict at their limit: the oldest of those whose alerts are
-/// over.
+/// Chooses which records of inbound webhooks to evict from the notification log when their limit is reached:
+/// the oldest records whose alerts are resolved.
 struct InboundEviction: Sendable {
     private let limit: Int
     private let pause: GoDuration
@@ -12,11 +12,12 @@ struct InboundEviction: Sendable {
 
     init(_ limits: Limits) { (limit, pause) = (limits.inbound.records, limits.overload.searchPause) }
 
-    /// Call when a request has resolved an alert. Many resolutions allow another search before the pause is
-    /// over.
+    /// Call when a request has resolved an alert. After a search that found too few records, `choose` waits
+    /// for `pause`, unless many alerts have been resolved since.
     mutating func countEnd() { endsSinceSearch += 1 }
 
-    /// The records to remove so that `needed` more fit. They free a tenth of the limit, so that searches are rare.
+    /// Returns the records to remove so that `needed` more fit. It frees an extra tenth of the limit, so that
+    /// searches are rare.
     mutating func choose(toFit needed: Int, _ tables: Tables, at now: Now) -> [LogKey] {
         let excess = tables.notificationLog.inboundCount + needed - limit
         guard excess > 0, now.steady >= nextSearch || endsSinceSearch > limit / 10 else { return [] }
@@ -30,8 +31,8 @@ struct InboundEviction: Sendable {
         return chosen.map(\.key)
     }
 
-    /// Whether a peer's record would have been evicted here. The peer offers it again with each state
-    /// exchange.
+    /// Whether to ignore a peer's record, because this node has evicted records of that age. Otherwise each
+    /// state exchange would bring the evicted records back.
     func excludes(_ entry: LogEntry, _ tables: Tables, at now: Timestamp) -> Bool {
         entry.timestamp <= evictedUpTo && entry.key.isInbound && tables.notificationLog[entry.key] == nil
             && Self.isOver(entry, tables, at: now)

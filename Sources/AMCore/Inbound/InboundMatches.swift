@@ -2,12 +2,13 @@ internal import AMText
 
 /// Finds the firing alerts of an inbound webhook that an event is about.
 struct InboundMatches {
-    /// Labels whose value a recovery often changes. Any other label may distinguish two monitors.
+    /// Labels that describe a state, and so often differ between a failure and its recovery. A difference in
+    /// any other label may mean that the events are about different things.
     private static let changing: Set = [
         "description", "level", "message", "priority", "reason", "severity", "state", "status", "summary",
         "urgency", "value",
     ]
-    /// The maximum number of alerts that are compared with a recovery that has resolved nothing.
+    /// The maximum number of alerts that `nearest` compares.
     private static let maxCompared = 50
 
     let tables: Tables
@@ -22,8 +23,8 @@ struct InboundMatches {
         }
     }
 
-    /// Returns the labels of a firing alert that differs only in labels that one side lacks, or that describe
-    /// a state.
+    /// Finds the firing alert that a recovery was probably meant for, and returns its labels. The alert may
+    /// differ from `labels` only in labels that one of them lacks, or that are in `changing`.
     func nearest(to labels: LabelSet) -> LabelSet? {
         let identifying = labels.labels.filter { !$0.value.isEmpty && !Self.changing.contains($0.name) }
         let candidates = identifying.map(slots).filter { !$0.isEmpty }.min { $0.count < $1.count } ?? []

@@ -2,22 +2,25 @@ internal import AMText
 
 /// What one event of an inbound webhook does to the alerts.
 struct InboundPlan {
+    /// What happens to the alert that has exactly the event's labels.
     enum Posted {
         /// A newer event is known, so this one changes nothing.
         case late
         case firing
-        /// The alert with exactly the labels of the recovery ends, in this slot.
+        /// The event is a recovery, and resolves the alert in this slot.
         case resolved(AlertSlot)
-        /// This node lacks that alert, but a peer or a receiver may consider it firing.
+        /// The event is a recovery of an alert that this node lacks, but that a peer or a receiver may
+        /// consider firing.
         case unknownResolved
         case nothing
     }
 
     private(set) var posted = Posted.nothing
-    /// The alerts of the same identity that the event ends or replaces.
+    /// The alerts with the same `identified_by` values that the event resolves or replaces.
     private(set) var ended: [AlertSlot] = []
     private(set) var records: [LogRecord] = []
-    /// The firing alert that a recovery without effect was probably meant for.
+    /// If the event is a recovery that resolves nothing, the labels of the firing alert that it was probably
+    /// meant for.
     private(set) var missed: LabelSet?
 
     init(_ event: InboundEvent, _ alert: Fingerprint, of webhook: String, _ tables: Tables, at now: Timestamp)

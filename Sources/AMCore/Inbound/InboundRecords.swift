@@ -7,8 +7,9 @@ struct InboundOrigin: Sendable, Equatable {
     var eventTime: Timestamp?
 }
 
-/// The last event of one identity, as a `LogRecord`. It lets a node that lacks an alert have its peers
-/// resolve it.
+/// The last event about one *identity*, which is the values of the labels that identify an alert
+/// (`identified_by`). It is a `LogRecord` and so reaches the peers, which resolve their matching alerts even
+/// if the node that received the event lacks them.
 struct InboundState: Sendable, Equatable {
     /// The maximum size of a record's labels in bytes, and the maximum number of alerts that it lists.
     private static let limit = (bytes: 2_048, firing: 100)
@@ -26,7 +27,7 @@ struct InboundState: Sendable, Equatable {
 }
 
 extension InboundOrigin {
-    /// Whether the service has dated both events, and this one before the other.
+    /// Whether both events have an `event_time`, and this one's is earlier.
     func precedes(_ other: InboundOrigin?) -> Bool {
         guard let eventTime, let otherTime = other?.eventTime else { return false }
         return eventTime < otherTime
@@ -42,7 +43,7 @@ extension NotificationLog {
         return origin
     }
 
-    /// The known state of the same identity.
+    /// Returns the stored state that has the same identity as `state`, if any.
     func state(before state: InboundState) -> InboundState? {
         if case .inboundState(let known) = record(LogRecord.inboundState(state).key) { known } else { nil }
     }

@@ -2,19 +2,20 @@ package import AMText
 
 /// The limits of inbound alerts in the engine.
 package struct InboundAlertLimits: Sendable {
-    /// How many inbound alerts are accepted beyond the limits on alerts, and kept by a safe start.
+    /// How many inbound alerts are accepted beyond the limits on alerts. As many are kept by a safe start,
+    /// which drops the other alerts after repeated crashes.
     package var reserve = 2_000
-    /// The maximum number of records in the notification log. There is one for each alert, and one for each
-    /// identity.
+    /// The maximum number of records about inbound alerts in the notification log: one `InboundOrigin` for
+    /// each alert, and one `InboundState` for each set of `identified_by` values.
     package var records = 20_000
-    /// How long a record outlasts its alert or its recovery.
+    /// How long a record is kept after its alert has expired or was resolved.
     package var recordLife: GoDuration = .hours(24)
 
     package init() {}
 }
 
 /// Reserved capacity for inbound alerts that the limits against alert storms would drop. Those limits assume
-/// that the sender repeats its alerts.
+/// that a dropped alert is sent again, but a service usually calls a webhook only once.
 struct InboundReserve: Sendable {
     private var left: Int
     private var weights: [Fingerprint: Int] = [:]

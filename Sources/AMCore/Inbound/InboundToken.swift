@@ -1,6 +1,7 @@
 internal import AMBytes
 
-/// The end of an inbound webhook's signed URL: the signature, then the name. It lasts as long as its key.
+/// The token at the end of an inbound webhook's signed URL: a signature, followed by the webhook's name. It
+/// is valid for as long as the key that signed it is configured.
 package struct InboundToken: Sendable {
     private static let prefix = "amserver inbound 1"
 
@@ -14,7 +15,8 @@ package struct InboundToken: Sendable {
 
     /// The name in the token, without checking the signature. Nil if the token is malformed.
     package var claimedName: String? {
-        // The last character has spare bits, and only the spelling that was handed out counts.
+        // The last Base64 character has unused bits, so several strings decode to the same bytes. Accept only
+        // the canonical one.
         guard let bytes = try? Base64.unpaddedURL.decode(text), Base64.unpaddedURL.encode(bytes) == text
         else { return nil }
         return String(decoding: bytes.dropFirst(AckKeys.signatureLength), as: UTF8.self)

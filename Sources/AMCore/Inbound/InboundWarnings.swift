@@ -30,7 +30,7 @@ package struct InboundWarnings: Sendable {
             [LogField("webhook", webhook), LogField("err", text)])
     }
 
-    /// Sorted.
+    /// Returns one sentence for each webhook that had a warning within `shownFor`, sorted.
     package func sentences(at now: SteadyTime) -> [String] {
         recent(at: now).map { webhook, tally in
             "Posts to the inbound webhook \(Quote.quote(webhook)) were accepted with warnings: \(tally.count) so far. "

@@ -19,7 +19,7 @@ package struct PageRequest: Sendable {
     }
 }
 
-/// Raises and ends manual pages. They bypass `storeAlerts`, so they never count as beats.
+/// Raises and ends manual pages. They bypass `storeAlerts`, so they never count as beats of a heartbeat.
 extension Alertmanager {
     /// Raises a manual page. The checks run in the turn, so that they also hold for concurrent requests.
     mutating func raise(_ page: PageRequest, _ request: RequestID) {
@@ -31,7 +31,7 @@ extension Alertmanager {
             }
             let alert = PlainAlert(
                 labels: page.labels, annotations: page.annotations, generatorURL: page.link)
-            // The server chooses `endsAt`, so the resolve grace does not apply.
+            // The server chooses `endsAt`, so `--alerts.resolve-grace` does not apply.
             var batch = AlertBatch(alerts: [alert], now: now.wall, resolveTimeout: ManualPage.lifetime)
             precondition(batch.errors.isEmpty, "a manual page is an invalid alert")
             batch.isOwn = true
@@ -41,8 +41,8 @@ extension Alertmanager {
         pending.add(.effect(.reply(request, .done)))
     }
 
-    /// Ends the pages that have expired during or soon after a gap. Nobody repeats a page, so there is no sender to
-    /// wait for.
+    /// Resolves the pages that expired while the node was down or paused, or soon afterwards. For other
+    /// alerts the node waits for the sender to repeat them, but nobody repeats a page.
     mutating func endUnconfirmedPages() {
         for page in StoredPage.all(in: tables.alerts.slots, tables.labels.texts)
         where tables.life(of: page.slot, at: now.wall) == .unconfirmed {

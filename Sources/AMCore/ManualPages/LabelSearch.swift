@@ -1,6 +1,6 @@
 internal import AMText
 
-/// Searches for labels with which an alert ends at a given route.
+/// Searches for labels with which an alert is routed to a given route.
 struct LabelSearch {
     private let routes: RouteTable
     /// The labels that the alert has in any case.
@@ -8,8 +8,9 @@ struct LabelSearch {
 
     init(_ routes: RouteTable, fixed: LabelSet) { (self.routes, self.fixed) = (routes, fixed) }
 
-    /// Begins with the fewest labels that satisfy the matchers. If other routes take the alert, it changes one label
-    /// after the other so that these routes no longer match.
+    /// Returns labels that satisfy `path` and that `isAccepted` accepts, or nil if it finds none. It begins
+    /// with the fewest labels that satisfy the matchers. If other routes match the alert first, it changes
+    /// one label at a time so that they no longer match.
     /// - Parameters:
     ///   - path: The matchers of the route and of its parents.
     ///   - attempts: The maximum number of calls of `isAccepted`.
@@ -39,12 +40,13 @@ struct LabelSearch {
         return nil
     }
 
-    /// Values for one label that the path accepts, the best first. An empty one stands for a missing label.
+    /// Returns values for the label `name` that satisfy the matchers in `path`, the best first. An empty
+    /// value stands for a missing label.
     /// - Parameter rival: A matcher whose values are also tried.
     private func values(of name: String, satisfying path: [Matcher], adding rival: Matcher? = nil) -> [String]
     {
         let own = path.filter { $0.name.sameBytes(as: name) }
-        // `.+` accepts "manual", which says more than a generated "a".
+        // Try "manual" before generated examples: for a pattern such as `.+`, it is more readable than "a".
         let listed = (own + [rival].compactMap(\.self)).flatMap { $0.listedValues ?? [] }
         let generated = (own + [rival].compactMap(\.self)).filter { $0.regexp != nil }.flatMap {
             Regexp.examples(of: $0.value)

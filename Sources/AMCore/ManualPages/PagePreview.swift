@@ -11,7 +11,8 @@ package struct PagePreview: Sendable {
         case groupInterval(until: Timestamp)
     }
 
-    /// The next page of each integration. Empty while an alert inhibits it, because nobody knows when that ends.
+    /// The next notification of each integration. Empty if an alert inhibits the page, because nobody knows
+    /// when that ends.
     package private(set) var pages: [Forecast.Page] = []
     package private(set) var obstacles: [Obstacle]
 

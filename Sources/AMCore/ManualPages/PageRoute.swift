@@ -10,11 +10,12 @@ package struct PageRoute: Sendable {
     private static let maxAttempts = (perRoute: 200, total: 5_000)
 
     package let labels: LabelSet
-    /// Positions in the route table.
+    /// The indices in the route table of the routes that the labels match.
     let positions: [Int]
 
-    /// Derives labels from the matchers of each route to the schedule, keeps those that the router sends there, and
-    /// chooses the ones that page most reliably. The request has no influence but for the schedule's name.
+    /// Chooses the labels of a page. For each route to the schedule, it searches for labels that lead there,
+    /// and then picks the route that pages most reliably (see `rank`). Apart from the page's ID, only the
+    /// schedule's name comes from the request.
     package init(to schedule: String, pageID: String, in view: AlertmanagerView, at now: Timestamp)
         throws(Unreachable)
     {
@@ -61,7 +62,8 @@ package struct PageRoute: Sendable {
         (labels, positions) = (best.labels, match(best.labels))
     }
 
-    /// The lowest rank wins, and among equal ones the first route.
+    /// Ranks a route by its drawbacks for a page, the most serious first. The route with the lowest rank is
+    /// chosen, or the first one if several are equal.
     /// - Parameter others: The other receivers that the labels reach through `continue`.
     private static func rank(
         _ route: Route, _ path: [Matcher], _ labels: LabelSet, others: [String], _ settings: Settings,

@@ -5,7 +5,7 @@ package struct PageStatus: Sendable {
     /// The last notification of one integration that listed the page, or its last attempt if that has failed.
     package struct Delivery: Sendable {
         package var integration: IntegrationID
-        /// `IntegrationRef.medium`.
+        /// A name for the integration's messages, such as `call`, or empty if its kind says enough.
         package var medium: String
         package var at: Timestamp
         /// Nil if it was delivered.
@@ -14,8 +14,8 @@ package struct PageStatus: Sendable {
 
     package let isResolved: Bool
     package private(set) var acknowledgedBy: String?
-    /// The oldest comes first. They are from the notification log, and so include those of other nodes. Only the node
-    /// that has made an attempt knows of its failure.
+    /// Oldest first. Successful deliveries come from the notification log, and so include those of other
+    /// nodes. Failures are only those of this node.
     package private(set) var deliveries: [Delivery] = []
     package private(set) var pages: [Forecast.Page] = []
     package private(set) var obstacles: [PagePreview.Obstacle] = []

@@ -6,7 +6,7 @@ package struct StoredPage: Sendable {
     package let alert: Alert
     package let id: String
 
-    /// All that fire or were raised within `ManualPage.lifetime`, in the order of their slots.
+    /// Returns all stored pages, sorted by slot: those that fire or were raised within `ManualPage.lifetime`.
     package static func all(in alerts: Chunked<AlertSlot, Alert?>, _ texts: LabelTexts) -> [StoredPage] {
         guard let name = texts.find(name: ManualPage.idLabel) else { return [] }
         let slots = texts.names[Int(name)].labels.flatMap { texts.entries[Int($0)].slots }
@@ -26,7 +26,8 @@ extension LabelTexts {
 }
 
 extension Tables {
-    /// A resolved page stays in the table, so that a late retry of its request does not raise it again.
+    /// Whether an alert is a manual page that was raised within `ManualPage.lifetime`. Such a page stays in
+    /// the table even if it is resolved, so that a late retry of its request does not raise it again.
     func isRecentPage(_ slot: AlertSlot, at now: Timestamp) -> Bool {
         labels.texts.isManualPage(alerts[slot].labels)
             && now < alerts[slot].times.startsAt + ManualPage.lifetime

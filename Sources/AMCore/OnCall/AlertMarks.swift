@@ -6,16 +6,19 @@ internal import AMText
 struct AlertMarks: Sendable {
     /// The effect of the active silences and acknowledgements.
     private(set) var muting = Muting()
-    /// When its last acknowledgement ended; with `notify_when_unmuted`, its last silence too.
+    /// When the alert's last acknowledgement ended. With `notify_when_unmuted`, the end of a silence counts
+    /// too.
     var freedAt = Timestamp.zero
-    /// When it was last escalated out of an acknowledgement, and when that acknowledgement ends.
+    /// When somebody last escalated the alert while it was acknowledged, and when that acknowledgement ends.
     private(set) var escalatedAt = Timestamp.zero
     private(set) var sparesUntil = Timestamp.zero
-    /// When that acknowledgement began, or nil while its end is not to be reported.
+    /// When the acknowledgement that the escalation ended had begun. Nil if there is none, or if integrations
+    /// with `notify_acknowledged` must not be notified of the escalation yet.
     var liftedSince: Timestamp?
-    /// When the alert began, if it is too new for an acknowledgement that matches it.
+    /// If the alert began too late to be covered by an acknowledgement that matches it: when it began, but no
+    /// later than the end of that acknowledgement.
     private(set) var returnedAt = Timestamp.zero
-    /// Whether its resolved notification goes only to integrations at which it is open.
+    /// Whether the alert's resolution is sent only to integrations that were notified that it fires.
     var endsQuietly = false
     /// When the latest active silence or acknowledgement began.
     private(set) var mutedAt = Timestamp.zero
@@ -35,7 +38,8 @@ struct AlertMarks: Sendable {
         }
     }
 
-    /// Whether it is free because somebody has escalated it. The end of a later mute or acknowledgement pages as usual.
+    /// Whether an escalation request is the last thing that ended an acknowledgement of the alert. False once
+    /// a later acknowledgement or mute has ended, which pages as usual.
     var isEscalated: Bool { freedAt < escalatedAt }
 
     private mutating func add(

@@ -3,7 +3,7 @@ internal import AMText
 /// An alert that is posted without `startsAt` gets one from the server: its `endsAt` if it has one, otherwise
 /// the time of the request. Such a `startsAt` says nothing about whether the alert is new.
 extension AlertTimes {
-    /// Whether the start was made up from the end, so that it lies ahead and moves with each post.
+    /// Whether `startsAt` was copied from `endsAt`, so that it is in the future and moves with each update.
     var hasMovingStart: Bool { startsAt == endsAt }
 
     /// Whether the server has filled in `startsAt` for these posted times.
@@ -12,7 +12,9 @@ extension AlertTimes {
     /// The start that is compared with acknowledgements.
     var beganAt: Timestamp { hasMovingStart ? min(startsAt, updatedAt) : startsAt }
 
-    /// Replaces the made-up start of a post by the time since which the alert is known to fire.
+    /// Replaces a `startsAt` that the server has filled in by the earliest time at which the alert is known
+    /// to have fired.
+    /// - Parameter known: The stored times of the alert before this update.
     mutating func settleStart(after known: AlertTimes, now: Timestamp) {
         startsAt = known.isResolved(at: now) ? beganAt : min(known.beganAt, beganAt)
     }

@@ -32,7 +32,8 @@ extension Alertmanager {
         }
     }
 
-    /// Performs `OnCallAction.amend`.
+    /// Stores an automatic change of a silence. `updatedAt` advances by only one nanosecond, so that all
+    /// nodes produce the same version, and any edit by a user is newer.
     mutating func amend(_ changed: Silence) {
         var silence = changed
         silence.updatedAt = silence.updatedAt + GoDuration(nanoseconds: 1)
@@ -50,7 +51,7 @@ extension Alertmanager {
     mutating func recordFinalStatus(_ whole: FinalStatus) {
         let statuses = whole.ofEachGroup(
             tables, at: now.wall, wasEscalated: onCall.wasEscalated(after: whole.sent))
-        // One call may stand for many groups.
+        // Count a call once, even if it covered several groups.
         if statuses.contains(where: \.isUnanswered) { counters[IntegrationID(whole.sent)].unanswered += 1 }
         for status in statuses { sendToOnCall(.finalStatus(status)) }
     }
@@ -72,7 +73,7 @@ extension Alertmanager {
         sendToOnCall(.fetchingChanged(source: source, node: node, hasFailed: hasFailed))
     }
 
-    /// Call after an override has changed or was forgotten.
+    /// Applies the current overrides to the schedules. Call after an override has changed or was removed.
     mutating func followOverrides() {
         let changed = tables.applyOverrides()
         guard !changed.isEmpty else { return }
@@ -90,7 +91,7 @@ extension Alertmanager {
             hasFailedPeers: cluster?.failed.count ?? 0 > 0, sharesAlerts: sharing != nil)
     }
 
-    /// Marks the acknowledged alerts of a watched group, and chooses its recipients.
+    /// The pipeline stage for on-call: finds the acknowledged alerts of a flush, and chooses its recipients.
     mutating func planOnCall(_ flush: inout Flush) -> StageResult {
         let (plan, actions) = onCall.plan(flush, tables, at: now)
         flush.plan = plan

@@ -4,7 +4,7 @@ extension ButtonReceipt {
     /// A receipt that the notification log has.
     package struct Logged: Sendable {
         package let receipt: ButtonReceipt
-        /// Whether it is the latest of an entry that has open alerts.
+        /// Whether it is the latest receipt of its log entry, and that entry still has unresolved alerts.
         package let isCurrent: Bool
     }
 
@@ -31,9 +31,9 @@ extension ButtonReceipt {
 }
 
 extension ButtonReceipt {
-    /// Whether the message should keep sounding: one of its alerts is free, or may become free without a new
-    /// message, and its receiver is still being paged. Also true if this node does not know the alerts, for
-    /// example after a restart without a journal.
+    /// Whether the message should keep sounding: its receiver is still being paged, and one of its alerts
+    /// still needs attention or may need it again without a new message. Also true if this node does not know
+    /// the alerts, for example after a restart without a journal.
     package func isWanted(in view: AlertmanagerView, at now: Timestamp) -> Bool {
         let linked = LinkedAlerts(link, in: view, at: now, freeSince: now)
         if linked.absence == .unknown { return true }
@@ -41,8 +41,9 @@ extension ButtonReceipt {
             && view.pages(integration, about: key.groupKey, at: now)
     }
 
-    /// What a press does. It counts only for alerts that have been free ever since the message: the service
-    /// reports it for a week, and it must not renew an acknowledgement that ran out or was taken back.
+    /// Decides what a press of the message's button does. It acknowledges only alerts that have been neither
+    /// silenced nor acknowledged since the message. Pushover reports a press for a week, and an old press
+    /// must not renew an acknowledgement that has expired or was withdrawn.
     /// - Parameter sizeLimit: The maximum size of a silence in bytes, or 0 for no limit.
     package func press(in view: AlertmanagerView, at now: Timestamp, sizeLimit: Int = 0)
         -> ButtonPress.Decision
@@ -69,7 +70,7 @@ extension AlertmanagerView {
                 GroupKey.text(routeKey: entry.key, labels: labels.set(group.labels)).sameBytes(as: groupKey)
             else { return false }
             let escalation = index < watches.endIndex ? watches[index]?.escalation : nil
-            // A new node does not know yet which steps are due.
+            // If the group has no watch yet, as on a new node, assume that all steps are due.
             let steps =
                 escalation?.running(of: entry.route, settings).filter { $0.dueAt <= now }.map(\.step)
                 ?? entry.route.escalation

@@ -13,7 +13,7 @@ package struct Escalation: Sendable, Hashable {
         }
     }
 
-    /// A step whose time is being counted, or has come.
+    /// A step whose timer has started. It may already be due.
     package struct RunningStep: Sendable {
         package var step: EscalationStep
         package var since: Timestamp
@@ -22,7 +22,7 @@ package struct Escalation: Sendable, Hashable {
         package var dueAt: Timestamp { since + step.after }
     }
 
-    /// A person has brought steps with `if: unacknowledged` forward.
+    /// A request to "escalate now", which makes steps with `if: unacknowledged` due early.
     package struct Advance: Sendable, Hashable {
         /// How many steps are due from `at` on. Two simultaneous requests have the same number, and so count
         /// as one.
@@ -34,14 +34,16 @@ package struct Escalation: Sendable, Hashable {
     package var unacknowledgedSince: Timestamp?
     /// Copied from the notification log at each review. In ascending order of `steps`.
     var advances: [Advance] = []
-    /// The oldest comes first, each integration once.
+    /// At most one failure for each integration, oldest first.
     package var failures: [Failure] = []
-    /// Whether the group has paged with steps before, so that its log entries start an escalation even if
-    /// they are older than a reload or a restart.
+    /// Whether the group's receiver has been paged while the route had escalation steps. If so, the group's
+    /// log entries can start an escalation even if they are older than the last reload or restart.
     package var hasPaged = false
-    /// Log entries and ends of acknowledgements up to this time no longer affect the escalation. It is the
-    /// latest end of an acknowledgement through which the escalation continued because other alerts were
-    /// free, or the last entry before an inhibition or a time interval stopped it. Zero if there is neither.
+    /// Log entries and ends of acknowledgements up to this time no longer affect the escalation. Zero unless
+    /// one of these has happened:
+    /// - An acknowledgement ended while other alerts kept the escalation running. This is then its end.
+    /// - An inhibition or a time interval stopped the escalation. This is then the time of the last log
+    ///   entry.
     package var interruptedAt = Timestamp.zero
 
     package init() {}
@@ -54,7 +56,7 @@ package struct Escalation: Sendable, Hashable {
         advances = []
     }
 
-    /// Adds a failure, or keeps the earlier of two of one integration.
+    /// Adds a failure. If its integration already has one, the earlier of the two is kept.
     mutating func add(_ failure: Failure) {
         let known = failures.firstIndex { $0.integration == failure.integration }
         if let known {
@@ -64,7 +66,7 @@ package struct Escalation: Sendable, Hashable {
         failures.insert(failure, at: failures.firstIndex { failure.since < $0.since } ?? failures.endIndex)
     }
 
-    /// In the order in which they are due.
+    /// Returns the steps whose timers have started, in the order in which they are due.
     func running(_ steps: [EscalationStep]) -> [RunningStep] {
         var all = steps.compactMap { step -> RunningStep? in
             switch step.condition {

@@ -3,17 +3,20 @@ internal import AMText
 /// Brings the escalation of a group up to date with its alerts, the notification log and its running flush.
 /// It goes by the times of events wherever they are recorded, so that all nodes reach the same result.
 struct EscalationReview {
-    /// An alert that fires and is neither muted nor held.
+    /// An alert that is *free*: it fires, and is neither muted nor acknowledged.
     struct FreeAlert {
         var hash: UInt64
-        /// The latest end of an acknowledgement or a mute that causes a notification, or zero.
+        /// When the alert's last acknowledgement ended or, with `notify_when_unmuted`, its last silence. Zero
+        /// if never.
         var freedAt: Timestamp
-        /// The latest event that causes a notification even if the receiver knows the alert, or zero.
+        /// The time of the latest event after which the alert is notified again even if the receiver knows
+        /// it, such as the end of an acknowledgement. Zero if there is none.
         var isNewsSince: Timestamp
-        /// Since when it is free, as far as its start and its silences say, or zero if it is not known.
+        /// Since when the alert has been free: its start, or the end of its last silence or acknowledgement.
+        /// Zero if that is not known.
         var freeSince: Timestamp
-        /// Whether an escalation request freed it. That starts the escalation timer without a page to the
-        /// receiver.
+        /// Whether the alert is free because somebody has escalated it while it was acknowledged. That starts
+        /// the escalation timer without a page to the route's receiver.
         var isEscalated: Bool
     }
 
@@ -33,9 +36,10 @@ struct EscalationReview {
     }
 
     var freeAlerts: [FreeAlert]
-    /// Hashes of the alerts that fire and are muted or held.
+    /// Hashes of the alerts that are not resolved and not free, for example because they are muted or
+    /// acknowledged.
     var otherAlerts: [UInt64]
-    /// When the latest silence or acknowledgement of these began.
+    /// When the latest silence or acknowledgement of `otherAlerts` began.
     var mutedAt: Timestamp
     /// Whether an inhibition or a time interval mutes alerts. Their ends leave no record.
     var hasUnrecordedMute: Bool
@@ -46,11 +50,13 @@ struct EscalationReview {
     var attempts: [Attempt]
     /// Hashes of the alerts of the last flush, if the receiver has a failure or the group waits in a queue.
     var failedAlerts: [UInt64]
-    /// Older notifications that carry no escalation begin none: the route may have had no steps then.
+    /// When the configuration was loaded. An older log entry that records no escalation does not start one,
+    /// because the route may have had no steps then.
     var configuredAt: Timestamp
     /// Whether this node reviews the group for the first time.
     var isFirst: Bool
-    /// The gaps in which this node may have missed both a resolution and its repeat.
+    /// The periods in which this node was down or paused for so long that it may have missed both a
+    /// resolution and the sender's repeat of it.
     var longGaps: [Gap]
     var now: Timestamp
 
@@ -61,7 +67,8 @@ struct EscalationReview {
         guard let firstFreed = freeAlerts.map(\.freedAt).min(),
             let lastFreed = freeAlerts.map(\.freedAt).max()
         else { return stop(&escalation) }
-        // A node that was away learns of an acknowledgement only after its end.
+        // If every free alert was acknowledged during this escalation and is free again, end it, so that a
+        // new one begins. A node that was down learns of an acknowledgement only after it has ended.
         if let since = escalation.unacknowledgedSince, max(since, escalation.interruptedAt) < firstFreed {
             escalation.end()
         }
@@ -74,11 +81,12 @@ struct EscalationReview {
         updateFailures(&escalation)
     }
 
-    /// Ends the escalation. After a mute whose end is not recorded, earlier notifications must not restart
-    /// it.
+    /// Ends the escalation. If an inhibition or a time interval is the cause, also sets `interruptedAt`, so
+    /// that the steps are not counted from earlier notifications when that mute ends.
     private func stop(_ escalation: inout Escalation) {
         if escalation.unacknowledgedSince != nil { escalation.end() }
-        // After a reload or a restart, the entry alone would no longer start an escalation.
+        // Remember that the receiver was paged. After a reload or a restart, a log entry that records no
+        // escalation would be too old to start one.
         if sent.contains(where: { $0.escalation == nil && !$0.entry.firing.isEmpty && hadSteps($0) }) {
             escalation.hasPaged = true
         }
@@ -92,21 +100,24 @@ struct EscalationReview {
     private func isAnswered(since: Timestamp) -> Bool {
         guard !otherAlerts.isEmpty else { return false }
         var entries = sent.filter { $0.entry.timestamp >= since && ($0.escalation != nil || isOwn($0)) }
-        // The escalation began without a notification, for an alert that the receiver still knew.
+        // An escalation can begin without a notification, if the receiver still knew the alert as firing.
+        // Then use the receiver's earlier entries.
         if entries.isEmpty, mutedAt > since, attempts.isEmpty, failedAlerts.isEmpty {
             entries = sent.filter(isOwn)
         }
         let notified = Set(entries.flatMap(\.entry.openAlerts))
         guard otherAlerts.contains(where: notified.contains) else { return false }
-        // A free alert that is only still open waits for its first page if it has begun anew. Otherwise a peer
-        // that lacked it has written the entry.
+        // An entry may list a free alert as unresolved without listing it as firing. If that alert became
+        // free after the escalation began, it still waits for its first page and is ignored here. Otherwise
+        // it counts as notified, because the entry was written by a peer that lacked the alert.
         let paged = Set(entries.flatMap(\.entry.firing) + attempts.flatMap(\.hashes) + failedAlerts)
         return !freeAlerts.contains {
             paged.contains($0.hash) || notified.contains($0.hash) && $0.freeSince <= since
         }
     }
 
-    /// Adopts the earliest times from the log entries that list an alert that has been free ever since.
+    /// Adopts the earliest escalation start and failures from the log entries, so that all nodes count the
+    /// steps from the same time. An entry counts only if it lists an alert that has been free ever since.
     private func follow(_ escalation: inout Escalation) {
         let interruptedAt = escalation.interruptedAt
         let logged = sent.filter { one in
@@ -128,9 +139,10 @@ struct EscalationReview {
         }
     }
 
-    /// Whether this node's escalation had ended before a peer began a later one. After a long gap the alerts'
-    /// start times do not show that, because an unconfirmed alert keeps its old start when it is posted
-    /// again.
+    /// Whether this node's escalation, which began at `own`, had ended before a peer began another at
+    /// `later`. That is so if all free alerts became free after `own`. It is also assumed if `later` is in
+    /// one of `longGaps`, because an alert that is posted again after such an outage keeps its old start
+    /// time.
     private func hasMissedEnd(ofCountSince own: Timestamp, before later: Timestamp) -> Bool {
         freeAlerts.allSatisfy { own < $0.freeSince }
             || longGaps.contains { own <= $0.begin && $0.begin < later && later <= $0.end }
@@ -141,7 +153,8 @@ struct EscalationReview {
     /// escalate.
     private func beginning(after escalation: Escalation) -> Timestamp? {
         if let escalatedAt = freeAlerts.filter(\.isEscalated).map(\.freedAt).min() { return escalatedAt }
-        // An integration with `after` may still list an alert whose end the others have long reported.
+        // Ignore integrations with `after`: their entries may still list an alert that the other integrations
+        // reported as resolved long ago.
         return sent.filter { receiver.integration($0.entry.key.integrationID)?.after == .zero }.compactMap {
             one -> Timestamp? in
             let sentAt = one.entry.timestamp
@@ -183,8 +196,8 @@ struct EscalationReview {
         }
     }
 
-    /// Whether the entry is a real notification to the receiver. An entry inherited from the receiver's
-    /// former name is not, and lists only the held alerts.
+    /// Whether the entry is a real notification to the receiver. An entry that was copied from the receiver's
+    /// former name is not, and lists only the acknowledged alerts.
     private func isOwn(_ one: Sent) -> Bool {
         one.entry.key.receiver.sameBytes(as: receiver.name)
             && (one.entry.timestamp >= configuredAt || one.entry.reason != nil)

@@ -63,13 +63,14 @@ extension NotifiedAlert {
     }
 }
 
-/// The latest final status of an integration for a group. It is a record of the notification log beside the
-/// entry of the notification, so it outlasts the next accepted message.
+/// The latest `FinalStatus` of an integration for a group, as the notification log stores it. It has a record
+/// of its own, because the notification's entry is overwritten whenever the service accepts another message.
 struct LoggedStatus: Sendable, Equatable {
-    /// When the message's flush began, which orders two messages.
+    /// When the flush that sent the message began. Of two statuses, the one with the later time counts.
     var flushedAt: Timestamp
     var hasFailed: Bool
-    /// When the failure that this status continues or ends began, or zero if there was none.
+    /// When the failure began, if this status is a failure. For a success, when the previous failure began,
+    /// or zero if there was none.
     var since: Timestamp
 }
 

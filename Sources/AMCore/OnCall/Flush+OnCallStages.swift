@@ -24,8 +24,9 @@ extension Flush {
         return .wait(until: sendAt)
     }
 
-    /// Delays a step, or the page at the end of a mute, until the nodes before this one have had time to
-    /// notify. The delivery may have waited for its position before it was due.
+    /// Delays a step, or the page at the end of a mute, until the nodes before this one have had time to send
+    /// it. The usual wait for this node's position is not enough, because it may have passed before the step
+    /// was due.
     ///
     /// If another escalation has begun during the wait, the step is dropped: it would be early, and be
     /// mistaken for the step of the new escalation.
@@ -44,8 +45,8 @@ extension Flush {
         return .wait(until: sendAt)
     }
 
-    /// When this node sends what is due at `moment`. Nil if that time has passed, or the flush ends before
-    /// it.
+    /// Returns `moment` plus this node's wait for its position, as steady time. Nil if that time has passed,
+    /// or is not before the flush's deadline.
     private func ownTime(after moment: Timestamp, positionWait: GoDuration, at now: Now) -> SteadyTime? {
         let sendAt = now.steady + (moment - now.wall) + positionWait
         return now.steady < sendAt && sendAt < deadline ? sendAt : nil

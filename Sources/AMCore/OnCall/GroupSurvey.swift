@@ -1,16 +1,17 @@
 internal import AMText
 
-/// The firing alerts of a group at one moment. Each is muted, held by an acknowledgement, or free.
+/// Classifies the firing alerts of a group at one moment. Each is muted, *held* (acknowledged and not muted),
+/// or *free* (neither). Only free alerts page.
 struct GroupSurvey {
     private(set) var freeAlerts: [(slot: AlertSlot, marks: AlertMarks)] = []
-    /// Fingerprints.
+    /// The fingerprints of the alerts that are inhibited and not silenced.
     private(set) var inhibitedAlerts: [UInt64] = []
     let isInMuteTime: Bool
     /// When the latest acknowledgement of a held alert began.
     private(set) var acknowledgedAt = Timestamp.zero
     /// When the latest running silence or acknowledgement of an alert began.
     private(set) var mutedAt = Timestamp.zero
-    /// The same for the silenced alerts alone.
+    /// Like `mutedAt`, but only for the alerts that are silenced.
     private(set) var silencedAt = Timestamp.zero
     /// Times at which silences and time intervals begin or end.
     private(set) var changeTimes: [Timestamp]
@@ -49,8 +50,8 @@ struct GroupSurvey {
     }
 }
 
-/// An alert that is silenced or acknowledged. The next ones of its group often have the same silences, which
-/// a survey then need not read again.
+/// Caches the marks of the last silenced or acknowledged alert. The next alerts of the group often have the
+/// same silences, so the survey can reuse the marks.
 private struct CoveredAlert {
     let marks: AlertMarks
     private let silences: ContiguousArray<SilenceNumber>
@@ -75,7 +76,7 @@ private struct CoveredAlert {
         starts = first...last
     }
 
-    /// Whether the silences that mute or hold it do the same for another alert.
+    /// Whether `marks` are also valid for another alert.
     func isLike(_ other: borrowing Alert) -> Bool {
         guard starts.contains(other.times.beganAt) else { return false }
         return other.silences.withUnsafeBytes { others in

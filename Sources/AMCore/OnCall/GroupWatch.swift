@@ -1,19 +1,21 @@
 package import AMText
 
-/// The on-call state of a group whose route has an on-call setting, or whose alerts were acknowledged. Other
-/// groups have none. Times are zero for "never".
+/// The on-call state of a group, called its *watch*. A group is *watched* only if its route has an on-call
+/// setting or its alerts were acknowledged. Times are zero for "never".
 package struct GroupWatch: Sendable, Hashable {
     package var escalation = Escalation()
-    /// When the group's alerts were last looked at.
+    /// When `OnCall.review` last checked the group.
     package var reviewedAt = Timestamp.zero
-    /// The time of the latest event that a flush has seen.
+    /// The time of the latest event, such as a step that became due, that a review has handled. Only later
+    /// events start a flush.
     package var handledUpTo = Timestamp.zero
-    /// With `notify_when_unmuted`: whether a time interval muted the group then, and the fingerprints of the
-    /// alerts that were inhibited.
+    /// With `notify_when_unmuted`: whether a time interval muted the group at the last review, and the
+    /// fingerprints of the alerts that were inhibited at that review.
     package var wasInMuteTime = false
     package var inhibitedAlerts: [UInt64] = []
-    /// When such a mute was last seen before it ended. Unlike the time at which a node notices the end, this
-    /// is earlier than every notification after the mute, whichever node sends it.
+    /// After a time interval or an inhibition has ended, the time of the last review that still found it in
+    /// effect. This stands for the end of the mute, because it is earlier than every notification after the
+    /// mute, whichever node sends it. The time at which this node noticed the end may not be.
     package var unmutedAt = Timestamp.zero
     /// Hashes of resolved alerts that stay in the group only for integrations that still wait for the
     /// resolved notification.
@@ -21,8 +23,8 @@ package struct GroupWatch: Sendable, Hashable {
 
     package init() {}
 
-    /// Makes an event count even if a flush has already seen a later one, which happens when a peer's change
-    /// arrives late.
+    /// Moves `handledUpTo` back to just before `time`, so that the next review handles an event at that time.
+    /// This is needed when a peer's change arrives after later events were handled.
     mutating func expectEvent(at time: Timestamp) {
         if time <= handledUpTo { handledUpTo = time - GoDuration(nanoseconds: 1) }
     }
@@ -30,7 +32,7 @@ package struct GroupWatch: Sendable, Hashable {
 
 /// The watches of groups, by the group's index.
 package struct WatchTable: Sendable {
-    /// The storage, which views copy. It ends at the last watched group.
+    /// The watch of each group, which views copy. It may be shorter than the table of groups.
     private(set) var slots: Chunked<GroupIndex, GroupWatch?> = Chunked()
     /// The watched groups by the hash of their key. Routes with equal matchers share keys.
     private var byKeyHash: [UInt64: [GroupIndex]] = [:]
@@ -41,9 +43,10 @@ package struct WatchTable: Sendable {
     /// Groups whose next flush does not wait for the running one.
     var urgentGroups: Set<GroupIndex> = []
     var suspended: [GroupIndex: SuspendedEscalation] = [:]
-    /// When the configuration was loaded. Older notifications begin no escalation.
+    /// When the configuration was loaded. Notifications before that start no escalation, because their route
+    /// may have had no steps.
     var configuredAt = Timestamp.zero
-    /// Empty except during a reload or startup.
+    /// The watches that wait to be passed to new groups. Empty except during a reload or startup.
     var handover = WatchHandover()
 
     var isEmpty: Bool { byKeyHash.isEmpty }

@@ -4,7 +4,7 @@ package import AMText
 extension LinkedAlerts {
     static let comment = "Acknowledged with the link in a notification."
     static let buttonComment = "Acknowledged with the button of a notification."
-    /// Follows a person's own comment.
+    /// Appended to a comment that the user has written.
     fileprivate static let commentSuffix = " (acknowledged with the link)"
 
     /// Whether a link or a button has made the acknowledgement with this comment.
@@ -37,7 +37,8 @@ extension LinkedAlerts {
         by author: String, via channel: AckChannel?, from now: Timestamp, until end: Timestamp,
         comment: String, sizeLimit: Int
     ) -> [SilenceDraft] {
-        // The engine lowers this to the latest start that it finds.
+        // If an alert's start moves with each update, the link's time may not cover it, so post `end`. The
+        // engine lowers the limit to the latest start that it finds.
         let limit = alerts.contains(where: \.times.hasMovingStart) ? end : link.latestStart
         var blank = SilenceDraft(
             matchers: matchers, startsAt: now, endsAt: end, createdBy: author,
@@ -58,7 +59,8 @@ extension LinkedAlerts {
         return parts.map(\.draft)
     }
 
-    /// The labels that the alerts have in common, and their names if these differ.
+    /// Matchers for the labels that all alerts have in common, and a regular expression for `alertname` if
+    /// that differs.
     private var matchers: [SilenceDraft.DraftMatcher] {
         var matchers = LabelSet(commonTo: labelSets).labels.map {
             SilenceDraft.DraftMatcher(name: $0.name, value: $0.value, op: .equal)
@@ -75,13 +77,13 @@ extension LinkedAlerts {
     }
 }
 
-/// One silence of an acknowledgement.
+/// One of the silences that make up an acknowledgement. Each can list only a limited number of alerts.
 private struct Part {
     var listed: [Fingerprint]
     private let unlisted: SilenceDraft
     /// How many alerts it may list.
     private let capacity: Int
-    /// The silence that it changes, whose matchers may be narrower than the link's.
+    /// The existing silence that this part extends, if any. Its matchers may be narrower than the link's.
     private var earlier: Silence?
 
     init(_ draft: SilenceDraft, listed: [Fingerprint], sizeLimit: Int) {

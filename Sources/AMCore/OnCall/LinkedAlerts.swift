@@ -1,9 +1,9 @@
 package import AMText
 
-/// The alerts of a notification that still fire, as its link finds them.
+/// The alerts that an acknowledgement link refers to: those of its notification that still fire.
 ///
-/// A token is too short to list the alerts. It identifies the group and the receiver, and the notification
-/// log says which alerts that receiver was sent.
+/// The link's token is too short to list the alerts. It identifies the group and the receiver, and the
+/// notification log says which alerts that receiver was sent.
 package struct LinkedAlerts: Sendable {
     /// Why a link finds no alerts.
     package enum Absence: Sendable {
@@ -17,14 +17,15 @@ package struct LinkedAlerts: Sendable {
 
     /// The receiver of the notification, or empty if this node does not know it.
     package var receiver = ""
-    /// If the group is gone, the labels that the alerts have in common.
+    /// The labels of the group or, if the group is gone, the labels that the alerts have in common.
     package var groupLabels = LabelSet()
     package var labelSets: [LabelSet] = []
     /// The alerts that the notification log confirms as sent to the receiver.
     package var sent: [NotifiedAlert] = []
-    /// Their slots, by the index of their group that has the link's key.
+    /// The slots of the linked alerts, by the index of the link's group. A link for several groups has
+    /// several keys.
     package var slotsByGroup: [GroupIndex: [AlertSlot]] = [:]
-    /// When the first of them began.
+    /// When the oldest of the linked alerts began.
     package var since: Timestamp?
     /// The number of unmuted alerts that joined the group after the notification. The link does not
     /// acknowledge them.
@@ -35,18 +36,22 @@ package struct LinkedAlerts: Sendable {
     /// Why the link finds no alerts, or nil if it finds some.
     package var absence: Absence?
 
-    /// Whether the group has an open alert that nobody has acknowledged or silenced. That alert may be
-    /// inhibited, or resolved since the last flush. If it is free again soon, no new message is sent.
+    /// Whether the group still has an alert that was reported to the receiver as firing, and that nobody has
+    /// acknowledged or silenced. The alert may be inhibited now, or resolved since the last flush. If it
+    /// fires unmuted again soon, no new message is sent.
     private(set) var hasUnanswered = false
-    /// One for each of `labelSets`.
+    /// The linked alerts, in the same order as `labelSets`.
     private(set) var alerts: [Alert] = []
-    /// The running acknowledgements of links that hold some of these alerts and no others, by number.
+    /// The active acknowledgements that a link or a button has made, and that can be extended because they
+    /// cover no firing alerts besides these. Sorted by number.
     private(set) var extensible: [(number: SilenceNumber, silence: Silence)] = []
     package let link: AckLink
-    /// For the link of a `Bundle`, its groups that have alerts to acknowledge.
+    /// If the link is from a call or SMS about several groups (a `Bundle`), one part for each group that has
+    /// alerts to acknowledge.
     private(set) var parts: [LinkedAlerts] = []
 
-    /// - Parameter freeSince: Leaves out the alerts that have not been free ever since this time.
+    /// - Parameter freeSince: If set, only alerts are included that have been neither silenced nor
+    ///   acknowledged since this time, and are not inhibited now.
     package init(_ link: AckLink, in view: AlertmanagerView, at now: Timestamp, freeSince: Timestamp? = nil) {
         let entries = view.logEntries(ofGroups: [link.groupHash])[link.groupHash] ?? []
         if case .bundle(let bundle) = entries.first.flatMap(LogRecord.init) {
@@ -56,13 +61,13 @@ package struct LinkedAlerts: Sendable {
         }
     }
 
-    /// Returns the alerts that are unconfirmed.
+    /// Returns the linked alerts that are unconfirmed: they have expired, but a sender may still repeat them.
     package func unconfirmed(in view: AlertmanagerView, at now: Timestamp) -> Set<Fingerprint> {
         let all = alerts + parts.flatMap(\.alerts)
         return Set(all.filter { view.life(of: $0.times, at: now) == .unconfirmed }.map(\.fingerprint))
     }
 
-    /// The alerts of all groups of a bundle, each once.
+    /// Collects the alerts of all groups of a bundle. An alert that is in several groups is included once.
     private init(_ link: AckLink, of bundle: Bundle, in view: AlertmanagerView, at now: Timestamp) {
         self.link = link
         receiver = view.settings.receiver(of: link) ?? ""
@@ -138,15 +143,16 @@ package struct LinkedAlerts: Sendable {
         }
     }
 
-    /// The alerts that the notification had, of those that are old enough.
+    /// Returns the alerts that were in the notification, out of `candidates`, which began early enough for
+    /// it.
     /// - Parameter isLogged: Whether the notification log has this notification or a later one.
     private static func choose(_ candidates: [Candidate], isLogged: Bool) -> [Candidate] {
         let possible = isLogged ? candidates.filter(\.isOpen) : candidates
         // Muted alerts were not in the notification, unless all of its alerts were muted since.
         let unmuted = possible.filter { $0.status.isActive || $0.status.isAcknowledged }
         let counted = unmuted.isEmpty ? possible : unmuted
-        // If the log lacks the notification, assume that it also had the alerts that are newer than all open
-        // ones.
+        // If the log lacks the notification, assume that it had the alerts that the log lists as firing, and
+        // all alerts that began after those.
         guard let newest = counted.filter(\.isOpen).map(\.alert.times.beganAt).max() else { return counted }
         return counted.filter { $0.isOpen || $0.alert.times.beganAt > newest }
     }
@@ -173,8 +179,10 @@ package struct LinkedAlerts: Sendable {
         }
         let own = Set(alerts.map(\.fingerprint))
         let hasMovingStart = alerts.contains(where: \.times.hasMovingStart)
-        // Another sender may continue a resolved alert, so extending an acknowledgement must not newly cover
-        // one. A listed alert that this node lacks may have begun a new incident.
+        // Extending an acknowledgement must not make it cover more alerts than the link's. So each other
+        // alert in its list must be resolved and already covered, because another sender may repeat it. If
+        // this node lacks such an alert, it may have begun a new incident, so extend only if the
+        // acknowledgement's latest start stays the same.
         extensible = ofLinks.filter { [link] _, silence in
             let keepsLimit = !hasMovingStart && link.latestStart <= silence.acknowledgesUpTo ?? .zero
             return silence.terms.listedAlerts?.filter { !own.contains($0) }.allSatisfy { listed in
@@ -217,7 +225,8 @@ private struct LoggedAlerts {
     private var resolved = Set<UInt64>()
     /// Whether it has the link's notification or a later one.
     private(set) var isCurrent = false
-    /// The `newSince` of the first entry since the link was sent.
+    /// The earliest start of the alerts that were new in the link's notification. It is read from the first
+    /// log entry at or after the link's time.
     private(set) var newSince: Timestamp?
 
     /// - Parameter ofGroup: The entries of the link's group.
@@ -251,7 +260,8 @@ private struct LoggedAlerts {
 }
 
 extension Silence {
-    /// Whether it is a running acknowledgement for which an alert that it matches is old enough.
+    /// Whether this is an active acknowledgement, and an alert with these times began early enough to be
+    /// covered by it.
     fileprivate func holds(_ times: AlertTimes, at now: Timestamp) -> Bool {
         effect(onAlertSince: times.beganAt) == .holds && state(at: now) == .active
     }
@@ -276,8 +286,9 @@ extension AlertmanagerView {
         return found
     }
 
-    /// Whether the routes may have changed since a notification, and an alert fires that is old enough to
-    /// have been in it. The log forgets such an alert when the group that it has left notifies again.
+    /// Whether a reload or a restart may have moved alerts of the link's notification to other groups: the
+    /// routes may have changed since, and an alert fires that is old enough. The log cannot tell, because the
+    /// old group's next notification overwrites the entry that listed the alert.
     fileprivate func mayHaveMovedAlerts(of link: AckLink, at now: Timestamp) -> Bool {
         guard routedAt.seconds > link.sentAt.seconds else { return false }
         return alerts.indices.contains { slot in

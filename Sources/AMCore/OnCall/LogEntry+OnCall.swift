@@ -13,7 +13,8 @@ struct LoggedEscalation: Sendable, Equatable {
 }
 
 extension LoggedEscalation {
-    /// Has the form `ROUTE DELIVERED SINCE`, and with a failure `SINCE KIND INDEX RECEIVER`.
+    /// Has the form `ROUTE DELIVERED SINCE`, followed by `SINCE KIND INDEX RECEIVER` of the failure if there
+    /// is one.
     fileprivate var text: String {
         let count = "\(route) \(deliveredAt.rfc3339Nano()) \(since.rfc3339Nano())"
         guard let failure else { return count }
@@ -37,7 +38,8 @@ extension LoggedEscalation {
     }
 }
 
-/// What the entries of watched groups carry among the values of their integration.
+/// On-call data in a log entry. It is stored in `receiverValues`, among the values that the integration keeps
+/// there.
 extension LogEntry {
     private static let reasonKey = "amserver_reason"
     private static let escalationKey = "amserver_escalation"
@@ -57,8 +59,8 @@ extension LogEntry {
         set { self[bound: Self.escalationKey] = newValue?.text }
     }
 
-    /// When the integration was last notified because a step was due. Later entries keep it, because a notice
-    /// or another route may write them.
+    /// When the integration was last notified because an escalation step was due. The time is copied into
+    /// later entries, because a notice or another route's notification may overwrite the step's entry.
     var stepSentAt: Timestamp? {
         get {
             reason?.escalation != nil ? timestamp : self[text: Self.stepKey].flatMap(Timestamp.init(rfc3339:))
@@ -73,8 +75,9 @@ extension LogEntry {
         set { self[bound: Self.newKey] = newValue?.rfc3339Nano() }
     }
 
-    /// The latest request to escalate that spared the receiver when this notification was sent. Without it, a
-    /// notice after the request would hide that the receiver had the alert before.
+    /// The time of the latest request to escalate after which this receiver must not be paged (see
+    /// `Sparing`). It shows that the receiver had the alert before the request, even if this entry is from a
+    /// later notice.
     var sparedFor: Timestamp? {
         get { self[bound: Self.sparedKey].flatMap(Timestamp.init(rfc3339:)) }
         set { self[bound: Self.sparedKey] = newValue?.rfc3339Nano() }

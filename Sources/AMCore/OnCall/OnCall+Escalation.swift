@@ -1,16 +1,17 @@
 internal import AMText
 
-/// Escalations begin, count failures, and are compared with what the tables say.
+/// Starts escalations, records failed attempts, and collects the inputs of `EscalationReview`.
 extension OnCall {
-    /// Starts the escalation at the first attempt to notify the route's receiver of free alerts.
+    /// Starts the escalation at the first attempt to notify the route's receiver of alerts that are neither
+    /// muted nor acknowledged.
     mutating func pageBegins(_ group: GroupIndex, _ hashes: [UInt64], _ tables: Tables) {
         let route = tables.route(of: group)
         if route.followsFailures { scheduleReview(group, in: limits.unansweredAttempt) }
         guard route.tracksUnacknowledgedTime, watches[group]?.escalation.unacknowledgedSince == nil else {
             return
         }
-        // The page may have only alerts that are unconfirmed, or were muted or resolved since its flush
-        // began. Then the escalation starts when they are free.
+        // If all alerts of the page are unconfirmed, or were muted or resolved since its flush began, only
+        // remember the page. The escalation then starts when one of them fires unmuted again.
         let free = GroupSurvey(of: group, tables, at: now.wall).freeAlerts.map { tables.hash(of: $0.slot) }
         if Set(hashes).isDisjoint(with: free) {
             watches[group]?.escalation.hasPaged = true
@@ -27,19 +28,21 @@ extension OnCall {
         scheduleReview(group, in: .zero)
     }
 
-    /// Records an attempt that failed, for the steps and the integrations that follow a failure.
+    /// Records a failed attempt, which can make steps with `if: failed` and integrations with `after` due.
     mutating func addFailure(of delivery: Delivery, in group: GroupIndex, _ tables: Tables) {
         guard delivery.role.isOfReceiver(of: tables.route(of: group)),
             let escalation = watches[group]?.escalation,
             escalation.unacknowledgedSince != nil,
             !escalation.failures.contains(where: { $0.integration == delivery.id })
         else { return }
-        // Another node may have delivered during the attempt.
+        // Ignore the failure if the log entry has changed during the attempt: another node has delivered the
+        // notification.
         let sentAt = tables.notificationLog[LogKey(tables.key(of: group), delivery.id)]?.timestamp
         guard sentAt ?? .zero == delivery.comparedWith else { return }
         let failure = Escalation.Failure(integration: delivery.id, since: now.wall)
         watches[group]?.escalation.add(failure)
-        // An integration may be due from this moment on, which a flush of the same moment has not seen.
+        // The failure can make an integration with `after` due right now. If a review has already handled
+        // this moment, move `handledUpTo` back so that the next review still sees that.
         if tables.route(of: group).hasDelays, watches[group]?.handledUpTo == now.wall {
             watches[group]?.handledUpTo = now.wall - GoDuration(nanoseconds: 1)
         }

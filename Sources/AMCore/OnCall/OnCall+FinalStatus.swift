@@ -20,7 +20,8 @@ extension OnCall {
             watches[group]?.escalation.unacknowledgedSince.map { (group, $0) }
         }
         let known = tables.notificationLog.status(of: sent.groupKey, id)
-        // A time ahead of the clock proves nothing: the clock was set back.
+        // Ignore the status if that of a later message is known, unless the known time is in the future: then
+        // the clock was set back.
         if let known, sent.flushedAt < known.flushedAt, known.flushedAt <= moment { return nil }
         guard !running.isEmpty || known?.hasFailed == true else { return nil }
         var logged = LoggedStatus(
@@ -34,7 +35,8 @@ extension OnCall {
             for: .status(logged, groupKey: sent.groupKey, id), at: moment, life: life)
     }
 
-    /// With a pause, repeats may be further apart than `repeat_interval`.
+    /// A lower limit for the repeat interval from which a status record's lifetime is computed. If an
+    /// integration has `pause`, its repeats may be further apart than `repeat_interval`.
     private static let minStatusLifetime = GoDuration.hours(1)
 
     /// Adds the failures that the final statuses of the route's receiver report, and removes those that they

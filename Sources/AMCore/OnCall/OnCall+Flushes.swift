@@ -1,7 +1,8 @@
 internal import AMText
 
-/// The flush of a watched group goes to several receivers: the participant who is on call, those of the
-/// escalation steps that are due, and those that only wait for a resolved notification.
+/// The flush of a watched group can go to several receivers: the participant who is on call, the receivers of
+/// the escalation steps that are due, and *former* receivers, which were notified earlier and now only wait
+/// for the resolved notification.
 extension OnCall {
     /// Reviews the group of a flush, marks its alerts and chooses its recipients.
     mutating func planWatched(_ flush: Flush, _ tables: Tables) -> FlushPlan {
@@ -13,7 +14,8 @@ extension OnCall {
         if flush.called == nil {
             watches.urgentGroups.remove(group)
         } else if hasEvent {
-            // This flush is for one integration, and the event concerns all.
+            // This flush serves only one integration's queue, but the event concerns all integrations. So
+            // flush the group again.
             watches.urgentGroups.insert(group)
             actions.append(.flush(group))
         } else if handledUpTo != watches[group]?.handledUpTo {
@@ -43,7 +45,8 @@ extension OnCall {
         return flush.snapshot.map { one in
             var marks = AlertMarks(of: one.slot, notifiesUnmuted: notifiesUnmuted, tables, at: now.wall)
             marks.freedAt = max(marks.freedAt, unmutedAt)
-            // A notice to the target before the requested step is due would be mistaken for that step.
+            // Do not report the end of the acknowledgement before the requested step is due. For the step's
+            // receiver, the log entry of that notice would be mistaken for the step's.
             if now.wall < marks.escalatedAt + limits.advanceDelay { marks.liftedSince = nil }
             if one.isResolved, ended.contains(one.hash) { marks.endsQuietly = true }
             return marks
@@ -80,7 +83,8 @@ extension OnCall {
         }
     }
 
-    /// Whether an alert that nobody holds has begun since then, or its acknowledgement has ended.
+    /// Whether an alert that can page has begun after `moment`, or its acknowledgement has ended after
+    /// `moment`.
     private func hasNews(since moment: Timestamp, in flush: Flush, _ marks: [AlertMarks]) -> Bool {
         zip(flush.snapshot, marks).contains { alert, marks in
             guard alert.mayPage, !marks.muting.isSilenced, marks.muting.acknowledgedBy == nil else {
@@ -92,7 +96,8 @@ extension OnCall {
         }
     }
 
-    /// Whether one of a receiver's integrations has open alerts, or has missed a notification.
+    /// Whether one of a receiver's integrations has reported alerts as firing and not yet as resolved, or has
+    /// missed a notification.
     private func awaitsResolvedNotification(_ receiver: Receiver, _ flush: Flush, _ tables: Tables) -> Bool {
         receiver.integrations.contains { integration in
             let id = IntegrationID(integration, of: receiver)
@@ -101,8 +106,9 @@ extension OnCall {
         }
     }
 
-    /// Copies the open acknowledged alerts from a renamed receiver's old log entry, so that it gets their
-    /// resolved notification. Free alerts need no copy, because they are notified again.
+    /// After a receiver was renamed, copies the acknowledged alerts from the log entry under its old name, so
+    /// that it still gets their resolved notification. Other alerts need no copy, because they are notified
+    /// again.
     private mutating func inheritOpenAlerts(
         _ own: Receiver, _ flush: Flush, _ marks: [AlertMarks], _ tables: Tables
     ) {
@@ -122,8 +128,9 @@ extension OnCall {
         }
     }
 
-    /// Removes from `gone`, the alerts that a group would release, those whose resolution an integration has
-    /// yet to report.
+    /// Keeps resolved alerts in their group while an integration has yet to report their resolution.
+    /// - Parameter gone: The alerts that the group is about to remove. The kept ones are removed from this
+    ///   set.
     mutating func keepOpenAlerts(of gone: inout Set<AlertSlot>, after flush: Flush, _ tables: Tables) {
         guard case .onCall = flush.plan else { return }
         let unmuted = flush.remaining.map { flush.snapshot[$0].hash }
@@ -140,15 +147,17 @@ extension OnCall {
 }
 
 extension Flush {
-    /// Whether another group notifies a step's or a former receiver of the same alerts. The groups of routes
-    /// with equal matchers have one key, and so they share their log entries.
+    /// Whether delivery `i`, to a step's receiver or a former receiver, is not needed because another group
+    /// notifies that receiver of the same alerts. Groups of routes with equal matchers have the same key, and
+    /// so share their log entries.
     func isLeftToOtherGroup(_ i: Int, _ tables: Tables, at now: Timestamp) -> Bool {
         let delivery = deliveries[i]
         return Set(tables.groups[group].alerts.flatMap { tables.alerts[$0].groups }).contains { other in
             guard other != group, tables.key(of: other).sameBytes(as: groupKey) else { return false }
             let running = tables.flush(of: other)?.deliveries ?? []
             if let same = running.first(where: { $0.id == delivery.id }), same.isDelivering {
-                // A step's notification can only be left to another step's.
+                // If this delivery is for an escalation step, drop it only if the other one is for a step
+                // too.
                 return delivery.reason.escalation == nil || same.reason.escalation != nil
             }
             let route = tables.route(of: other)

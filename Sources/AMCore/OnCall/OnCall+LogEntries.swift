@@ -16,8 +16,9 @@ extension OnCall {
             entry.sparedFor = flush.plan.sparing(of: flush.deliveries[i].receiver).latestRequest
             entry.escalation = watches[flush.group].flatMap { watch in
                 guard let since = watch.escalation.unacknowledgedSince else { return nil }
-                // A queue's failure ends when it delivers for any group, which this entry cannot show. So
-                // such a failure is recorded only in the entry of the step that it has caused.
+                // Record the failure of an integration with `pause` only in the entry of a step that it has
+                // caused. Such a failure ends when the integration delivers for any group, which this group's
+                // entries cannot show.
                 let failure = watch.escalation.failures.first {
                     let id = $0.integration
                     return id != flush.deliveries[i].id
@@ -28,7 +29,8 @@ extension OnCall {
                     route: route.escalationNumber, deliveredAt: moment, since: since, failure: failure)
             }
         }
-        // After a gap, a node may lack alerts that its peers have notified.
+        // Shortly after a restart or a pause, this node may lack alerts that its peers have notified. So keep
+        // all earlier alerts in the entry as unresolved.
         let keepsAll = hasPeers && tables.hearing.awaitsSenders(at: moment)
         entry.keepOpen(unnamedOpenAlerts(of: entry, keepsAll: keepsAll, tables), isOwn: true)
         if route.sharedReceivers.contains(ByteKey(entry.key.receiver)) || route.route.awaitsAcknowledgement {
@@ -36,17 +38,17 @@ extension OnCall {
         }
     }
 
-    /// Completes a peer's log entry. If it was written during a gap of this node, missed entries may have
-    /// resolved alerts that are open here, so only the peer's list of open alerts counts. Only entries with a
-    /// reason have that list.
+    /// Sets which alerts of a peer's log entry the receiver still knows as firing. If the entry was written
+    /// while this node was down or paused, only the peer's own list is used, because this node may have
+    /// missed entries that resolved some alerts. Only entries with a `reason` have that list.
     func complete(ofPeer entry: inout LogEntry, _ tables: Tables) {
         let countsAlone = tables.hearing.wasAway(at: entry.timestamp) && entry.reason != nil
         entry.keepOpen(countsAlone ? [] : unnamedOpenAlerts(of: entry, keepsAll: false, tables))
     }
 
-    /// Returns the notification log for peers, with the expiry of needed entries extended. Peers reject
-    /// expired entries, but a group may be acknowledged for longer than its entries live, and its resolved
-    /// notification is still owed.
+    /// Returns the notification log for peers, with a later expiry for the entries of watched groups that
+    /// still list unresolved alerts. Peers reject expired entries, but a group can stay acknowledged for
+    /// longer than its entries live, and must still send its resolved notification.
     func entriesForPeers(_ tables: Tables, at moment: Timestamp) -> [LogEntry] {
         var entries = tables.notificationLog.stored
         guard !watches.isEmpty else { return entries }
@@ -57,8 +59,9 @@ extension OnCall {
         return entries
     }
 
-    /// What an integration may have got under a former name of its receiver since its own log entry: the entries
-    /// of the same kind and index of receivers that the configuration lacks. The newest comes last.
+    /// Returns the entries that an integration may have written under a former name of its receiver, oldest
+    /// first. They have the same group, kind and index as `key`, name a receiver that is no longer
+    /// configured, and are newer than the entry for `key`.
     func entriesUnderFormerNames(_ key: LogKey, _ tables: Tables) -> [LogEntry] {
         let own = tables.notificationLog[key]?.timestamp ?? .zero
         return tables.notificationLog.receivers.subtracting(tables.routes.receiverNames).compactMap { name in

@@ -1,8 +1,8 @@
 internal import AMText
 
-/// Watched groups are also reviewed between their flushes, and flushed at once after an event: a step or an
-/// integration with `after` is due, an acknowledgement begins or ends, a mute ends. Whether anybody is notified
-/// is decided in that flush.
+/// A *review* checks a watched group between its flushes, and flushes it at once if there was an *event*: an
+/// escalation step or an integration with `after` is due, an acknowledgement begins or ends, or a mute ends.
+/// That flush decides whether anybody is notified.
 extension OnCall {
     /// Begins to watch a group, unless it is watched.
     mutating func watch(_ group: GroupIndex, from stored: GroupWatch = GroupWatch(), _ tables: Tables) {
@@ -53,7 +53,8 @@ extension OnCall {
         } else if let running = tables.groups[group].flush,
             before.handledUpTo < watches[group]?.handledUpTo ?? .zero
         {
-            // An acknowledgement must stop the attempts of the running flush.
+            // The review found a change that needs no new flush, such as an acknowledgement. Decide the
+            // running flush again, so that it stops retrying.
             actions.append(.renewFlush(running))
         }
         before.reviewedAt = now.wall
@@ -82,7 +83,8 @@ extension OnCall {
         let heedsAcknowledgements = entry.recipients.contains {
             $0.integrations.contains(where: \.notifyAcknowledged)
         }
-        // An escalation ends an acknowledgement. The notice of that waits until the request's step is known.
+        // Escalating an acknowledged alert ends its acknowledgement. Report that to integrations with
+        // `notify_acknowledged` only after `advanceDelay`, when the requested step is known.
         let lifted = survey.freeAlerts.filter { heedsAcknowledgements && $0.marks.isEscalated }
         let steps =
             watch.escalation.running(of: entry.route, tables.settings).map(\.dueAt)
@@ -105,8 +107,8 @@ extension OnCall {
         return (hasEvent || isUnmuted, !survey.freeAlerts.isEmpty)
     }
 
-    /// On a route with `after`: the events of the paged receivers, and when each may pass to another
-    /// participant.
+    /// For a route that has integrations with `after`, the times that need a review: the `events` of each
+    /// paged receiver, and the next time at which its schedule may change who is on call.
     private func pagedTimes(of escalation: Escalation, _ route: RouteTable.Entry, _ settings: Settings)
         -> [Timestamp]
     {
@@ -116,7 +118,8 @@ extension OnCall {
         }
     }
 
-    /// Tracks inhibitions and time intervals, whose ends are not recorded anywhere.
+    /// Records in the watch which inhibitions and time intervals mute the group. Unlike silences, they leave
+    /// no record of their end, so it is detected by comparing two reviews.
     /// - Returns: Whether such a mute has ended for a firing alert.
     private func updateMutes(
         _ watch: inout GroupWatch, _ survey: GroupSurvey, _ route: Route, _ tables: Tables

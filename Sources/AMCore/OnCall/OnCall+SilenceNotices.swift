@@ -1,7 +1,8 @@
 internal import AMText
 
-/// The notice of a silence has a record of its own in the notification log. The entry of the group stays as it is,
-/// so pages and repeats come as they would without `notify_silenced`.
+/// With `notify_silenced`, an integration gets a *notice* when its alerts are silenced. The notice has its
+/// own record in the notification log and leaves the group's entry unchanged, so it does not affect pages and
+/// repeats.
 extension OnCall {
     /// Records the silences of the firing alerts, unless a time interval mutes the whole route.
     func addSilences(to marks: inout [AlertMarks], of flush: Flush, _ tables: Tables) {
@@ -17,8 +18,8 @@ extension OnCall {
         }
     }
 
-    /// The log record of a delivered notice. Its timestamp is earlier than any silence that began during the
-    /// attempt.
+    /// Returns the log record of a delivered notice. If the flush was replaced during the attempt, the record
+    /// has the time at which the attempt began, so that a silence that began meanwhile still gets a notice.
     func entry(forNotice delivery: Delivery, about groupKey: String, _ tables: Tables, at moment: Now)
         -> LogEntry
     {

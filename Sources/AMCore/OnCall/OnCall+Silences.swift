@@ -14,9 +14,11 @@ struct SilenceWatch: Sendable {
 
 /// How far a node can rely on what it knows of silences and alerts.
 struct NodeCondition {
-    /// False while its journal cannot write, while the others may know later versions, and for a shadow.
+    /// False while the journal cannot write, while peers may have newer silences than this node, and for a
+    /// shadow.
     var mayChangeSilences: Bool
-    /// Whether senders may have yet to repeat the alerts that the node missed during a gap.
+    /// Whether the node was recently down or paused, so that senders may not have repeated all their alerts
+    /// yet.
     var awaitsSenders: Bool
     /// Whether it knows of no other node, alive or failed.
     var isAlone: Bool
@@ -108,8 +110,8 @@ extension OnCall {
         return nil
     }
 
-    /// Whether a silence counts its quiet time from the end of an alert. After a restart, only the alert says when
-    /// that was.
+    /// Whether a silence that ends itself is counting its waiting time from this alert's `endsAt`. The alert
+    /// must then be kept, because after a restart nothing else records that time.
     func countsFromEnd(of alert: Alert, _ tables: Tables) -> Bool {
         alert.silences.contains {
             silenceWatches[$0]?.quiet?.since == alert.times.endsAt
@@ -117,8 +119,8 @@ extension OnCall {
         }
     }
 
-    /// Updates `watch` from the alerts of a silence, and returns for how long one of them fires without
-    /// another update.
+    /// Updates `watch` from the alerts of a silence. Returns the time until the `endsAt` of one that fires,
+    /// or a time that is not positive if none fires.
     private func observe(_ silence: Silence, _ watch: inout SilenceWatch, _ tables: Tables) -> GoDuration {
         func fires(_ slot: AlertSlot) -> Bool { !tables.isResolved(slot, at: now.wall) }
         func counts(_ slot: AlertSlot) -> Bool {
@@ -142,15 +144,16 @@ extension OnCall {
         return (lastEnd ?? now.wall) - now.wall
     }
 
-    /// Whether the alerts that are over here are over for their senders and for the other nodes too. If the
-    /// silence ended before that, they would be notified.
+    /// Whether the node can be sure that the silence's alerts are also resolved for all senders and on the
+    /// other nodes. If the silence ended while one of them still fired, that alert would be notified.
     private func knowsAllAlerts(
         of silence: Silence, _ watch: SilenceWatch, since: SteadyTime, _ node: NodeCondition
     ) -> Bool {
         let grace = limits.senderGrace
         if node.awaitsSenders { return false }
         guard !node.isAlone else {
-            // Of two senders, one may call an alert resolved that the other is about to repeat.
+            // For an acknowledgement, wait until every sender has had time to repeat its alerts: one sender
+            // may resolve an alert that another still reports as firing.
             return !silence.isAcknowledgement || now.steady - since >= grace
         }
         if silence.isAcknowledgement, node.hasFailedPeers { return false }
@@ -163,10 +166,10 @@ extension OnCall {
         -> Bool
     {
         var nextID = Repetition.id(after: silence.id)
-        // Only equal times mean cancelled. A silence stored after its posted end has a later start, and its
-        // series continues.
+        // A silence that was expired while it was pending has equal start and end, and that ends the series.
+        // A silence whose start is after its end was only stored late, so its series continues.
         guard silence.startsAt != silence.endsAt else {
-            // It was ended while pending. A node that did not know that may have continued the series.
+            // Also expire the later occurrences, which a node that had not heard of this may have created.
             while let later = tables.silences[nextID] {
                 actions.append(.expire(later))
                 nextID = Repetition.id(after: nextID)

@@ -16,7 +16,8 @@ enum OnCallInput {
     indirect case escalationRequested(EscalationRequest, hasPeers: Bool)
     /// A service has reported the final status of one group's notification.
     indirect case finalStatus(FinalStatus)
-    /// This node has given up, or has resumed, fetching the button presses of an integration.
+    /// This node has stopped or resumed polling a service for the button presses of an integration. See
+    /// `PressFetchers`.
     case fetchingChanged(source: String, node: String, hasFailed: Bool)
 
     case groupCreated(GroupIndex)
@@ -24,16 +25,18 @@ enum OnCallInput {
     case groupDropped(GroupIndex)
     /// There is a new configuration.
     case reloaded
-    /// The route with this identity is gone, and with it the watched group with these labels.
+    /// A reload has removed the route with this identity, and so the group with these labels and this watch.
     case routeRemoved(String, LabelSet, GroupWatch)
     /// After a reload or a restart, all alerts are in their groups.
     case regrouped
 
-    /// An attempt begins to notify the route's receiver of alerts that were free when its flush began.
+    /// An attempt begins to notify the route's receiver of alerts that were neither muted nor acknowledged
+    /// when its flush began.
     case pageBegins(group: GroupIndex, hashes: [UInt64])
     /// An attempt has failed, either of this delivery or of the queue in which it waits.
     case attemptFailed(Delivery, group: GroupIndex)
-    /// An integration's failures from this time on were caused by its destination, and no longer count.
+    /// A destination that was failing for all groups has recovered, so the integration's failures from
+    /// `since` on no longer count for the escalation.
     case failuresVoid(IntegrationID, group: GroupIndex, since: Timestamp)
     case delivered(IntegrationID, group: GroupIndex)
 
@@ -49,9 +52,10 @@ enum OnCallAction {
     case reviewSilence(SilenceNumber, at: SteadyTime)
     /// Flush a group now, even if a flush of it is running.
     case flush(GroupIndex)
-    /// Decide a running flush anew. Peers may have none running, so the timer of its group does not move.
+    /// Decide again what the running flush with this number sends. The group's timer is not reset, so that it
+    /// stays in step with peers that have no flush running.
     case renewFlush(UInt64)
-    /// Write a group's row, because its watch has changed.
+    /// Write a group to the journal, because its watch has changed.
     case writeGroup(GroupIndex)
     /// Put an entry into the notification log of this node alone.
     indirect case record(LogEntry)
@@ -62,7 +66,8 @@ enum OnCallAction {
     indirect case create(Silence)
     /// Store a change in the name of a user.
     indirect case update(Silence, by: String)
-    /// Store a change that every node makes identically, and that loses against any change by a user.
+    /// Store an automatic change of a silence. Every node makes the same change, and any edit by a user wins
+    /// over it.
     indirect case amend(Silence)
     indirect case expire(Silence)
     case log(LogLine)
@@ -72,18 +77,19 @@ enum OnCallAction {
 /// returns actions. Groups and silences that it does not watch cost it no memory.
 struct OnCall: Sendable {
     let limits: Limits
-    /// What the next occurrence of a repeating silence needs.
+    /// The time zones and the retention, which are needed to create the next occurrence of a repeating
+    /// silence.
     let zones: ZoneDatabase
     let retention: GoDuration
 
     var watches = WatchTable()
     /// The silences that end themselves or repeat, by number.
     var silenceWatches: [SilenceNumber: SilenceWatch] = [:]
-    /// Whether any silence since the start was an acknowledgement.
+    /// Whether the node has seen any acknowledgement since startup.
     private(set) var hasAcknowledgements = false
     /// The time of the current call.
     private(set) var now: Now
-    /// What the current call returns so far.
+    /// The actions that the current call of `handle` or `plan` will return.
     var actions: [OnCallAction] = []
 
     init(_ options: EngineOptions, at now: Now) {
@@ -127,7 +133,8 @@ struct OnCall: Sendable {
         return takeActions()
     }
 
-    /// Plans a flush whose muted alerts have been removed. The actions come before its deliveries.
+    /// Plans a flush whose muted alerts have been removed. Perform the returned actions before the flush's
+    /// deliveries begin.
     mutating func plan(_ flush: Flush, _ tables: Tables, at moment: Now) -> (FlushPlan, [OnCallAction]) {
         guard needsWatch(flush.group, tables) else { return (.ordinary, []) }
         now = moment
@@ -171,8 +178,9 @@ struct OnCall: Sendable {
                         watches[group]?.expectEvent(at: silence.updatedAt)
                     } else if watches[group] != nil, tables.route(of: group).notifiesSilenced {
                         watches[group]?.expectEvent(at: silence.updatedAt)
-                        // A script silences alerts one by one, and each review flushes the whole group. The end
-                        // of a silence can page, so it never waits.
+                        // If the group was just reviewed, delay the next review: a script may silence alerts
+                        // one by one, and each review flushes the whole group. Never delay the end of a
+                        // silence, because it can page.
                         let isInSeries = now.wall < (watches[group]?.reviewedAt ?? .zero) + limits.reviewDelay
                         if isInSeries, silence.state(at: now.wall) == .active { delay = limits.reviewDelay }
                     }

@@ -1,8 +1,8 @@
 internal import AMText
 
-/// The route's receiver, or a step's, once a running escalation has reached it. The delays of its
-/// integrations with `after` count from that time. It is derived from the escalation and the rotations, and
-/// is not stored.
+/// A receiver that the running escalation has paged: the route's receiver, or the receiver of a step that is
+/// due. It computes when the receiver's integrations with `after` are due, counting from when it was paged.
+/// It is derived from the escalation and the rotations, and is not stored.
 struct PagedReceiver {
     /// The receiver as the route or the step names it.
     let name: String
@@ -11,13 +11,14 @@ struct PagedReceiver {
     /// When the participant took over, if that was after the escalation had reached the on-call receiver.
     private let handover: Timestamp?
     private let beganAt: Timestamp
-    /// Older notifications belong to another escalation, or to an earlier shift of the participant.
+    /// Notifications before this time belong to another escalation, or to an earlier shift of the
+    /// participant.
     private let since: Timestamp
     /// When the last of its integrations without `after` failed, or nil if not all have.
     private var failedAt: Timestamp?
 
     /// - Parameters:
-    ///   - since: From when the escalation is counted.
+    ///   - since: The time from which the escalation's steps are counted.
     ///   - cameAt: When the escalation reached the named receiver.
     ///   - moment: Decides who is on call. Not before `cameAt`.
     fileprivate init(
@@ -32,8 +33,8 @@ struct PagedReceiver {
         self.since = handover ?? since
     }
 
-    /// The times at which its group is flushed: the handover, so that the integrations without `after` come
-    /// first, and when each of the others is due.
+    /// The times at which the group must be flushed: when each integration with `after` is due, and at the
+    /// handover, so that the new participant first gets the integrations without `after`.
     var events: [Timestamp] { [handover].compactMap(\.self) + delayed.map(\.dueAt) }
 
     fileprivate mutating func setFailedAt(from failures: [Escalation.Failure]) {
@@ -53,7 +54,7 @@ struct PagedReceiver {
     }
 }
 
-/// An integration with `after` whose time is being counted, or has come.
+/// An integration with `after` whose timer has started. It may already be due.
 struct DelayedIntegration: Sendable {
     /// Its receiver as the route or the step names it.
     var named: String
@@ -65,7 +66,8 @@ struct DelayedIntegration: Sendable {
 }
 
 extension Escalation {
-    /// The receivers that it has reached at a moment. Empty unless the route has integrations with `after`.
+    /// Returns the receivers that the escalation has paged by `moment`. Empty unless the route has
+    /// integrations with `after`.
     func pagedReceivers(on route: RouteTable.Entry, _ settings: Settings, at moment: Timestamp)
         -> [PagedReceiver]
     {

@@ -2,8 +2,9 @@ package import AMText
 
 /// Elects the node that fetches the button presses of an integration, for services that allow only one.
 ///
-/// It is the AMServer node whose name sorts first among those that have not given up. A node gives up when
-/// it cannot reach the service, and says so in the notification log. If all have, all try.
+/// The elected node is the AMServer node whose name sorts first among those that have not given up. A node
+/// gives up when it cannot reach the service, and announces that in the notification log. If all nodes have
+/// given up, all of them keep trying.
 package struct PressFetchers: Sendable {
     /// For how long a node fails before it gives up. Telegram keeps a press for 150 seconds.
     package static let patience = GoDuration.seconds(30)
@@ -13,9 +14,9 @@ package struct PressFetchers: Sendable {
     /// Whether the node runs alone, or its cluster has settled since its start.
     package let hasSettled: Bool
     private let own: String
-    /// Sorted.
+    /// The names of the live AMServer nodes, sorted.
     private let nodes: [String]
-    /// By source, the nodes that have given up.
+    /// For each integration's name, the nodes that have given up.
     private var givenUp: [String: Set<String>] = [:]
 
     /// Creates the state of a node that runs alone.
@@ -34,7 +35,7 @@ package struct PressFetchers: Sendable {
         }
     }
 
-    /// Whether this node fetches.
+    /// Whether this node is the one that fetches the presses of an integration.
     /// - Parameter source: The name of an integration, such as `team/telegram[0]`.
     package func isOwn(_ source: String) -> Bool {
         let able = nodes.first { givenUp[source]?.contains($0) != true }

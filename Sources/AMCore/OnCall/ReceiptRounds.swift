@@ -1,10 +1,11 @@
 package import AMText
 
-/// Schedules a node's requests about Pushover receipts, one request at a time.
+/// Schedules a node's requests about Pushover receipts, one request at a time. A receipt identifies a message
+/// that keeps sounding an alarm until somebody presses its button.
 ///
-/// A receipt is polled until its message is acknowledged or has expired. A receipt that is no longer wanted
-/// is cancelled, so that alarms do not pile up, and polled once more, so that a late button press is not
-/// lost.
+/// A receipt is polled until its message is acknowledged or has expired. If the alarm is no longer needed,
+/// the receipt is cancelled, so that alarms do not pile up. It is then polled once more, so that a late
+/// button press is not lost.
 package struct ReceiptRounds: Sendable {
     /// How a request has ended.
     package enum Outcome: Sendable, Equatable {
@@ -38,7 +39,7 @@ package struct ReceiptRounds: Sendable {
     }
 
     private var followed: [ButtonReceipt: Followed] = [:]
-    /// Those that need no more requests, and are still in the log.
+    /// The receipts that need no more requests, but are still in the notification log.
     private var finished: Set<ButtonReceipt> = []
 
     package init() {}
@@ -55,7 +56,8 @@ package struct ReceiptRounds: Sendable {
         followed = followed.filter { $0.key.integration != integration }
     }
 
-    /// Compares the receipts with the notification log and the alerts.
+    /// Starts to poll the new receipts in the notification log, and schedules the cancellation of those whose
+    /// alarm is no longer needed.
     /// - Parameter canAsk: Whether the node knows the URL and the token of an integration.
     package mutating func review(_ view: AlertmanagerView, at now: Now, canAsk: (IntegrationID) -> Bool) {
         let logged = ButtonReceipt.all(in: view, at: now.wall)
@@ -77,7 +79,7 @@ package struct ReceiptRounds: Sendable {
         }
     }
 
-    /// The request to make next, and when. A cancellation does not wait for readings that are overdue.
+    /// The request to make next, and when. Cancellations come first, even before polls that are overdue.
     package var next: (request: ReceiptRequest, at: SteadyTime)? {
         let first = followed.min { a, b in
             if (a.value.cancelAt == nil) != (b.value.cancelAt == nil) { return a.value.cancelAt != nil }

@@ -93,13 +93,14 @@ package struct Repetition {
         }
     }
 
-    /// Returns the first occurrence after a silence that has not ended yet. Its `updatedAt` is derived from
-    /// the silence's, so that any change by a user is later.
+    /// Returns the first occurrence after `silence` whose end is still in the future. Its `updatedAt` is one
+    /// nanosecond after that of `silence`, so that any edit by a user is newer.
     func occurrence(after silence: Silence, now: Timestamp, retention: GoDuration) -> Silence {
         var (day, start, end) = usualTimes(of: silence)
         end = max(end, start + 1)
         var next = silence
-        // No occurrence lasts longer than a week.
+        // Skip the occurrences that began more than nine days ago. They have ended, because none lasts longer
+        // than a week.
         day = max(day, LocalTime(now, in: zone).day - 9)
         repeat {
             day = self.day(after: day)
@@ -129,7 +130,7 @@ package struct Repetition {
         var times = (silence.annotations[SilenceAnnotation.usualTimes] ?? "").split(separator: " ")
             .compactMap { Timestamp(rfc3339: $0 + "Z") }.map { LocalTime($0, in: .utc) }
         if times.count != 2 { times = [silence.startsAt, silence.endsAt].map { LocalTime($0, in: zone) } }
-        // A peer may send any end.
+        // Limit the length, because a silence from a peer has not been validated.
         let days = min(max(times[1].day - times[0].day, 0), 8)
         return (times[0].day, times[0].second, days * LocalTime.secondsPerDay + times[1].second)
     }

@@ -1,8 +1,8 @@
 package import AMText
 
 extension Settings {
-    /// The current shifts of a participant and those of the next 90 days, over all schedules and by their start.
-    /// A shift goes on where an override begins or ends and the participant stays the same.
+    /// Returns a participant's current shifts and those of the next 90 days in all schedules, sorted by
+    /// start. Adjacent periods are joined into one shift, for example if an override extends a regular shift.
     package func shifts(of participant: String, at now: Timestamp) -> [(
         schedule: String, period: Schedule.Period
     )] {

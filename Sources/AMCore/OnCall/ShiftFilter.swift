@@ -1,6 +1,6 @@
 package import AMText
 
-/// Which shifts a list or a calendar has.
+/// Selects the shifts that a list or a calendar shows.
 package struct ShiftFilter: Sendable, Equatable {
     /// The on-call receiver to filter by, or empty for all.
     package var receiver: String
@@ -39,7 +39,8 @@ package struct ShiftFilter: Sendable, Equatable {
     }
 }
 
-/// The token in the URL of a calendar has the signature and then the two names. It lasts as long as its key.
+/// The token in the URL of a calendar: a signature, followed by the filter's receiver and participant. It is
+/// valid for as long as the key that signed it is configured.
 extension AckKeys {
     private static let calendarPrefix = "amserver calendar 1"
     /// Separates the names. This byte never occurs in UTF-8.

@@ -1,7 +1,7 @@
 package import AMText
 
-/// The shifts of one on-call receiver in a range of time: the past as it was recorded, and the rest as the
-/// file and the overrides have it now.
+/// The shifts of one on-call receiver in a range of time. Past shifts come from the history, and the others
+/// from the current configuration and overrides.
 package struct ShiftSheet: Sendable {
     package struct Row: Sendable, Equatable {
         /// Nil if nothing was recorded.
@@ -18,13 +18,13 @@ package struct ShiftSheet: Sendable {
     /// In order, without gaps.
     package private(set) var rows: [Row] = []
 
-    /// The times whose records a range needs.
+    /// Returns the period whose history records are needed for `range`.
     package static func recordedSpan(for range: ClosedRange<Timestamp>, at now: Timestamp) -> Range<Timestamp>
     {
         range.lowerBound - margin..<min(range.upperBound + margin, now)
     }
 
-    /// A range that does not begin in the past.
+    /// Creates the sheet for a range that does not begin in the past.
     package init(_ schedule: Schedule, in range: ClosedRange<Timestamp>) {
         rows = schedule.periods(from: range.lowerBound, to: range.upperBound).map {
             Row(
@@ -34,7 +34,7 @@ package struct ShiftSheet: Sendable {
         }
     }
 
-    /// A range that begins in the past.
+    /// Creates the sheet for a range that begins in the past.
     /// - Parameters:
     ///   - schedule: The schedule, or nil if the configuration no longer has it.
     ///   - records: The records of this receiver, oldest first.

@@ -4,24 +4,26 @@ internal import AMText
 package enum SilenceAnnotation {
     /// What all their names begin with.
     static let prefix = "amserver_"
-    /// Makes it an acknowledgement. The value is the latest start of the alerts that it holds.
+    /// Makes the silence an acknowledgement. The value is a time, and only alerts that began at or before it
+    /// are acknowledged.
     package static let acknowledgement = "amserver_ack"
-    /// The fingerprints of the only alerts that an acknowledgement holds.
+    /// Restricts an acknowledgement to the alerts with these fingerprints.
     package static let alerts = "amserver_ack_alerts"
     /// Set by the server: the `EscalatedAlerts` of an acknowledgement.
     package static let escalated = "amserver_ack_escalated"
     /// The `AckChannel` whose button made the acknowledgement.
     package static let channel = "amserver_ack_via"
-    /// Makes it an `Override`. The value is the receiver that takes the shifts.
+    /// Makes the silence an `Override`. The value is the receiver that takes the shifts.
     package static let override = "amserver_override"
-    /// The silence ends once it has matched a firing alert, and then none for this long.
+    /// Makes the silence end itself. The value is a duration: once the silence has matched a firing alert, it
+    /// ends when none has fired for that long.
     package static let untilResolved = "amserver_until_resolved"
     /// Set by the server when the silence has matched a firing alert.
     package static let matched = "amserver_matched"
     /// The days on which the silence repeats, and their time zone.
     package static let repetition = "amserver_repeat"
-    /// Set by the server on an occurrence that began late or that a change of the clocks moved: its usual
-    /// times.
+    /// Set by the server: the regular local start and end of a repeating silence, if this occurrence began
+    /// late or was moved by a clock change such as daylight saving time.
     package static let usualTimes = "amserver_repeat_times"
 }
 
@@ -96,7 +98,8 @@ extension SilenceDraft {
         annotations = posted.annotations
     }
 
-    /// The latest start of the alerts that a posted acknowledgement holds.
+    /// Returns the time to store in a posted acknowledgement: the latest start among the alerts that it
+    /// covers.
     /// - Parameter limit: The posted latest start, or nil to cover all alerts that fire.
     private func latestStart(
         _ limit: Timestamp?, of posted: Silence, changing running: Silence?, _ tables: Tables,
@@ -107,7 +110,8 @@ extension SilenceDraft {
         let starts = matched.compactMap { slot -> Timestamp? in
             let times = tables.alerts[slot].times
             if tables.isResolved(slot, at: now) || times.beganAt > limit ?? times.beganAt { return nil }
-            // Other nodes got the same post a moment later.
+            // If the start depends on when the alert was received, use the current time, because other nodes
+            // may have received the alert a moment later.
             return times.hasMovingStart ? max(times.beganAt, min(now, limit ?? now)) : times.beganAt
         }
         if let latest = starts.max() { return max(latest, before ?? latest) }
@@ -120,15 +124,18 @@ extension SilenceDraft {
 
     var isAcknowledgement: Bool { annotations[SilenceAnnotation.acknowledgement] != nil }
 
-    /// The draft with the annotations that it keeps of the silence that it changes.
+    /// Returns the draft with the `amserver_` annotations of `known`, the silence that it edits, if the
+    /// request omitted annotations.
     func withKeptAnnotations(of known: Silence?) -> SilenceDraft {
         guard keepsAnnotations, let known else { return self }
         var draft = self
         let kept = known.annotations.labels.filter { $0.name.hasPrefix(SilenceAnnotation.prefix) }
         draft.annotations = LabelSet(kept + annotations.labels)
-        // Other programs in the cluster accept this annotation on any silence.
+        // Do not keep the override annotation of a silence that is not an override. An Alertmanager in the
+        // cluster accepts it on any silence, but this server would reject the edit.
         if !known.isOverride { draft.annotations.set(SilenceAnnotation.override, to: nil) }
-        // A stored `true` would also acknowledge the alerts that fire now.
+        // Store the acknowledgement's time, in case the annotation is `true`. Posting `true` again would also
+        // acknowledge the alerts that fire now.
         if let limit = known.acknowledgesUpTo, !isAcknowledgement {
             draft.annotations.set(SilenceAnnotation.acknowledgement, to: limit.rfc3339Nano())
         }

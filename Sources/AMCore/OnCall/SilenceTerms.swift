@@ -2,10 +2,11 @@ package import AMText
 
 /// What the annotations of a silence mean for the server. They are read once, when they are set.
 struct SilenceTerms: Sendable, Hashable {
-    /// The latest start of the alerts that an acknowledgement holds.
+    /// The time up to which alerts must have begun to be covered by an acknowledgement.
     enum LatestStart: Sendable, Hashable {
         case at(Timestamp)
-        /// An Alertmanager in the cluster stores the value `true` as it was posted.
+        /// The annotation is `true`, so the silence's own start applies. AMServer replaces a posted `true` by
+        /// a time, but an Alertmanager in the cluster stores it unchanged.
         case startOfSilence
     }
 
@@ -16,7 +17,8 @@ struct SilenceTerms: Sendable, Hashable {
     private(set) var escalated = EscalatedAlerts()
     /// For how long nothing must have fired before the silence ends itself, or nil if it never ends itself.
     private(set) var quietPeriod: GoDuration?
-    /// Who takes the shifts, if its matchers are those of an override too.
+    /// The stand-in that the override annotation names. It applies only if the silence also has the matchers
+    /// of an override.
     private(set) var standIn: String?
 
     init(_ annotations: LabelSet) {
@@ -62,7 +64,7 @@ extension Silence {
     /// What a silence is for.
     enum Purpose: Sendable, Equatable {
         case mute
-        /// It holds the alerts that began at or before this time.
+        /// It acknowledges the alerts that began at or before this time.
         case acknowledgement(upTo: Timestamp)
         /// It matches no alert, and gives shifts to this participant.
         case override(standIn: String)
@@ -76,8 +78,8 @@ extension Silence {
         }
     }
 
-    /// The latest start of the alerts that this acknowledgement holds, or nil if it is not an
-    /// acknowledgement.
+    /// The time up to which alerts must have begun to be covered by this acknowledgement, or nil if the
+    /// silence is not an acknowledgement.
     package var acknowledgesUpTo: Timestamp? {
         if case .acknowledgement(let limit) = purpose { limit } else { nil }
     }
@@ -89,7 +91,7 @@ extension Silence {
     /// whatever its matchers say.
     package func leavesOut(_ alert: Fingerprint) -> Bool { terms.listedAlerts?.contains(alert) == false }
 
-    /// Whether it is an acknowledgement that may hold alerts which an earlier version of it did not.
+    /// Whether this is an acknowledgement that may cover alerts that its `earlier` version did not cover.
     func acknowledgesMore(than earlier: Silence) -> Bool {
         guard let limit = acknowledgesUpTo else { return false }
         if limit > earlier.acknowledgesUpTo ?? .zero { return true }

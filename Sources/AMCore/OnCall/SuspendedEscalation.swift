@@ -1,11 +1,11 @@
 internal import AMText
 
-/// An escalation that stopped when its free alerts were resolved or unconfirmed. A sender may yet repeat
-/// one of them, and then it goes on. It is kept in memory only.
+/// An escalation that stopped because its alerts were resolved or had expired. It is kept, in memory only, so
+/// that it can continue if a sender repeats one of those alerts as firing.
 struct SuspendedEscalation: Sendable {
     let escalation: Escalation
     private let stoppedAt: Timestamp
-    /// The ends of the group's alerts that do not fire, by hash.
+    /// The `endsAt` of each alert of the group that does not fire, by the alert's hash.
     private var ends: [UInt64: Timestamp] = [:]
 
     init(_ escalation: Escalation, of group: GroupIndex, _ tables: Tables, at now: Timestamp) {

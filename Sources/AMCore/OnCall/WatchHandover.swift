@@ -1,7 +1,8 @@
 internal import AMText
 
-/// The watches of groups whose route is gone, until the alerts have found their new groups. A route counts as
-/// gone when only the name of its receiver has changed, but its escalations must go on.
+/// Keeps the watches of groups whose route was removed, until their alerts are in new groups that take the
+/// watches over. A route also counts as removed when only its receiver was renamed, and its escalations must
+/// then continue.
 struct WatchHandover: Sendable {
     /// By the labels of the group, with the identity of its route.
     private var watches: [ByteKey: [(route: String, watch: GroupWatch)]] = [:]

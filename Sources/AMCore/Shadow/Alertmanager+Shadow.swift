@@ -2,7 +2,8 @@ internal import AMText
 
 /// Passes inputs to the shadow and performs its actions, and promotes a shadow to a normal node.
 extension Alertmanager {
-    /// The notification log that the journal and the snapshot file have.
+    /// The notification log to write to the journal and the snapshot file. A shadow writes its peers' log
+    /// instead of its own.
     var storedLog: NotificationLog { shadow?.peersLog ?? tables.notificationLog }
 
     mutating func reviewShadow() {
@@ -40,8 +41,9 @@ extension Alertmanager {
     mutating func restoreShadow() {
         shadow?.peersLog = tables.notificationLog
         guard options.isPromoted else { return }
-        // The groups have released resolved alerts after notifications that were only simulated. Alerts that
-        // the peers' log lists as firing rejoin their groups, as if their senders had repeated them.
+        // A shadow that is promoted has removed resolved alerts from their groups after notifications that
+        // were only simulated. Put those that the peers' log still lists as firing back, as if their senders
+        // had repeated them, so that the resolution is really sent.
         for slot in tables.alerts.slots.indices {
             guard let times = tables.alerts.slots[slot]?.times, times.isResolved(at: now.wall) else {
                 continue

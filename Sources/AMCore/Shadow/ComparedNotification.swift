@@ -1,6 +1,7 @@
 internal import AMText
 
-/// A notification of one side, with what is needed to judge it. Alerts are named by their hashes.
+/// A notification of the shadow or of the peers, with what `Comparison` needs to judge it. Alerts are
+/// identified by their hashes.
 struct ComparedNotification: Sendable {
     enum Side: Sendable { case shadow, peers }
 
@@ -10,7 +11,7 @@ struct ComparedNotification: Sendable {
     /// Nil if the peers' entry has no reason.
     let reason: NotifyReason?
     let firing: Set<UInt64>
-    /// Empty if the integration does not report them.
+    /// Empty if the integration does not have `send_resolved`.
     let resolved: Set<UInt64>
     /// The firing alerts that are new to the receiver, and the resolved ones that it knew as firing.
     private let began: Set<UInt64>
@@ -63,13 +64,14 @@ struct ComparedNotification: Sendable {
         // The shadow's own flush saw the alerts in this state, even if they change before the first sample.
         if side == .shadow { agreed = firing.union(resolved) }
         guard side == .peers, let previous else { return }
-        // An entry lives for two of its author's repeat intervals, unless the retention is shorter.
+        // Estimate the peer's `repeat_interval`, which may be shorter than the shadow's. A log entry expires
+        // after twice that interval, unless the retention is shorter.
         let halfLife = GoDuration(nanoseconds: (entry.expiresAt - time).nanoseconds / 2)
         self.timing.repeatInterval = min(timing.repeatInterval, max(halfLife, time - previous.timestamp))
     }
 
-    /// Refines `flushedAfter` for a new group, which waits for `group_wait`. Only half of that is counted, to
-    /// allow for delays of the senders.
+    /// For the first notification of a group, moves `flushedAfter` forward to the oldest alert's start plus
+    /// half of `group_wait`. Only half is counted, to allow for delays of the senders.
     mutating func estimateFlush(_ known: KnownAlerts, _ tables: Tables) {
         guard beginsGroup,
             let oldest = firing.compactMap({ known.start(of: $0, tables) }).min()
@@ -93,7 +95,8 @@ struct ComparedNotification: Sendable {
         return !group.wasFlushed && group.dueWall > time + timing.tolerance
     }
 
-    /// Whether a group has had more notifications within one `group_interval` than it has nodes to flush it.
+    /// Whether this side has notified more often within one `group_interval` than is possible with the
+    /// shadow's timers, which allow one flush for each peer.
     /// - Parameter earlier: In the order of their arrival.
     func isTooFrequent(after earlier: [Self]) -> Bool {
         let begin = time - (timing.groupInterval - timing.tolerance)
@@ -125,16 +128,16 @@ struct ComparedNotification: Sendable {
         firing == other.firing && ended.isSubset(of: other.resolved) && other.ended.isSubset(of: resolved)
     }
 
-    /// The alerts that the other side has not reported, although the timers do not explain it. Sorted.
+    /// Returns the alerts that the other side has not reported and that different timers do not explain. The
+    /// firing ones come first, and both parts are sorted.
     ///
-    /// | an alert is explained if | because |
-    /// | --- | --- |
-    /// | a partner lists it in the same state | the other side was one flush earlier or later |
-    /// | its state here changed soon | the other flush may have missed it |
-    /// | it fires, the other side had listed it, and it is not new or was briefly interrupted | only one
-    /// flush saw the interruption |
-    /// | it is resolved, and was recently muted | the other flush may have dropped it |
-    /// | it is resolved, and the other side never listed it as firing | its firing was already judged |
+    /// Timers explain an alert in these cases:
+    /// - One of `partners` lists it in the same state: the other side was one flush earlier or later.
+    /// - Its state on this node changed soon: the other side's flush may have missed that state.
+    /// - It fires, the other side had listed it before, and it is not new or was only briefly resolved or
+    ///   muted: only one side's flush saw the interruption.
+    /// - It is resolved, and was recently muted: the other side's flush may have dropped it.
+    /// - It is resolved, and the other side never listed it as firing: that difference was already judged.
     func unexplained(by partners: [Self], _ known: KnownAlerts) -> [UInt64] {
         let lately = time - timing.window * 2
         let followsClosely = previous.map { $0.timestamp >= lately } ?? false
@@ -159,7 +162,8 @@ struct ComparedNotification: Sendable {
         return ofFiring + ofEnded
     }
 
-    /// Whether the samples have found an alert in one state only.
+    /// Whether an alert's state has stayed the same on this node: `sample` has not found it both in the
+    /// reported state and in another.
     func lasted(_ hash: UInt64) -> Bool { !agreed.contains(hash) || !disagreed.contains(hash) }
 
     /// When to call `sample` again, or nil once the other side must have flushed.
@@ -173,7 +177,8 @@ struct ComparedNotification: Sendable {
     /// recent past.
     mutating func sample(_ hashes: [UInt64], _ known: inout KnownAlerts, _ tables: Tables, at now: Timestamp)
     {
-        // By the time a repetition is judged, the tables no longer show the state that its alerts had.
+        // Stop sampling a repeated notification after `timing.lasting`. It is judged much later, when the
+        // tables no longer show the state that its alerts had.
         guard !isRepetition || nextSampleAt != nil else { return }
         let listed = sampledAt == nil ? Set(otherSide?.openAlerts ?? []) : []
         for hash in hashes {
@@ -186,7 +191,8 @@ struct ComparedNotification: Sendable {
                         condition(known.standing(of: hash, for: key, at: $0, tables, now: now))
                     }
             }
-            // This flush may have run between two mutes, or the other side's flush during a short mute.
+            // Also check the recent past: this side's flush may have run between two mutes, or the other
+            // side's flush during a short mute.
             let begin =
                 fires ? max(flushedAfter, known.start(of: hash, tables) ?? flushedAfter) : flushedAfter
             let matchesNow = latest.fits(firing: fires)

@@ -2,13 +2,17 @@ internal import AMText
 
 /// Pairs the notifications of a shadow with the peers' notifications, and judges the unpaired ones.
 ///
+/// The two *sides* are the shadow and the peers. A notification's *partner* is one from the other side, for
+/// the same group and integration, within `ComparisonTiming.window`. An alert is *unexplained* if only one
+/// side has reported it, and different timers do not account for that.
+///
 /// | a notification | verdict |
 /// | --- | --- |
 /// | has a partner with the same alerts | same, at once |
 /// | is a repetition, and the other side has an entry within `repeatWindow` | no difference |
 /// | has no unexplained alert when its window ends | same if it has a partner, else no difference |
-/// | has one, and a partner that is not paired | other alerts |
-/// | has one otherwise | only ours, or only theirs |
+/// | has an unexplained alert, and a partner that is not paired yet | other alerts |
+/// | has an unexplained alert, and no such partner | only ours, or only theirs |
 ///
 /// Only the shadow's notifications are counted as `same`, so several of the peers' notifications may pair
 /// with one. Gossip can lose an entry or a silence, so no difference is reported before a peer has sent its
@@ -21,7 +25,7 @@ struct Comparison: Sendable {
             /// The notification has no partner, but does not count as a difference.
             case excused
             case different(ShadowDifference)
-            /// Its partner has the verdict for both.
+            /// The notification is part of a pair, whose result is counted in the verdict of the other one.
             case partner
         }
 
@@ -107,7 +111,8 @@ struct Comparison: Sendable {
         notification.isOpen = false
     }
 
-    /// Samples the alerts of the pending notifications, and judges the notifications that are due.
+    /// Checks the current state of the alerts in pending notifications, and judges the notifications that are
+    /// due.
     mutating func review(_ known: inout KnownAlerts, _ tables: Tables, at now: Timestamp) -> Review {
         var (review, due) = (Review(), [(text: String, key: LogKey)]())
         // any order, those that are due are sorted
@@ -153,7 +158,8 @@ struct Comparison: Sendable {
         if alerts.isEmpty {
             if one.side == .shadow {
                 if now < one.dueAt { return one.dueAt }
-                // The partner may have alerts that this one lacks.
+                // Wait for the partner's verdict, because the partner may have alerts that this notification
+                // lacks.
                 if let free, all[free].isOpen { return all[free].dueAt }
                 if let free { (all[free].isPaired, one.isPaired) = (true, true) }
             }

@@ -1,6 +1,7 @@
 internal import AMText
 
-/// How far apart two sides may act on the same alerts, because their timers began at different moments.
+/// How far apart in time the shadow and its peers may act on the same alerts, because their timers began at
+/// different moments.
 struct ComparisonTiming: Sendable {
     /// The minimum time between two reviews.
     static let minPause = GoDuration.milliseconds(250)
@@ -15,7 +16,7 @@ struct ComparisonTiming: Sendable {
     var repeatInterval: GoDuration
     /// How long the last peer waits for its position.
     private let positionWait: GoDuration
-    /// The time for an attempt, and for the differences of clocks.
+    /// An allowance for the duration of an attempt, and for clocks that differ.
     let tolerance: GoDuration
 
     init(_ route: Route, peers: Int, peerTimeout: GoDuration) {
@@ -25,7 +26,8 @@ struct ComparisonTiming: Sendable {
         tolerance = min(peerTimeout, .seconds(5))
     }
 
-    /// If a group has just ended on one side and not yet on the other, only one of them waits for `group_wait`.
+    /// Extends `interval` to `group_wait` if the group has notified recently. The group may then have ended
+    /// on one side only, and that side waits for `group_wait` again.
     mutating func allowForNewGroup(sinceLastEntry age: GoDuration) {
         if age <= groupWait + window + interval { interval = max(interval, groupWait) }
     }
@@ -34,16 +36,17 @@ struct ComparisonTiming: Sendable {
     var waiting: GoDuration { positionWait + tolerance }
     /// Notifications that are at most this far apart may be a pair.
     var window: GoDuration { interval + waiting }
-    /// How long an alert's state must last for the other side to be sure to see it. A peer begins no flush
-    /// during its position wait.
+    /// How long an alert must stay in one state for a flush of the other side to be sure to see it. This
+    /// includes the wait for a peer's position, during which that peer begins no new flush.
     var lasting: GoDuration { max(interval, positionWait) + tolerance }
     /// A repeated notification matches an entry of the other side that is at most this far away in time.
     var repeatWindow: GoDuration { repeatInterval + max(interval * 2, window) }
-    /// How often the alerts of an unpaired notification are sampled.
+    /// How often to check the state of the alerts in an unpaired notification.
     var samplePause: GoDuration { GoDuration(nanoseconds: interval.nanoseconds / 20) }
     /// The minimum time between two requests for a peer's state.
     var askPause: GoDuration { min(max(interval, .seconds(1)), .minutes(1)) }
 
-    /// Until when a notification of this time may be needed as a partner.
+    /// Until when to keep a notification that was sent at `time`, because one from the other side may still
+    /// match it.
     func keptUntil(_ time: Timestamp) -> Timestamp { time + window * 2 + Self.lateEntry }
 }

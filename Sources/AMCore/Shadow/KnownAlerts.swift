@@ -31,14 +31,15 @@ enum AlertStanding: Sendable {
     }
 }
 
-/// The alerts of this node by the hashes with which log entries name them.
+/// Finds the shadow's alerts by their hashes, which is all that the peers' log entries contain. It also
+/// remembers each alert's recent history, to explain differences.
 struct KnownAlerts: Sendable {
     private struct Known: Sendable {
         let fingerprint: Fingerprint
         /// When it was last seen muted, or in a state that did not last.
         var interruptedAt = Timestamp.zero
-        /// The last time at which flushes saw the alert firing, and the length of the pause before it last
-        /// began to fire.
+        /// `firedUntil` is the last time at which flushes saw the alert firing. `pause` is for how long it
+        /// had been resolved before it last began to fire.
         var firedUntil = Timestamp.epoch
         var pause: GoDuration?
         var startsAt = Timestamp.zero
@@ -64,7 +65,7 @@ struct KnownAlerts: Sendable {
         byAlertHash[hash]?.interruptedAt = moment
     }
 
-    /// A flush has seen an alert.
+    /// Records the state in which a flush has found an alert.
     mutating func updateTimes(_ alert: Flush.FlushAlert, isMuted: Bool, at moment: Timestamp) {
         guard var one = byAlertHash[alert.hash] else { return }
         if isMuted { one.interruptedAt = moment }

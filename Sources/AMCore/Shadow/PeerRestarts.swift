@@ -26,7 +26,8 @@ struct PeerRestarts: Sendable {
         {
             return true
         }
-        // One flush is wrong, and the next one corrects it. Until then the peers' entry is wrong too.
+        // After a restart, one flush of a peer may be wrong, and the next one corrects it. So allow time for
+        // senders to repeat their alerts, and for two flushes.
         func followsStart(_ time: Timestamp?) -> Bool {
             guard let time else { return false }
             return starts.contains {

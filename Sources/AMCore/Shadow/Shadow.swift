@@ -15,7 +15,7 @@ enum ShadowAction: Sendable {
 struct Shadow: Sendable {
     /// The limit on the notifications that are kept for the comparison.
     static let maxNotifications = 100_000
-    /// How often the result is stored if only its time changes.
+    /// How often the result is stored if only `comparedFor` has changed.
     private static let savePause = GoDuration.minutes(1)
 
     var peersLog = NotificationLog()
@@ -23,7 +23,7 @@ struct Shadow: Sendable {
     private var isSaved: Bool
     private var comparison = Comparison()
     private var known = KnownAlerts()
-    /// The notifications whose log entries are about to be written.
+    /// The simulated notifications whose log entries are about to be written.
     private var rehearsed: [LogKey: Rehearsed] = [:]
 
     private let warmUp: GoDuration
@@ -32,7 +32,7 @@ struct Shadow: Sendable {
     private var restarts = PeerRestarts()
     /// The highest number of peers seen. A peer that has just left may still have delayed the others.
     private var maxPeers = 0
-    /// When the warm-up ends, or nil if it begins with the next state of a peer.
+    /// When the warm-up ends, or nil if it has not begun. It begins when the whole state of a peer arrives.
     private var warmUntil: Timestamp?
     /// When the cluster settled. Flushes that had to wait for this are late, so they are not judged.
     private var settledAt: Timestamp?
@@ -61,8 +61,8 @@ struct Shadow: Sendable {
         ShadowView(result: result, pending: comparison.pending, peers: peers, judgesAfter: warmUntil)
     }
 
-    /// Whether a notification at this time is judged. The shadow treats earlier notifications of the peers as
-    /// its own.
+    /// Whether a notification at this time is compared, which begins after the warm-up. The shadow treats
+    /// earlier notifications of the peers as if it had sent them itself.
     func judges(_ time: Timestamp) -> Bool {
         guard let warmUntil, let settledAt else { return false }
         return time > max(warmUntil, settledAt)
@@ -72,8 +72,8 @@ struct Shadow: Sendable {
 
     mutating func peersChanged(_ nodes: [ClusterView.Peer], at now: Now) {
         let before = exchange(&peers, with: nodes.filter { !$0.name.hasPrefix(ShadowOptions.namePrefix) })
-        // Peers found before the cluster settled may have been running for long, so they do not count as
-        // restarts.
+        // Count a new peer as a restart only after the cluster has settled. Peers that were found earlier may
+        // have been running for a long time.
         if settledAt != nil, !peers.allSatisfy(before.contains) { restarts.addStart(at: now.wall) }
         maxPeers = max(maxPeers, peers.count)
         if peers.isEmpty { loseContact() }
@@ -87,7 +87,7 @@ struct Shadow: Sendable {
         comparison = Comparison()
     }
 
-    /// The whole state of a peer is merged.
+    /// Call when the whole state of a peer has been merged. Begins the warm-up, unless it has begun.
     mutating func stateMerged(at now: Now) {
         guard !peers.isEmpty else { return }
         if warmUntil == nil {
@@ -126,7 +126,8 @@ struct Shadow: Sendable {
 
     // MARK: Notifications
 
-    /// A notification was rendered. Its log entry follows.
+    /// Records a notification that the shadow has rendered instead of sending it. `addOwnEntry` follows with
+    /// its log entry.
     mutating func addRehearsal(of notification: Notification, failure: String?) {
         for part in notification.parts {
             rehearsed[LogKey(part.groupKey, IntegrationID(part))] = Rehearsed(
@@ -185,7 +186,8 @@ struct Shadow: Sendable {
             case .excused: totals.excused = 1
             case .partner: break
             case .different(var difference):
-                // The cause was found with the present routes, which say nothing about the time before a reload.
+                // If the notification is older than the last reload, do not blame the routes, because the
+                // cause was determined with the new ones.
                 if let reloadedAt = restarts.reloadedAt, one.time < reloadedAt,
                     difference.cause == .otherReceiver || difference.cause == .otherGroup
                 {

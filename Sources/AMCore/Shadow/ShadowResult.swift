@@ -18,12 +18,13 @@ package struct ShadowOptions: Sendable {
 
 /// What a shadow has found since its first run.
 package struct ShadowResult: Sendable, Equatable {
-    /// The judged notifications of one receiver.
+    /// The numbers of compared notifications to one receiver: the peers' (`theirs`) and the shadow's
+    /// (`ours`).
     package struct Totals: Sendable, Equatable {
         package var theirs = 0
         package var ours = 0
-        /// Notifications of either side that have no partner but do not count as differences: duplicates, and
-        /// effects of timers.
+        /// Notifications of either side that the other side did not send, but that do not count as
+        /// differences: duplicates, and effects of timers that began at different moments.
         package var excused = 0
 
         package init(theirs: Int = 0, ours: Int = 0, excused: Int = 0) {
@@ -37,7 +38,8 @@ package struct ShadowResult: Sendable, Equatable {
     package static let maxReceivers = 5_000
 
     package var since: Timestamp
-    /// The time in which it had peers and was past its warm-up.
+    /// For how long the shadow has compared notifications: the time in which it had peers and was past its
+    /// warm-up.
     package var comparedFor = GoDuration.zero
     package var hasAlerts = false
     /// How many notifications of the shadow the peers have sent too.
@@ -46,7 +48,7 @@ package struct ShadowResult: Sendable, Equatable {
     package var counts: [ShadowDifference.Kind: Int] = [:]
     package var causes: [ShadowDifference.Cause: Int] = [:]
     package private(set) var receivers: [String: Totals] = [:]
-    /// The oldest comes first.
+    /// The listed differences, oldest first. The expected ones (`Cause.standsApart`) are in `apart` instead.
     package private(set) var differences: [ShadowDifference] = []
     package private(set) var apart: [ShadowDifference] = []
 
@@ -89,7 +91,7 @@ package struct ShadowView: Sendable {
     static let withoutAlerts = "this shadow has got no alert: add it to the Alertmanagers of every Prometheus"
 
     package var result: ShadowResult
-    /// How many notifications wait for the other side.
+    /// How many notifications still wait for a matching one from the other side.
     package var pending: Int
     /// The live peers, without other shadows, sorted by name.
     package var peers: [ClusterView.Peer]

@@ -21,10 +21,11 @@ package struct AlertCounts: Sendable, Equatable {
 }
 
 extension AlertmanagerView {
-    /// Firing alerts in groups by state. An alert in several groups counts once, with its strongest state.
+    /// Counts the firing alerts in groups by state. An alert in several groups counts once: suppressed takes
+    /// precedence over active, and active over unprocessed.
     /// Source: dispatch.go, the collector of alertmanager_alerts.
     package func alertCounts(at now: Timestamp) -> AlertCounts {
-        // By slot: 0 in no group, otherwise one more than the state.
+        // For each slot, the raw value of the alert's highest state plus 1, or 0 if it is in no group.
         var strongest = IndexedArray<AlertSlot, UInt8>(repeating: 0, count: alerts.count)
         for index in groups.indices {
             guard let group = groups[index] else { continue }

@@ -3,13 +3,13 @@ internal import AMText
 /// Label matchers of a query, prepared for the labels of one view. Results are cached for each label, so that
 /// each distinct value is tested once.
 package struct AlertFilter {
-    /// One matcher over one name.
+    /// A matcher, with the ID of its label name and its cached results.
     private struct Term {
         let matcher: Matcher
         let name: UInt32
         /// Whether an alert without the label matches.
         let matchesMissing: Bool
-        /// By label number: 0 not tested, 1 no, 2 yes.
+        /// Cached results by label ID: 0 is not tested yet, 1 is no match, and 2 is a match.
         var results: [UInt8] = []
 
         mutating func matches(_ label: LabelID, _ texts: borrowing LabelTexts) -> Bool {
@@ -27,7 +27,8 @@ package struct AlertFilter {
 
     private let texts: LabelTexts
     private var terms: [Term] = []
-    /// Elements that an alert must have, from `name=value` terms.
+    /// The labels that an alert must have, from `name=value` matchers. Each has the name's ID in its upper 32
+    /// bits, and the label's ID in the lower.
     private var required: [UInt64] = []
     /// Whether no alert can match.
     package private(set) var isImpossible = false
@@ -86,7 +87,8 @@ package struct AlertFilter {
         }
         for i in terms.indices where !terms[i].matchesMissing {
             let labels = texts.names[Int(terms[i].name)].labels
-            // Testing every value of the name would cost more than testing the alerts found so far.
+            // Skip a name that has at least as many values as there are candidates so far. Testing the
+            // candidates is then cheaper.
             if labels.count >= bestCount { continue }
             var accepted: [LabelID] = []
             var count = 0
@@ -108,7 +110,7 @@ package struct AlertFilter {
 }
 
 extension LabelTexts {
-    /// The number of a name; nil if no label has it.
+    /// The ID of a label name, or nil if no stored label has that name.
     func find(name: String) -> UInt32? {
         for i in 0..<names.count where names[i].name.sameBytes(as: name) {
             return names[i].labels.isEmpty ? nil : UInt32(i)

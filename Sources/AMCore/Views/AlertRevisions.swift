@@ -27,7 +27,7 @@ package struct AlertRevisions: Sendable {
     private var generation: Int?
     /// By slot. Nil if the slot has no firing alert.
     private var entries = IndexedArray<AlertSlot, Entry?>()
-    /// The oldest comes first.
+    /// The alerts that were removed and the revision that removed each, oldest first.
     private var removals: [(fingerprint: Fingerprint, revision: UInt64)] = []
     private let keptRemovals: Int
 
@@ -38,7 +38,8 @@ package struct AlertRevisions: Sendable {
     package mutating func update(to view: AlertmanagerView, at now: Timestamp) {
         let next = revision + 1
         if generation != view.generation {
-            // Routes and receivers of all alerts may have changed.
+            // After a reload the routes and receivers of all alerts may have changed, so earlier revisions
+            // are no longer valid.
             (generation, revision, oldest) = (view.generation, next, next)
         }
         entries.grow(to: view.alerts.count, with: nil)

@@ -34,7 +34,8 @@ package struct AlertQuery: Sendable {
     }
 }
 
-/// Tests whether alerts of a view match a query at one point in time, except for its receivers.
+/// Tests whether alerts of a view match a query at one point in time. It ignores the query's `receiver`,
+/// which `ReceiverFilter` tests.
 struct AlertSelector {
     private let view: AlertmanagerView
     private let query: AlertQuery
@@ -66,7 +67,7 @@ struct AlertSelector {
     /// The slots that may match, in ascending order without duplicates, or nil if all slots must be tested.
     mutating func candidates() -> [AlertSlot]? {
         guard let slots = filter.candidates()?.sorted() else { return nil }
-        // A posting list may contain a slot twice if it was freed and used again.
+        // Remove duplicates: the index of a label may list a slot twice if the slot was freed and used again.
         return slots.indices.compactMap { $0 > 0 && slots[$0] == slots[$0 - 1] ? nil : slots[$0] }
     }
 }

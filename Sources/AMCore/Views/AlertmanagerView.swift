@@ -6,7 +6,7 @@ package final class AlertmanagerView: Sendable {
     package let alerts: Chunked<AlertSlot, Alert?>
     package let alertCount: Int
     package let groups: Chunked<GroupIndex, Group?>
-    /// By the index of the group; it may be shorter than `groups`.
+    /// The on-call state of each group that has any, by the group's index. It may be shorter than `groups`.
     package let watches: Chunked<GroupIndex, GroupWatch?>
     let queues: DeliveryQueues
     /// In the order of the configuration.
@@ -18,7 +18,7 @@ package final class AlertmanagerView: Sendable {
     let hearing: Hearing
     package let routeSets: RouteSets
     package let settings: Settings
-    /// The generation of the configuration, as `Input.reload` gave it.
+    /// The number that identifies the current configuration, as given in `Input.reload`.
     package let generation: Int
     package let routes: RouteTable
     /// When the node started, or when a reload last moved alerts to other routes.
@@ -86,7 +86,8 @@ package final class AlertmanagerView: Sendable {
     }
 }
 
-/// The distinct lists of routes that alerts match.
+/// The distinct lists of routes that alerts match. Many alerts match the same routes, so each alert stores
+/// only the index of its list.
 package struct RouteSets: Sendable {
     /// Positions in the route table, in match order.
     package private(set) var lists: [[Int]] = []

@@ -24,16 +24,16 @@ package struct ClusterView: Sendable {
     /// Peers that failed and are tried again.
     package var failedPeers: Int
     package var queuedUpdates: Int
-    /// The counters of the membership.
+    /// The counters of the memberlist protocol.
     package var gossip: GossipCounts
-    /// The counters of everything above the membership.
+    /// The counters of what is built on that protocol, such as the exchange of silences and log entries.
     package var counters: ClusterCounters
     /// Warnings for operators.
     /// Whole sentences, sorted.
     package var warnings: [String]
 }
 
-/// Counters of the cluster, except the membership's counters.
+/// Counters of the cluster, except those of the memberlist protocol (`GossipCounts`).
 package struct ClusterCounters: Sendable {
     /// Counters of messages too long for a packet: sent (once for each node), failed, dropped because too
     /// many waited, and the time in seconds until all nodes were sent to.

@@ -61,7 +61,8 @@ package struct Counters: Sendable {
     package var limited: [String: UInt64] = [:]
     /// The sum of `limited` for names that no longer have alerts.
     package var limitedEarlier: UInt64 = 0
-    /// Alerts passed on, as Alertmanager's dispatcher and inhibitor would have counted them.
+    /// The alerts that Alertmanager would have passed to its dispatcher and to its inhibitor, for the metrics
+    /// that count them.
     package var dispatched: UInt64 = 0
     package var inhibitorFed: UInt64 = 0
     /// The number of groups; set when a view is taken.

@@ -3,7 +3,7 @@ internal import AMText
 /// An integration whose last attempt for at least one group has failed. A missed call does not count.
 package struct FailingIntegration: Sendable {
     package var id: IntegrationID
-    /// The latest failure among the groups, with the earliest `since`.
+    /// The latest failure among the groups. Its `since` is the earliest of all their failures.
     package var failure: LastNotification.Failure
     package var groupCount = 0
 

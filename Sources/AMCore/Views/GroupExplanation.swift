@@ -10,7 +10,7 @@ package struct GroupExplanation: Sendable {
     /// The labels by which its alerts are grouped.
     package var labels: LabelSet
     package var alertCount: Int
-    /// The state of the alert at the last flush, or nil if no alert was asked for.
+    /// The state of the alert at the last flush, or nil if the explanation is of a group alone.
     package var state: GroupedAlertState?
     /// Names of the time intervals that mute the group at the time of the query.
     package var mutedBy: [String]

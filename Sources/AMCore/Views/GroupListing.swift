@@ -10,7 +10,7 @@ package struct ListedGroup: Sendable {
     package var labels: LabelRun
     /// Names of the time intervals that mute it now.
     package var mutedBy: [String]
-    /// Slots. In the order of `job`, `instance`, labels.
+    /// The matching alerts, sorted by `job`, then by `instance`, then by all labels.
     package var alerts: [AlertSlot]
 }
 

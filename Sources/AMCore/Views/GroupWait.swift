@@ -22,7 +22,8 @@ extension AlertmanagerView {
     package func wait(of group: Group, peerTimeout: GoDuration, at now: Timestamp) -> GroupWait {
         let route = routes.entries[group.route].route
         if group.flush != nil {
-            // A flush sets the timer for the next one when it begins.
+            // A flush sets the group's timer to `group_interval` when it begins, so its start follows from
+            // that timer.
             let begun = group.dueWall - route.groupInterval
             if let cluster, !cluster.isReady { return .clusterSettling }
             if let cluster, now < begun + peerTimeout * Int64(cluster.position) { return .clusterPosition }

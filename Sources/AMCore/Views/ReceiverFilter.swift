@@ -36,7 +36,8 @@ package struct ReceiverFilter {
     private var nameMatches: [Bool] = []
     private var labelsMatch: [Bool] = []
     private let isOpen: Bool
-    /// By number of the route set: 0 not tested, 1 no, 2 yes.
+    /// Cached results for each list of routes in `lists`: 0 is not tested yet, 1 is no match, and 2 is a
+    /// match.
     private var results: [UInt8]
     private let lists: [[Int]]
 
@@ -53,8 +54,8 @@ package struct ReceiverFilter {
     /// Whether the receiver of a route matches.
     package func passes(route: Int) -> Bool { isOpen || (nameMatches[route] && labelsMatch[route]) }
 
-    /// Whether the name of some receiver in a list of routes matches, and the labels of some, perhaps
-    /// another, satisfy the matchers.
+    /// Whether the receivers of a list of routes match. At least one must match the name, and at least one
+    /// the label matchers, but not necessarily the same one.
     package mutating func passes(routeSet: UInt32) -> Bool {
         if isOpen { return true }
         let index = Int(routeSet)

@@ -3,7 +3,7 @@ package struct ShownAlert: Sendable {
     package var fingerprint: Fingerprint
     var content: AlertContent
     package var times: AlertTimes
-    /// The routes that it matches, as a number of `RouteSets`.
+    /// The routes that the alert matches, as an index into `RouteSets.lists`.
     package var routeSet: UInt32
     /// Whether silences match it or rules may inhibit it. If not, it is active.
     package var mayBeSuppressed: Bool
@@ -24,6 +24,6 @@ extension AlertmanagerView {
     /// The indices of the groups of the alert in a slot.
     package func groups(of slot: AlertSlot) -> SlotList<GroupIndex> { alerts[slot]?.groups ?? [] }
 
-    /// The routes that the alert in a slot matches, as a number of `RouteSets`.
+    /// The routes that the alert in a slot matches, as an index into `RouteSets.lists`.
     package func routeSet(of slot: AlertSlot) -> UInt32? { alerts[slot]?.routeSet }
 }

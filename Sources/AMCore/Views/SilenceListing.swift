@@ -41,8 +41,8 @@ extension Silence {
 
 extension AlertmanagerView {
     /// The silences that match a query.
-    /// Active ones by end, pending ones by start, expired ones by end with the latest first; equal ones in
-    /// the order of creation.
+    /// Active silences come first, sorted by end; then pending ones, by start; then expired ones, by end with
+    /// the latest first. Ties are in the order of creation.
     /// Source: api/v2/api.go SortSilences.
     package func silences(_ query: SilenceQuery, at now: Timestamp) -> [Silence] {
         var active: [(number: SilenceNumber, silence: Silence)] = []

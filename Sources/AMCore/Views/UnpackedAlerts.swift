@@ -6,7 +6,7 @@ package struct UnpackedAlerts: ~Copyable {
     /// The fields of an alert, without its strings.
     package struct Head {
         package var slot: AlertSlot
-        /// The routes that it matches, as a number of `RouteSets`.
+        /// The routes that the alert matches, as an index into `RouteSets.lists`.
         package var routeSet: UInt32
         package var fingerprint: Fingerprint
         package var times: AlertTimes
@@ -24,19 +24,21 @@ package struct UnpackedAlerts: ~Copyable {
         package var isCommon = false
     }
 
-    /// One for each unpacked alert, which are a prefix of the given slots. Never empty.
+    /// One for each unpacked alert. These are the first of the given slots, and there is at least one.
     package let heads: [Head]
     /// The labels of the first alert, then those of the second, and so on.
     package let labels: [Label]
-    /// For each alert the details of `AlertBody`, then name and value of each label that is not known.
+    /// For each alert, its annotations and generator URL as `AlertBody` encodes them, followed by the name
+    /// and value of each of its labels without `isKnown`.
     package let texts: ByteBuilder
 
     /// The maximum number of alerts, and the size of `texts` in bytes after which no further alert is added.
     private static var limits: (alerts: Int, bytes: Int) { (32, 64 << 10) }
 
-    /// - Parameter slots: Not empty, and none is free.
-    /// - Parameter known: Labels whose names and values are left out. The length of this table is a power of
-    ///   two, and the low bits of a label's number give its position.
+    /// - Parameter slots: The alerts to unpack. There must be at least one, and every slot must hold an
+    ///   alert.
+    /// - Parameter known: The labels that the reader has cached, whose names and values are left out. It is a
+    ///   hash table whose length is a power of two, indexed by the low bits of a label's ID.
     package init(_ slots: ArraySlice<AlertSlot>, of view: borrowing AlertmanagerView, known: [LabelID]) {
         let taken = slots.prefix(Self.limits.alerts)
         let (alerts, table) = (view.alerts, view.labels)

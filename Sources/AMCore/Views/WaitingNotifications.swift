@@ -1,11 +1,11 @@
 package import AMText
 
-/// A notification that waits for the pause of its integration, for readers.
+/// A notification that waits in the queue of an integration with `pause`, as a view shows it.
 package struct WaitingNotification: Sendable, Hashable {
     package var integration: IntegrationID
     /// Its position in the queue, from 1.
     package var position: Int
-    /// The flush that first wanted to send it.
+    /// The time of the first flush that wanted to send it.
     package var since: Timestamp
 }
 
@@ -26,7 +26,7 @@ extension AlertmanagerView {
         }
     }
 
-    /// The number of items for each kind of integration that has a pause. Sorted by kind.
+    /// The number of queued notifications for each kind of integration that has a `pause`. Sorted by kind.
     package var waitingCounts: [(kind: String, count: Int)] {
         Dictionary(queues.all.map { ($0.destination.kind, $0.items.count) }, uniquingKeysWith: +)
             .map { (kind: $0.key, count: $0.value) }.sorted { $0.kind < $1.kind }

@@ -1,10 +1,12 @@
 internal import AMText
 
-/// The alerts that were escalated out of an acknowledgement, and when. The acknowledgement no longer holds
-/// them, but until it ends, they do not page the receivers that were paged before (`Sparing`).
+/// The alerts of an acknowledgement that somebody has escalated, and when. They no longer count as
+/// acknowledged. But until the acknowledgement ends, they do not page the receivers that were paged before
+/// (`Sparing`).
 ///
-/// They are an annotation of the acknowledgement, so no node can learn that an alert is free without learning whom to
-/// spare. Version 0.4.0 forwards the annotation, and treats the alerts as acknowledged.
+/// The list is an annotation of the acknowledgement, so a node always learns both facts together: that an
+/// alert is no longer acknowledged, and that earlier receivers must not be paged. Version 0.4.0 forwards the
+/// annotation, and treats the alerts as acknowledged.
 struct EscalatedAlerts: Sendable, Hashable {
     /// The maximum number of escalated alerts in one acknowledgement.
     static let maxCount = 10_000
@@ -31,7 +33,7 @@ struct EscalatedAlerts: Sendable, Hashable {
 }
 
 extension Silence {
-    /// When an alert was escalated out of this acknowledgement, if it was.
+    /// When an alert that this acknowledgement covered was escalated, or nil if it was not.
     func escalationTime(of alert: Fingerprint) -> Timestamp? { terms.escalated.times[alert] }
 
     /// Returns the acknowledgement with `alerts` marked as escalated, or nil if all of them already are.

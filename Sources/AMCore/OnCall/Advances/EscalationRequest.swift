@@ -2,19 +2,20 @@ package import AMText
 
 /// What "escalate now" does to some alerts. It is decided on a view, and the engine stores it.
 package struct EscalationRequest: Sendable {
-    /// The advance of one group.
+    /// The escalation steps that the request brings forward in one group.
     struct Step: Sendable {
         var groupKey: String
         var route: Int
         /// The beginning of the escalation, or nil if it begins with this request.
         var since: Timestamp?
-        /// How many steps are due afterwards, and how many of those are not paged for the acknowledged
-        /// alerts.
+        /// `dueCount` is how many of the route's steps are due after the request. The first `sparedCount` of
+        /// them do not page for the acknowledged alerts.
         var dueCount: Int
         var sparedCount: Int
     }
 
-    /// A group whose next step is paged by this request, or was paged after the author last saw the group.
+    /// What the author is told about one group: whom the request pages, or who was already paged after the
+    /// author last saw the group.
     package struct Outcome: Sendable {
         package var groupLabels: LabelSet
         package var receivers: [String]
@@ -47,14 +48,15 @@ package struct EscalationRequest: Sendable {
     package private(set) var outcomes: [Outcome] = []
     /// Why nothing is escalated, or nil if there are outcomes.
     package private(set) var obstacle: Obstacle? = .noAlerts
-    /// The receivers of the link and of the author. A step to one of them is skipped.
+    /// The author's own receiver, and the receiver to which the link was sent. Steps that would page them are
+    /// skipped.
     private let askers: Set<String>
     private let seenAt: Timestamp
     private let now: Timestamp
 
-    /// Decides what to escalate. A user who escalates a new alert keeps the alerts that they are working on.
-    /// So acknowledged alerts are escalated only if no others are, or if they are more severe and the next
-    /// person would not be notified of them otherwise.
+    /// Decides what to escalate. A user who escalates a new alert usually wants to keep the alerts that they
+    /// have acknowledged. So acknowledged alerts are escalated only if no other alerts are, or if they are
+    /// more severe than those and in another group.
     /// - Parameters:
     ///   - alerts: Slots in the view, by the index of their group.
     ///   - receiver: The receiver of the link or the call through which the author escalates.
@@ -89,7 +91,8 @@ package struct EscalationRequest: Sendable {
             }
         }
         if let worst = passedOn.filter(\.status.isActive).map({ view.severity(of: $0.slot) }).min() {
-            // The page for its group lists an acknowledged alert anyway.
+            // Skip the acknowledged alerts of the groups that are escalated, because their pages list them
+            // anyway.
             let listed = Set(passedOn.map(\.slot))
             statusesOfHeld = statusesOfHeld.filter {  // any order, the result is a dictionary
                 !listed.contains($0.key) && view.severity(of: $0.key) < worst
@@ -124,7 +127,8 @@ package struct EscalationRequest: Sendable {
         return EscalatingGroup(group, index: index, in: view, at: now)
     }
 
-    /// An acknowledgement holds its alerts on every route, so the steps of all their groups go on.
+    /// Escalates acknowledged alerts. An acknowledgement applies on every route, so the escalation continues
+    /// in all groups of these alerts.
     private mutating func addAcknowledged(
         _ statusesOfHeld: [AlertSlot: AlertStatus], _ view: AlertmanagerView
     ) {
@@ -136,8 +140,8 @@ package struct EscalationRequest: Sendable {
         var freed = Set<AlertSlot>()
         var unmoved: [(step: Step, slots: [AlertSlot])] = []
         for (group, slots) in groups {
-            // Somebody who acknowledged after `seenAt` may be the person that the author wants to reach, so
-            // is not skipped.
+            // Also skip the steps that would page whoever acknowledged the alerts, unless they did so after
+            // `seenAt`: that may be the person whom the author wants to reach.
             let holders = slots.compactMap { statusesOfHeld[$0] }.filter { $0.acknowledgedAt <= seenAt }
             let askers = askers.union(
                 holders.compactMap(\.acknowledgedBy).map { view.settings.receiver(ofAuthor: $0) ?? $0 })
@@ -153,7 +157,8 @@ package struct EscalationRequest: Sendable {
                 unmoved.append((group.step(dueCount: count, sparedCount: count), slots))
             }
         }
-        // Otherwise a group that has been through its steps would go through them again.
+        // Also record the progress of groups that get no new step. Their escalated alerts are no longer
+        // acknowledged, so they would otherwise start again at the first step.
         steps += unmoved.filter { !freed.isDisjoint(with: $0.slots) }.map(\.step)
         for alert in freed.sorted().map({ view.alerts[taken: $0] }) {
             _ = view.silences.muting(of: alert, at: now) { silence, _ in
@@ -236,8 +241,9 @@ private struct EscalatingGroup {
         runningProgress = StepProgress(of: escalation, on: route.route, view.settings, at: now)
     }
 
-    /// How far the steps had come when some alerts were acknowledged. A step from before their start, or before the end
-    /// of an earlier acknowledgement, belongs to another escalation.
+    /// Returns which steps had been sent when the alerts in `slots` were acknowledged, according to the log.
+    /// Steps from before the alerts began, or before an earlier acknowledgement or silence ended, belong to
+    /// another escalation and are ignored.
     func progress(of slots: [AlertSlot], by log: [LogEntry], _ view: AlertmanagerView, at now: Timestamp)
         -> StepProgress
     {

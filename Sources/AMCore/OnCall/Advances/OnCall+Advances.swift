@@ -1,15 +1,18 @@
 internal import AMText
 
-/// "Escalate now" is a record of the notification log. So it outlasts a restart and reaches the peers, and the step
-/// is then sent like any other that is due.
+/// "Escalate now" is stored as an *advance*: a record in the notification log that makes escalation steps due
+/// early. So it survives a restart and reaches the peers, and the step is then sent like any other that is
+/// due.
 extension OnCall {
     /// Stores a request, unless somebody else has already made the same one.
     mutating func escalate(_ request: EscalationRequest, hasPeers: Bool, _ tables: Tables) {
         let moment = now.wall
-        // Peers hear of several records one by one. A single record does not wait, or an acknowledgement that follows
-        // at once would stop a page that was promised.
+        // If the request has several records, delay the step, because the peers receive the records one by
+        // one. Do not delay a single record: an acknowledgement right after it would stop a page that the
+        // user was promised.
         let awaitsPeers = hasPeers && request.steps.count + request.heldAlerts.count > 1
-        // Steps that are due by now spare their receivers, so the one that is asked for must be later.
+        // The requested step must be due after `moment`, because `Sparing` does not page the receivers of
+        // steps that were due by the time of the request.
         let dueAt = moment + (awaitsPeers ? limits.advanceDelay : .milliseconds(1))
         let acknowledgements = request.heldAlerts.sorted { $0.key < $1.key }.compactMap { id, alerts in
             tables.silences[id]?.escalating(alerts, at: moment)

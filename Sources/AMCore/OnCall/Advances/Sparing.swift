@@ -1,16 +1,18 @@
 internal import AMText
 
-/// The escalated alerts that do not page one receiver of a group.
+/// The escalated alerts of a group for which one receiver is *spared*, which means that they do not page it.
 ///
-/// Whoever escalates an acknowledged alert is working on it, and must not be paged for it. So until the
-/// acknowledgement would have ended, a receiver is spared if it was sent the alert before the request, unless the
-/// request or a later step is meant for it. A receiver that first hears of the alert later, such as a stand-in, is
-/// not spared.
+/// Somebody who escalates an acknowledged alert is working on it, and must not be paged for it. So a receiver
+/// that was sent the alert before the request to escalate is spared until the acknowledgement would have
+/// ended. A receiver is not spared if the requested step or a later step pages it, or if it first hears of
+/// the alert after the request, as a stand-in may.
 struct Sparing: Sendable {
+    /// How the receiver is spared for one alert.
     struct Relief: Sendable {
         /// The end of the acknowledgement, at which the receiver is paged.
         var until: Timestamp
-        /// Whether repeats go on, because no step of this route pages somebody else.
+        /// Whether the receiver still gets repeated notifications, because no step of this route pages
+        /// anybody else.
         var allowsRepeats: Bool
     }
 
@@ -22,12 +24,13 @@ struct Sparing: Sendable {
 
     /// By the position of the alert in the flush.
     private(set) var reliefs: [Int: Relief] = [:]
-    /// The latest request that spares the receiver. Its next log entry records that.
+    /// The time of the latest request to escalate that spares the receiver. It is stored in the receiver's
+    /// next log entry, as `sparedFor`.
     private(set) var latestRequest: Timestamp?
 
     init() {}
 
-    /// - Parameter delay: The time that the step of a request needs to reach this node.
+    /// - Parameter delay: How long after a request to escalate this node may still lack the requested step.
     init(
         of receiver: Receiver, in flush: Flush, _ marks: [AlertMarks], targets: [Target], delay: GoDuration,
         _ tables: Tables
@@ -64,8 +67,8 @@ extension Escalation {
 }
 
 extension Escalation.RunningStep {
-    /// Whether the step leads to the person who has escalated, and is due only because it precedes the step that they
-    /// asked for.
+    /// Whether to skip this step, because it would page the person who has asked to escalate. It is due only
+    /// because it comes before the step that they asked for.
     /// - Parameter receiver: Whom the step reaches.
     func isPassedOver(for receiver: Receiver, among steps: [Escalation.RunningStep], _ settings: Settings)
         -> Bool

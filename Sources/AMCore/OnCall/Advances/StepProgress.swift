@@ -8,13 +8,13 @@ struct StepProgress {
         var after: GoDuration
         /// When it is or was due, or nil if an acknowledgement came first.
         var dueAt: Timestamp?
-        /// Who has brought it forward.
+        /// Who has made the step due early with "escalate now", if anybody has.
         var author: String?
     }
 
     struct Next {
         var step: Step
-        /// Its position and those of the steps that are due with it.
+        /// The indices in `steps` of this step and of the steps that are due at the same time.
         var positions: Range<Int>
         /// The receivers that these steps newly notify.
         var receivers: [String]
@@ -54,7 +54,7 @@ struct StepProgress {
         }
     }
 
-    /// The first step that was still to come at a time, and that reaches somebody new.
+    /// Returns the first step that was not yet due at `seenAt`, and that pages somebody new.
     /// - Parameters:
     ///   - askers: The people who ask to escalate. A step to one of them is skipped.
     ///   - recentFrom: A step that somebody has brought forward after this time counts as still to come.
@@ -67,8 +67,8 @@ struct StepProgress {
         return first(beyond: askers.union([onCall] + pagedForFailure + seen.map(\.person)))
     }
 
-    /// Repeats the last step, unless it leads to one of `askers`. This is needed if somebody has acknowledged
-    /// late, and the backup has gone back to sleep.
+    /// Returns the last step so that it can be sent again, or nil if it pages one of `askers`. This is for
+    /// alerts that were acknowledged after all steps had run, when the backup may have gone back to sleep.
     func last(for askers: Set<String>) -> Next? {
         let earlier = Set([onCall] + steps.filter { $0.after != steps.last?.after }.map(\.person))
         guard var next = first(beyond: earlier.union(askers)) else { return nil }

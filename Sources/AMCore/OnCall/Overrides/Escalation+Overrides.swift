@@ -1,10 +1,11 @@
 internal import AMText
 
-/// With an override, the backup can be the same person who has not responded.
+/// An override can make an escalation step page the same person who has already failed to respond. The next
+/// step is then brought forward.
 extension Escalation {
-    /// The steps of a route whose time is being counted. If an override lets a step reach nobody new, the
-    /// next one with the same condition is due at its time.
-    /// In the order in which they are due.
+    /// Returns the steps of a route whose timers have started, in the order in which they are due. If a step
+    /// pages nobody new because of an override, the next step with the same condition becomes due at the same
+    /// time.
     func running(of route: Route, _ settings: Settings) -> [RunningStep] {
         var steps = running(route.escalation)
         guard steps.count > 1, settings.hasOverrides else { return steps }
@@ -40,7 +41,7 @@ extension Settings {
 }
 
 extension Schedule {
-    /// Whether a participant has the shift at some time of a range, its end included.
+    /// Whether the participant `wanted` is on call at any time from `start` up to and including `end`.
     fileprivate func gives(_ wanted: String, shiftFrom start: Timestamp, to end: Timestamp) -> Bool {
         sequence(first: max(start, end - Self.horizon)) { handover(after: $0, until: end) }
             .contains { participant(at: $0).sameBytes(as: wanted) }

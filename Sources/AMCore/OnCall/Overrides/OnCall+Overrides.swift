@@ -1,6 +1,7 @@
 internal import AMText
 
-/// A handover at the start or the end of an override is an event for the groups that it concerns.
+/// When an override starts or ends, somebody else is on call. The affected groups are then flushed at once,
+/// so that this person is paged.
 extension OnCall {
     /// Reviews the watched groups whose routes name one of these on-call receivers.
     mutating func overridesChanged(of names: Set<ByteKey>, _ tables: Tables) {
@@ -13,9 +14,9 @@ extension OnCall {
         }
     }
 
-    /// The last override handover that no flush of a group has seen, and the next times at which one may
-    /// happen.
-    /// Only the route's receiver and the steps that are due count.
+    /// Returns the times at which overrides change who is on call for a group: the last change that no flush
+    /// has handled yet, and the next start or end of an override. Only the schedules of the route's receiver
+    /// and of the steps that are due are checked.
     func overrideHandovers(_ watch: GroupWatch, _ route: Route, _ settings: Settings) -> [Timestamp] {
         guard settings.hasOverrides else { return [] }
         let due = watch.escalation.running(of: route, settings).filter { $0.dueAt <= now.wall }

@@ -13,10 +13,11 @@ extension Override {
 }
 
 extension Silence {
-    /// Whether it matches no alert, whatever labels that has.
+    /// Whether the silence can never match an alert.
     var matchesNothing: Bool { isBroken || isOverride }
 
-    /// Whether it has one or both of the matchers that name shifts, with `=`, and no other.
+    /// Whether the silence's only matchers are `=` matchers for `Override.receiverLabel`,
+    /// `Override.participantLabel` or both.
     var hasMatchersOfOverride: Bool {
         guard matcherSets.count == 1, let set = matcherSets.first, !set.isEmpty else { return false }
         let found = [Override.receiverLabel, Override.participantLabel].count { name in

@@ -1,8 +1,8 @@
 package import AMText
 
 extension AlertmanagerView {
-    /// Names the silences that are meant to hand over a shift and do not, until they end.
-    /// Whole sentences, in the order of creation.
+    /// Returns a warning for each silence that looks like an override but has no effect, unless it has ended.
+    /// The warnings are whole sentences, in the order in which the silences were created.
     package func overrideWarnings(at now: Timestamp) -> [String] {
         let meant = silences.indices.compactMap { number in
             silences[number].flatMap { $0.hasMatchersOfOverride && now < $0.endsAt ? $0 : nil }
@@ -50,7 +50,8 @@ extension Schedule {
         return nil
     }
 
-    /// Another override that takes a shift of the posted one for somebody else, and does not start earlier.
+    /// Returns another override that competes with `posted`: it gives one of the same shifts to a different
+    /// stand-in, and may win because it does not start earlier.
     fileprivate func rival(of posted: Override, in range: Range<Timestamp>) -> Override? {
         let moments = Self.divide(range, by: [self]).map(\.lowerBound)
         return overrides.first { other in
@@ -66,8 +67,9 @@ extension Schedule {
 }
 
 extension Settings {
-    /// Returns a warning for the author of an override if it covers no shift, another override may win or
-    /// pass the shift on, or it makes a step reach nobody new. Only its first 90 days are checked.
+    /// Returns a warning for the author of an override in these cases: it covers no shift; another override
+    /// may win over it or pass the shift on; or it makes an escalation step page somebody who was already
+    /// paged. Only the first 90 days of the override are checked.
     package func warning(aboutOverride draft: SilenceDraft, at now: Timestamp) -> String? {
         guard draft.annotations[SilenceAnnotation.override] != nil,
             let matchers = try? draft.checked(.fallback),
@@ -121,7 +123,7 @@ extension Settings {
         let ordered = route.escalation.sorted { $0.after < $1.after }
         for moment in Schedule.divide(range, by: route.addressees.compactMap(schedule)).map(\.lowerBound) {
             for condition in EscalationStep.Condition.allCases {
-                // As if all of them were due at this moment.
+                // Treat all steps with this condition as due at `moment`.
                 let steps = ordered.filter { $0.condition == condition }.map {
                     let step = EscalationStep(receiver: $0.receiver, after: .zero, condition: condition)
                     return Escalation.RunningStep(step: step, since: moment, reason: .notAcknowledged)

@@ -2,7 +2,7 @@ internal import AMText
 
 /// Which overrides a configuration allows.
 extension Settings {
-    /// Each route before its children.
+    /// All routes of the tree, each before its children.
     var allRoutes: [Route] {
         func below(_ route: Route) -> [Route] { [route] + route.children.flatMap(below) }
         return below(route)
@@ -15,14 +15,14 @@ extension Settings {
         return reached.intersection(receivers.filter { !$0.integrations.isEmpty }.map { ByteKey($0.name) })
     }
 
-    /// For each of `schedules`, its participants who may take shifts. In the order of the file.
+    /// For each of `schedules`, its participants who may be stand-ins, in the order of the configuration.
     package var participantsWhoMayStandIn: [[String]] {
         let eligible = possibleStandIns
         return schedules.map { $0.participants.filter { eligible.contains(ByteKey($0)) } }
     }
 
     /// Returns an error message if the override has an invalid name, otherwise nil.
-    /// - Parameter eligible: `possibleStandIns`.
+    /// - Parameter eligible: The value of `possibleStandIns`, so that callers compute it only once.
     func fault(of candidate: Override, among eligible: Set<ByteKey>) -> String? {
         if let name = candidate.receiver, schedule(named: name) == nil {
             return "\(Quote.quote(name)) is not an on-call receiver"

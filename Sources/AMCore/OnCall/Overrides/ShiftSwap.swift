@@ -1,10 +1,11 @@
 package import AMText
 
-/// Two people exchange a shift each. It is planned on a view, and the engine stores both overrides or neither.
+/// An exchange of shifts between two people, as two overrides. It is planned on a view, and the engine stores
+/// both overrides or neither.
 package struct ShiftSwap: Sendable {
     package struct Shift: Sendable {
         package var schedule: String
-        /// Who has it before the swap.
+        /// The participant who is on call in this shift.
         package var participant: String
         package var startsAt: Timestamp
         package var endsAt: Timestamp
@@ -18,14 +19,14 @@ package struct ShiftSwap: Sendable {
 
     package enum Failure: Error {
         case invalid(String)
-        /// The shifts are not as the client has seen them.
+        /// The shifts in the request do not match the schedule, or another override prevents the swap.
         case conflict(String)
         case forbidden(String)
     }
 
     /// The remaining parts of the two shifts, each with its participant after the swap.
     package let result: [Shift]
-    /// Whole sentences.
+    /// Warnings about the two overrides, as whole sentences.
     package let warnings: [String]
     /// The first override, with the second in `furtherParts`.
     package let draft: SilenceDraft
@@ -56,7 +57,8 @@ package struct ShiftSwap: Sendable {
                 "\(Quote.quote(full.name)) has too many overrides that have not ended (limit: \(Override.maxCount))"
             )
         }
-        // The final state is what counts: after the first override alone, a step may reach the same person twice.
+        // Look for warnings only after both overrides are applied. With the first alone, an escalation step
+        // may seem to page the same person twice.
         warnings = zip(drafts, Self.provisionalIDs).compactMap { draft, id in
             var planned = draft
             planned.id = id
@@ -67,7 +69,9 @@ package struct ShiftSwap: Sendable {
         (self.draft, self.result) = (draft, result)
     }
 
-    /// These lose every tie against a real ID, so a plan works whichever IDs the engine chooses.
+    /// Temporary IDs for the two planned overrides. Of two overrides with the same start the greater ID wins,
+    /// and these sort before every real ID. So a plan that works with them also works with the IDs that the
+    /// engine chooses.
     private static let provisionalIDs = ["!", "!!"]
 
     /// The part of a shift that is still to come.
@@ -113,14 +117,14 @@ package struct ShiftSwap: Sendable {
             createdBy: "", comment: "")
         if let text = settings.fault(of: planned, among: settings.possibleStandIns) { throw .invalid(text) }
         let cover = settings.asSchedule(shift.schedule).cover(at: shift.startsAt)?.override
-        // Of two overrides with the same start either may win, so the override of an earlier swap is
-        // replaced.
+        // If an override already covers exactly this shift, for example from an earlier swap, replace it. A
+        // second override would have the same start, and then either could win.
         let isReplaced = cover.map {
             $0.receiver != nil && max($0.startsAt, now) == shift.startsAt && $0.endsAt == shift.endsAt
         }
         let replaced = isReplaced == true ? cover?.id ?? "" : ""
-        // If another override wins over a plain one, try an override that names the owner as the person
-        // replaced.
+        // First try an override of the whole schedule. If another override wins over it, try one that also
+        // names `owner` as the person who is replaced.
         for giver in [nil, owner] {
             planned.replaced = giver
             var changed = settings

@@ -14,7 +14,8 @@ extension SilenceDraft {
             SilenceAnnotation.override, "it is missing, but \(known.id) is an override; to end it, expire it")
     }
 
-    /// - Parameter posted: The draft as a silence. It has the annotation.
+    /// Validates a posted override. An edit of an override that has begun keeps its start time.
+    /// - Parameter posted: This draft as a silence, with the annotation `SilenceAnnotation.override`.
     mutating func completeOverride(_ posted: Silence, _ tables: Tables, at now: Timestamp)
         throws(SilenceError)
     {
@@ -31,7 +32,8 @@ extension SilenceDraft {
             throw .override(fault)
         }
         if let known = tables.silences[id], SilenceUpdate.canUpdate(known, to: posted, now: now) {
-            // Clients round the start time. That handover is in the past and must not move.
+            // Keep the stored start if it has passed. Clients round the time, which would move a past
+            // handover.
             if known.startsAt <= now { startsAt = known.startsAt }
         } else if let full = settings.schedules.first(where: {
             $0.overrides.count { $0.endsAt > now } >= Override.maxCount && candidate.concerns($0)

@@ -1,22 +1,25 @@
 internal import AMText
 
-/// An override takes pages away from somebody, as a silence does. So a client that is restricted to some
-/// alerts may override only the on-call receivers that get no other alerts.
+/// An override takes pages away from somebody, as a silence does. So a client that may silence only some
+/// alerts may override only the on-call receivers that get no other alerts. Below, a route is the client's
+/// *own* if the client may silence all of its alerts, and a receiver is its own if only such routes lead to
+/// it.
 extension SilencePermission {
     /// Why the client may not create or change an override, or nil if it may.
-    /// - Parameter isStored: Whether it exists already. Then its stand-in does not matter.
+    /// - Parameter isStored: Whether the override exists already. If so, its stand-in is not checked.
     func refusal(of candidate: Override, isStored: Bool, _ settings: Settings) -> String? {
         if scopes.contains(where: \.isEmpty) { return nil }
         let confinement =
             "the right silence is confined to \(scopes.map(\.listText).joined(separator: " or ")): "
         let paths = paths(of: settings)
         var concerned = settings.schedules.filter { schedule in
-            // A team must still be able to end its override after another team has made the replaced
-            // participant a stand-in.
+            // For a stored override, check only the schedules in which the replaced person is a participant.
+            // Otherwise a team could not end its override after another team has made that person a stand-in.
             candidate.concerns(schedule)
                 && (!isStored || candidate.replaced.map(schedule.hasParticipant) != false)
         }.map(\.name)
-        // The configuration no longer has the names in the override.
+        // If no schedule is left, for example after a configuration change, check the receiver that the
+        // override names.
         if concerned.isEmpty { concerned = [candidate.receiver ?? ""] }
         if let name = concerned.first(where: { !owns($0, paths) }) {
             return confinement + "not every route to \(Quote.quote(name)) pins these labels to such values"
@@ -40,7 +43,7 @@ extension SilencePermission {
         return settings.schedules.map { owns($0.name, paths) ? names : [] }
     }
 
-    /// By each receiver that a route names: whether the client may silence what these routes send to it.
+    /// For each receiver that a route or an escalation step names, whether those routes are the client's own.
     private func paths(of settings: Settings) -> [ByteKey: Paths] {
         var all: [ByteKey: Paths] = [:]
         func visit(_ route: Route, below above: [Matcher]) {
@@ -62,8 +65,8 @@ extension SilencePermission {
         paths[ByteKey(name)]?.areAllOwn ?? allows([], to: name)
     }
 
-    /// The participants of the client's own on-call receivers, the receivers of its routes, and the receivers
-    /// of its steps that nobody else uses.
+    /// The receivers that the client may choose as stand-ins: the participants of its own on-call receivers,
+    /// the receivers of its own routes, and the receivers of its escalation steps that nobody else uses.
     private func people(_ paths: [ByteKey: Paths], _ settings: Settings) -> Set<ByteKey> {
         let participants = Set(settings.schedules.flatMap(\.participants).map(ByteKey.init))
         let named = settings.receivers.map { ByteKey($0.name) }.filter { name in
@@ -81,8 +84,9 @@ extension SilencePermission {
     }
 }
 
-/// The ways on which routes and their steps reach one receiver.
+/// A summary of the routes that lead to one receiver, directly or through an escalation step.
 private struct Paths {
+    /// Whether the client may silence everything that these routes send to the receiver.
     var areAllOwn = true
     /// Whether it is the receiver of one of the client's routes, and not only of a step.
     var hasOwnRoute = false

@@ -18,9 +18,9 @@ extension Tables {
 extension SilenceTable {
     var overrides: [Override] { slots.indices.compactMap { slots[$0].flatMap(Override.init) } }
 
-    /// Restores the annotation of an override that a peer has edited for a client that does not support
-    /// annotations. Every node that knew the override makes the same change, so a node that restarts without
-    /// a journal gets it too.
+    /// Repairs an override that lost its annotation because it was edited on a peer, by a client that does
+    /// not support annotations. Every node that knew the override repairs it in the same way, so a node that
+    /// restarts without a journal also receives the repaired version.
     /// - Parameter before: The version before the peer's edit.
     /// - Returns: The repaired silence, or nil if it has lost nothing.
     func restoringAnnotation(of before: Silence) -> Silence? {
