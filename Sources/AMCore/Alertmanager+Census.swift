@@ -105,13 +105,14 @@ extension Alertmanager {
         return faults.sorted()
     }
 
-    /// How many live nodes come before this one, or nil if the node is not in a cluster.
+    /// The node's position in the cluster, which is the number of live nodes before it. Nil if it runs alone.
     package var position: Int? { cluster?.position }
 
     /// The time of the last turn. In a cluster, it may follow the clocks of the other nodes.
     package var timeInUse: Timestamp { now.wall }
 
-    /// Broken invariants of the cluster and of flushes that wait for it.
+    /// Describes each broken invariant of the cluster, of the flushes that wait for it, and of their
+    /// deliveries.
     private func brokenClusterInvariants() -> [String] {
         var faults: [String] = []
         // any order, the faults are sorted at the end

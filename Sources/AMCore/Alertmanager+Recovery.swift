@@ -43,7 +43,8 @@ extension Alertmanager {
         followOverrides()
     }
 
-    /// Call after all alerts are restored: drops the groups that contain none.
+    /// Call after all alerts are restored. Resumes on-call and the queues, and drops the groups without
+    /// alerts.
     mutating func endRestoring() {
         sendToOnCall(.regrouped)
         configureQueues()
@@ -62,7 +63,7 @@ extension Alertmanager {
         }
     }
 
-    /// Restores a group, after the silences and the notification log.
+    /// Restores a group. Call it after the silences and the notification log are restored.
     /// - Parameter positions: The index of each route in the route table, keyed by the route's identity.
     mutating func restore(_ row: GroupRow, _ positions: [ByteKey: Int]) {
         // Numbers ascend, unless a damaged file repeats a row.
@@ -101,8 +102,9 @@ extension Alertmanager {
     mutating func restore(_ row: AlertRow, slot: AlertSlot) {
         var times = row.times.upgraded(after: tables.hearing.latest)
         let fingerprint = row.body.fingerprint
-        // A new or longer resolve grace must not revive an alert whose resolution was reported. Nor does it
-        // apply to an inbound alert, which older versions stored without `isTimeout`.
+        // Turn the resolve grace off, by setting `isTimeout`, in two cases. If the alert was already reported
+        // as resolved, a new or longer grace must not revive it. And alerts of inbound webhooks never get the
+        // grace, but older versions stored them without `isTimeout`.
         // Scene: `a start with a grace revives no alert that was reported as resolved`
         if tables.hearing.hasResolveGrace(times),
             row.groups.isEmpty && times.isResolved(at: tables.hearing.latest.begin)
@@ -148,7 +150,8 @@ extension Alertmanager {
 }
 
 extension AlertTimes {
-    /// Returns the stored times without the extension of `endsAt` that version 0.3.0 applied at startup.
+    /// Converts times that version 0.3.0 stored. That version postponed the `endsAt` of unconfirmed alerts at
+    /// startup, so such an `endsAt` is moved back to the end of the gap.
     fileprivate func upgraded(after gap: Gap) -> AlertTimes {
         var times = self
         times.hasFormat6Flag = false

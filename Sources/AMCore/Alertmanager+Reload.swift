@@ -1,6 +1,7 @@
 internal import AMText
 
-/// Replaces the configuration. Groups whose route still exists keep their alerts, and are flushed as new ones.
+/// Replaces the configuration. A group whose route still exists keeps its alerts, and its timer restarts as
+/// if the group were new.
 extension Alertmanager {
     mutating func prepareReload(_ new: Settings, generation: Int, part: Int) {
         if part == 0 {
@@ -84,8 +85,8 @@ extension Alertmanager {
         return moved
     }
 
-    /// Drops a group whose route is gone. The groups that take over its alerts send its open notifications,
-    /// if any.
+    /// Drops a group whose route is gone, and cancels its flush. Whatever was still to be sent is left to the
+    /// groups that its alerts move to.
     private mutating func abandon(_ group: GroupIndex) {
         if let number = tables.groups[group].flush, var flush = tables.flushes.removeValue(forKey: number) {
             for i in flush.deliveries.indices where !flush.deliveries[i].isOver {
@@ -98,7 +99,7 @@ extension Alertmanager {
         dropGroup(group)
     }
 
-    /// Gives a running flush the receiver's new configuration; integrations that were removed are done.
+    /// Gives a group's running flush the new configuration, and ends its deliveries to removed integrations.
     private mutating func refreshFlush(_ group: GroupIndex) {
         guard let number = tables.groups.slots[group]?.flush, var flush = tables.flushes[number] else {
             return
@@ -113,7 +114,8 @@ extension Alertmanager {
         for i in flush.deliveries.indices {
             let delivery = flush.deliveries[i]
             let receiver = entry.recipient(named: delivery.receiver.name)
-            // The request may be hanging on a URL that the operator has just replaced.
+            // Cancel the attempt if the integration's settings have changed, because the request may be
+            // hanging on a URL that the operator has just replaced.
             let hash = receiver.integration(delivery.id)?.settingsHash
             if hash == nil || hash != delivery.integration.settingsHash,
                 cancelAttempt(&flush, i, .contextCanceled)
@@ -122,7 +124,8 @@ extension Alertmanager {
                 flush.deliveries[i].forgetAlerts()
                 flush.deliveries[i].awaitRetry(after: "context canceled", .contextCanceled)
             }
-            // The next flush starts a new notification, so this one counts as failed.
+            // A delivery that waits for a retry counts as failed, because the first flush after the reload
+            // replaces it with a new notification.
             if flush.deliveries[i].awaitsRetry, !flush.predatesReload {
                 counters[delivery.id].failed[flush.deliveries[i].lastReason, default: 0] += 1
             }
@@ -146,7 +149,10 @@ extension Alertmanager {
         }
     }
 
-    /// The alerts that change groups.
+    /// Returns the moves that take the alerts into the groups of their new routes.
+    /// - Parameters:
+    ///   - wasGrouped: Whether each alert was in a group before the reload.
+    ///   - known: The indices of the routes that the old configuration had too.
     private func moves(wasGrouped: IndexedArray<AlertSlot, Bool>, known: Set<Int>) -> ContiguousArray<
         Regrouping.Move
     > {
@@ -158,8 +164,8 @@ extension Alertmanager {
             if joined.contains(where: { !matched.hasSorted($0) }) {
                 moves.append(Regrouping.Move(slot: slot, route: nil))
             }
-            // If a resolved alert is in no group, its resolution was already reported. But a route that is
-            // new, or was removed and added again, may have reported it only as firing.
+            // A resolved alert that was in no group has been reported as resolved, so it joins only new
+            // routes. Such a route may have existed earlier, and have reported the alert only as firing.
             let needsNotification = wasGrouped[slot] || !tables.alerts[slot].times.isResolved(at: now.wall)
             for route in matched
             where !joined.contains(route) && (needsNotification || !known.contains(route)) {

@@ -12,8 +12,8 @@ extension Alertmanager {
         if out.changes.allSatisfy(\.isSilence) { out.changes.append(.alive(now.wall)) }
     }
 
-    /// Whether an alert has expired since the node last recorded that it is alive. After a restart, that
-    /// alert would be mistaken for unconfirmed.
+    /// Whether an alert has expired since the node last recorded that it is alive. Without a new record, a
+    /// restarted node would assume that the alert expired while it was down, and treat it as unconfirmed.
     private var hasRecentTimeout: Bool {
         let (end, age) = (now.wall, now.steady - aliveRecordDue + options.limits.maxAliveRecordAge)
         guard age >= options.limits.refreshLag else { return false }
@@ -53,8 +53,8 @@ extension Alertmanager {
     }
 
     /// Records that the journal has failed or recovered. On recovery, the whole state is rewritten from
-    /// memory. On failure, effects stop waiting for the journal, and requests for silences that are not on
-    /// disk get an error, except for acknowledgements.
+    /// memory. On failure, effects stop waiting for the journal, and the requests that were waiting get an
+    /// error, unless they posted alerts or an acknowledgement.
     mutating func journalChanged(_ failure: String?) {
         journalFailure = failure
         guard let failure else {
@@ -73,7 +73,7 @@ extension Alertmanager {
         }
     }
 
-    /// Records the current stamps of Alertmanager's two snapshot files.
+    /// Records the stamps that identify the current contents of Alertmanager's files `silences` and `nflog`.
     mutating func writeStamps(_ files: SnapshotFileStamps) {
         stateFiles = files
         out.changes.append(.stateFiles(files))
@@ -115,7 +115,7 @@ extension Alertmanager {
         return all
     }
 
-    /// Adds the part of the whole state that clients have posted.
+    /// Appends the changes that store all alerts and silences.
     package func addAlertsAndSilences(to all: inout [Change]) {
         tables.alerts.slots.forEach { slot, alert in
             guard let alert else { return }

@@ -17,7 +17,8 @@ package struct Alertmanager: Sendable {
     package internal(set) var counters = Counters()
     /// Why the journal cannot write, or nil if it works.
     package internal(set) var journalFailure: String?
-    /// The stamps of Alertmanager's two snapshot files when they were last read or written.
+    /// Identifies the contents of Alertmanager's files `silences` and `nflog` when they were last read or
+    /// written.
     package internal(set) var stateFiles = SnapshotFileStamps()
 
     var tables: Tables
@@ -52,7 +53,8 @@ package struct Alertmanager: Sendable {
     var standstill = StandstillWatch()
     var resolvedAlerts: ResolvedAlerts
     var logByAlert = LogByAlert()
-    /// Hashes of the group keys for the timer `endGraces`.
+    /// The key hashes of the groups in which peers have reported alerts as resolved, until the timer
+    /// `endGraces` resolves these alerts on this node too.
     var groupsResolvedByPeers = Set<UInt64>()
     /// The notifications that this node sent most recently, if it is in a cluster.
     var recentNotifications = RecentNotifications()
@@ -62,7 +64,7 @@ package struct Alertmanager: Sendable {
     var regrouping: Regrouping?
     /// Nil unless a reload is being prepared.
     var preparedRoutes: PreparedRoutes?
-    /// The slot at which the search for alerts to drop continues.
+    /// The slot at which the next turn continues to search for resolved alerts to remove.
     var collectFrom = AlertSlot.lowest
     /// When the next `Change.alive` must be written to the journal.
     var aliveRecordDue = SteadyTime(nanoseconds: 0)
@@ -185,7 +187,7 @@ package struct Alertmanager: Sendable {
     }
 
     /// Handles the first timer if it is due, outside a turn.
-    /// - Returns: Whether there was one.
+    /// - Returns: Whether a timer was due.
     mutating func runNextTimer() -> Bool {
         guard let item = timers.next(due: now.steady) else { return false }
         fireTimer(item)
@@ -212,7 +214,8 @@ package struct Alertmanager: Sendable {
             pending.endTurn(out.number, hasChanges: !out.changes.isEmpty)
         } while release(durableUpTo: durableUpTo)
         out.hasWaitingSender = pending.hasWaitingSender
-        // After a restart, this time shows which alerts expired while the node ran. Silences do not need it.
+        // Add the current time to the commit, so that a restarted node knows which alerts expired while it
+        // was still running. A commit of silences alone does not need it.
         guard !out.changes.allSatisfy(\.isSilence) else { return }
         out.changes.append(.alive(now.wall))
         aliveRecordDue = now.steady + options.limits.maxAliveRecordAge

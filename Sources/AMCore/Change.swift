@@ -25,8 +25,9 @@ package struct GroupRow: Sendable, Hashable {
     package var wasFlushed: Bool
     /// Whether the group must be flushed immediately after a restart.
     package var isFlushing: Bool
-    /// Integrations that failed to report firing alerts and must report them as resolved. Before journal
-    /// format 4, the receiver names are empty, which means the route's receiver.
+    /// The integrations whose notification of firing alerts failed or is queued, and that must still report
+    /// these alerts when they resolve. In journals older than format version 4, the receiver name is empty,
+    /// which means the route's receiver.
     package var missed: [IntegrationID]
     package var watch: GroupWatch?
 
@@ -66,9 +67,10 @@ package enum Change: Sendable, Hashable {
     case dropLogEntry(key: LogKey)
     /// The node was alive at this moment.
     case alive(Timestamp)
-    /// All gaps that the node remembers.
+    /// All gaps (periods in which the node could not receive alerts) that the node remembers.
     case gaps([Gap])
-    /// The stamps of Alertmanager's two snapshot files when they were last read or written.
+    /// Identifies the contents of Alertmanager's files `silences` and `nflog` when they were last read or
+    /// written.
     indirect case stateFiles(SnapshotFileStamps)
     /// Delete everything: the changes after this one are the whole state, written anew from memory.
     case startOver
@@ -98,7 +100,8 @@ package struct JournalContents: Sendable, Hashable {
     /// The last time at which the node certainly ran; nil for a new journal.
     package var aliveAt: Timestamp?
     package var gaps: [Gap] = []
-    /// The stamps of Alertmanager's two snapshot files when they were last read or written.
+    /// Identifies the contents of Alertmanager's files `silences` and `nflog` when they were last read or
+    /// written.
     package var stateFiles = SnapshotFileStamps()
 
     package init() {}

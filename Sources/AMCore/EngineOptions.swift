@@ -8,7 +8,8 @@ package struct EngineOptions: Sendable {
     package var maintenanceInterval: GoDuration = .minutes(15)
     /// How often resolved alerts are deleted.
     package var alertGCInterval: GoDuration = .minutes(30)
-    /// How long an alert that expires without a posted resolution stays unconfirmed.
+    /// How long an alert that expires, without being posted as resolved, waits for another update before it
+    /// counts as resolved (`--alerts.resolve-grace`).
     package var resolveGrace = GoDuration.zero
     /// The maximum number of alerts with one `alertname`, or 0 for no limit.
     package var perAlertnameLimit = 0
@@ -33,7 +34,8 @@ package struct EngineOptions: Sendable {
     package var zones = ZoneDatabase { _ in nil }
     /// Settings of the cluster, or nil if the node runs alone.
     package var cluster: ClusterSettings?
-    /// The last `Turn.installation` of the previous run.
+    /// The ID that tells this node's cluster from other clusters, as the previous run last returned it in
+    /// `Turn.installation`.
     package var installation: UInt64?
     /// Whether Alertmanager's two snapshot files are written at each maintenance and at shutdown.
     package var exportsFiles = false

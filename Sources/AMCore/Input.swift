@@ -16,7 +16,7 @@ package enum Input: Sendable {
     indirect case resolve(Resolution, RequestID)
     /// Create or change a silence.
     indirect case setSilence(SilenceDraft, RequestID)
-    /// Expire a silence. The user of the request is for the history.
+    /// Expire a silence. `user` is recorded in the history.
     indirect case expireSilence(
         id: String, RequestID, user: String? = nil, permission: SilencePermission = .standard)
     /// Run escalation steps early. The reply is `done`.
@@ -28,11 +28,13 @@ package enum Input: Sendable {
     case beat(String, RequestID)
     /// An attempt to send a notification ended.
     case delivered(DeliveryOutcome)
-    /// A shadow has rendered a notification, and `failure` says which template failed. The outcome follows.
+    /// A shadow has rendered a notification without sending it. `failure` says which template failed, if any.
+    /// A `delivered` input follows.
     indirect case rehearsed(Notification, failure: String?)
     /// A service has reported the final status of a notification that it had accepted.
     indirect case finalStatus(FinalStatus)
-    /// This node has given up, or has resumed, fetching the button presses of an integration.
+    /// This node has given up, or has resumed, fetching the presses of message buttons from the named source.
+    /// The peers are informed.
     case fetching(String, hasFailed: Bool)
     /// Match some of the alerts against the routes of an upcoming `reload`. This only makes the reload's turn
     /// shorter.
@@ -52,14 +54,14 @@ package enum Input: Sendable {
     case gossip(GossipEvent)
     /// Names of peers were resolved.
     case lookedUp(PeerAddresses)
-    /// The decoded state of another node.
+    /// The whole state of another node, decoded as `Effect.decodeState` requested.
     indirect case mesh(PeerState, isJoin: Bool)
-    /// Alertmanager's two snapshot files were read or written, and now have these stamps.
+    /// Alertmanager's files `silences` and `nflog` were read or written. The stamps identify their contents.
     indirect case stateFiles(SnapshotFileStamps)
     /// Time passed: handle the timers that are due.
     case wake
-    /// Shut down gracefully: cancel running deliveries, write delayed refreshes and leave the cluster. Until
-    /// `Effect.hasLeft`, the engine still handles cluster messages.
+    /// Shut down gracefully: cancel running deliveries, write the delayed updates of alerts, and leave the
+    /// cluster. Until `Effect.hasLeft`, the engine still handles cluster messages.
     case stop
 }
 
@@ -120,18 +122,20 @@ package struct Turn: Sendable {
     /// Whether the response to a sender that repeats its alerts is still pending, which blocks the sender's
     /// next request.
     package var hasWaitingSender = false
-    /// What to do now, in order. Whatever these effects confirm is on disk, except for repeated alerts and
-    /// during a `DiskLag`.
+    /// What to do now, in order. Every change that these effects confirm is already on disk, except for
+    /// repeats of known alerts, and unless the disk is so slow that a `DiskLag` is set.
     package var effects: [Effect] = []
     /// The events whose changes are now on disk, in order. `EngineOptions.events` selects them.
     package var events: [EventBatch] = []
     /// The spans that ended, while tracing is on.
     package var spans: [TraceSpan] = []
-    /// The result of a shadow, if it has changed.
+    /// A shadow's comparison of its notifications with the cluster's, or nil if that has not changed.
     package var shadowResult: ShadowResult?
-    /// The ID of the installation, if it has changed. Pass it in `EngineOptions` after a restart.
+    /// The ID that tells this node's cluster from other clusters, or nil if it has not changed. Pass it in
+    /// `EngineOptions` after a restart.
     package var installation: UInt64?
-    /// `Alertmanager.hasClusterState` after the turn. Asking the engine from another module would copy it.
+    /// Whether the node has received the cluster's state since startup, or has none to wait for. It is
+    /// returned here because reading it from another module would copy the whole engine.
     package var hasClusterState = true
     /// The latest time for the next turn, or nil if only an input requires one. Replaces the time that an
     /// earlier turn returned.

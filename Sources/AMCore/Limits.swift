@@ -1,11 +1,13 @@
 package import AMText
 
-/// Every limit of the engine.
+/// The main limits and timeouts of the engine. A limit that belongs to a single type is usually a constant of
+/// that type instead.
 package struct Limits: Sendable {
     /// Repeats of known alerts are written to the journal with at most this delay. If a crash loses some,
     /// alerts that expired while the node was down get extra time.
     package var refreshLag: GoDuration = .seconds(2)
-    /// Changed details of repeated alerts are written sooner if they use more than this many bytes of memory.
+    /// The delayed changes to annotations and generator URLs are written before `refreshLag` is over if they
+    /// use more than this many bytes of memory.
     package var lateDetails = 128 << 10
     /// The maximum time between turns, so that a standstill (a suspended process) is noticed.
     package var aliveInterval: GoDuration = .seconds(10)
@@ -27,16 +29,17 @@ package struct Limits: Sendable {
     /// turn.
     package var timerWork = 4096
     /// When an integration has this many attempts in flight, counted by `Notification.weight`, its deliveries
-    /// wait until half have ended. The remaining half is twice the limit of concurrent requests to one host,
-    /// and keeps the connections busy while the next attempts wait for the disk.
+    /// wait until half have ended. The other half is twice the limit of concurrent requests to one host, so
+    /// the connections stay busy while the next attempts wait for the disk.
     package var attempts = 256
     /// While every integration of a receiver has this many attempts in flight, its groups delay their
     /// flushes.
     package var backlog = 256
-    /// The maximum delay of those flushes. It restarts whenever `backlogProgress` attempts have ended.
+    /// The maximum time that a flush or a delivery waits because of the two limits above. The time restarts
+    /// whenever `backlogProgress` attempts have ended.
     package var backlogWait: GoDuration = .seconds(1)
     package var backlogProgress = 1024
-    /// The maximum number of alerts in a batch or a flush that get their own spans.
+    /// The maximum number of alerts in a batch or a flush that get their own tracing spans.
     package var tracedAlerts = 128
     /// Alerts are dropped, or moved to other groups after a reload, in slices of at least this size, with
     /// pauses in which other input is handled.
@@ -55,9 +58,9 @@ package struct Limits: Sendable {
     /// Messages of more than this many bytes are sent on streams instead of in packets.
     /// Source: cluster/delegate.go, cluster.go OversizedMessage: half of a packet.
     package var gossipMessage = 700
-    /// When this many messages already wait for packets, further updates of this node are sent on streams.
-    /// Packets carry about thirty records per second, so the log entries of a thousand groups would reach the
-    /// others too late. Alertmanager has no such limit.
+    /// When this many messages are already queued for gossip packets, further updates of this node are sent
+    /// on streams. Packets carry about thirty records per second, so the log entries of a thousand groups
+    /// would reach the peers too late. Alertmanager has no such limit.
     package var gossipBacklog = 4
     /// The maximum size of the records in one stream message, in bytes.
     package var streamBatch = 512 << 10
@@ -76,9 +79,9 @@ package struct Limits: Sendable {
     /// reaches the others before their slots begin.
     /// Must be a whole number of seconds.
     package var retrySlot: GoDuration = .seconds(3)
-    /// The length of the part of a slot in which retries begin.
+    /// Retries begin only within this time from the beginning of a `retrySlot`.
     package var retryWindow: GoDuration = .seconds(1)
-    /// A node that is late by more than this was suspended, not only busy.
+    /// If a turn is late by more than this, the process was suspended (a standstill) and not only busy.
     package var standstill: GoDuration = .seconds(2)
     /// After a standstill, a node asks its peers for their state for at most `catchUp` before it notifies
     /// again. After they have responded, it waits for another `catchUpSettleTime`.
@@ -86,17 +89,18 @@ package struct Limits: Sendable {
     package var catchUpSettleTime: GoDuration = .seconds(1)
     /// How many times in a row catching up may restart because of another standstill.
     package var catchUpRounds = 8
-    /// How many failed peers are asked too.
+    /// How many failed peers are asked for their state while catching up, in addition to the live ones.
     package var catchUpFailedPeers = 32
     /// The minimum time between two catch-up rounds of a node that its peers have declared dead.
     package var catchUpSpacing: GoDuration = .seconds(30)
     /// The time in which every sender repeats an alert. Prometheus does so at its first evaluation after more
     /// than a minute, which by default is after two.
     package var senderGrace: GoDuration = .seconds(135)
-    /// How often a silence that ends itself is reviewed while it waits for senders.
+    /// How often a silence that ends when its alerts have stopped firing is checked, while the node may not
+    /// have received all of these alerts yet.
     package var senderCheckInterval: GoDuration = .seconds(5)
-    /// The maximum wait for the sender of an unconfirmed alert, and how long after its last update it may
-    /// still be owed a page.
+    /// The maximum time that an unconfirmed alert waits for its sender to post it again. An unconfirmed alert
+    /// that nobody was notified of also pages only within this time after its last update.
     package var maxUnconfirmedTime: GoDuration = .hours(1)
     /// How long a resolved alert is kept after it was last posted as resolved. This is enough for rules that
     /// are evaluated every five minutes.
@@ -104,7 +108,8 @@ package struct Limits: Sendable {
     /// A shorter standstill does not count as a gap: Prometheus waits this long for a response, and its
     /// requests stay in the socket buffer.
     package var minGap: GoDuration = .seconds(10)
-    /// How long timers wait after such a short standstill, so that the buffered requests are read first.
+    /// How long timers wait after a standstill shorter than `minGap`, so that the buffered requests are read
+    /// first.
     package var readingPause: GoDuration = .milliseconds(500)
     /// The maximum number of gaps that are remembered.
     package var gaps = 64
@@ -115,7 +120,8 @@ package struct Limits: Sendable {
     /// because other nodes may have sent it meanwhile.
     package var sendDeadline: GoDuration = .seconds(5)
     /// If two nodes sent the same notification within this time, neither knew of the other. Each node then
-    /// delays the group's timer by this time, multiplied by the number of nodes before it.
+    /// delays the group's timer by this time multiplied by its position, so that their next flushes are
+    /// further apart.
     package var crossing: GoDuration = .seconds(3)
     /// How far the timestamps of another node may be in the future before a warning is shown.
     package var clockSkew: GoDuration = .seconds(10)
@@ -126,19 +132,21 @@ package struct Limits: Sendable {
     package var reviewDelay: GoDuration = .seconds(1)
     /// Anything that waits for a wall clock time is checked at least this often, because that clock may jump.
     package var maxReviewInterval: GoDuration = .minutes(1)
-    /// How often inhibited alerts of routes with `notify_when_unmuted` are looked at.
+    /// How often the inhibited alerts of routes with `notify_when_unmuted` are checked for the end of their
+    /// inhibition.
     package var inhibitionReview: GoDuration = .seconds(5)
-    /// An attempt that has not ended after this time counts as failed for the steps with `if: failed`. It
-    /// goes on nevertheless.
+    /// An attempt that has not ended after this time counts as failed for the escalation steps with `if:
+    /// failed`. The attempt is not cancelled.
     package var unansweredAttempt: GoDuration = .seconds(20)
-    /// In a cluster, the delay of a request to escalate several groups or acknowledged alerts. By then the
-    /// sending node has received all parts of the request, and makes a single call.
+    /// In a cluster, how long a request to escalate is delayed if it covers several groups or acknowledged
+    /// alerts. Such a request reaches the peers in several parts, and the node that notifies must have all of
+    /// them to make a single phone call.
     package var advanceDelay: GoDuration = .seconds(2)
     /// The minimum time between two acknowledgement notices to one integration about one group.
     package var noticePause: GoDuration = .seconds(10)
-    /// For how long after the start of a silence its notice is sent.
+    /// `notify_silenced` reports a silence only within this time after the silence began.
     package var silenceNotice: GoDuration = .hours(1)
-    /// A shift reminder can stay due for days. After this many attempts, it is retried once per
+    /// A shift reminder can stay due for days, so after this many attempts it is retried only at intervals of
     /// `handoverNotice`.
     package var quickReminderAttempts = 10
     /// For how long after a handover its notice is sent, and the timeout of one attempt.
@@ -146,8 +154,9 @@ package struct Limits: Sendable {
     package var handoverAttempt: GoDuration = .minutes(1)
     /// The retry delay after a service has rejected a handover notice, which has no next flush to retry it.
     package var refusedHandoverRetry: GoDuration = .minutes(5)
-    /// For how long a node that joins keeps a log entry whose resolved notification is owed, until it knows
-    /// the alerts.
+    /// Peers reject expired records. So an expired log entry whose resolved notification is still due, or an
+    /// expired silence, is sent to them with an expiry this far ahead. That gives a joining node time to
+    /// receive the alerts.
     package var owedEntryLife: GoDuration = .minutes(15)
     /// A queue item with new firing alerts overtakes items that are up to this much older. An escalation step
     /// adds the same amount, and each priority level three times as much.
@@ -156,8 +165,8 @@ package struct Limits: Sendable {
     package var maxQueueRetryDelay: GoDuration = .seconds(15)
     /// How long a queue waits after its service reports a rate limit without a retry time.
     package var rateLimitWait: GoDuration = .seconds(30)
-    /// A notification counts as failed when it has waited this long, and its service has only rejected
-    /// messages or reported rate limits meanwhile.
+    /// A notification counts as failed when it has waited this long, and its service has accepted no message
+    /// in that time, but only rejected messages or reported rate limits.
     package var rejectionTimeout: GoDuration = .minutes(2)
     /// The maximum number of groups that one call or SMS covers.
     package var bundle = 200

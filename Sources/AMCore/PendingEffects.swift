@@ -1,6 +1,7 @@
 internal import AMGossip
 
-/// Which effects stop waiting for a slow disk. The response to a request that is sent only once always waits.
+/// Which effects stop waiting for the disk because it is slow. The response to a request that the client will
+/// not repeat always waits.
 package enum DiskLag: Sendable, Comparable {
     case nothing
     /// Notifications, and the messages to peers that keep them from being sent twice.
@@ -48,7 +49,8 @@ struct PendingEffects: Sendable {
     /// Effects of earlier turns, with the last turn that had changes when they were added.
     /// Sorted by turn.
     private var waiting: [(turn: UInt64, effects: [PendingEffect])] = []
-    /// How many leading elements of `waiting` contain only effects that wait despite the lag.
+    /// How many leading elements of `waiting` have already released the effects that `lag` lets skip the
+    /// disk.
     private var filteredCount = 0
     /// Effects of the current turn.
     private var latest: [PendingEffect] = []
@@ -71,8 +73,8 @@ struct PendingEffects: Sendable {
     /// Call when the current turn writes a change to an alert that is more than a repeat.
     mutating func markNewsOfAlerts() { latestHasNews = true }
 
-    /// Call this at the end of a turn. Its effects wait for its own changes, or for the changes of earlier
-    /// turns if it has none.
+    /// Call at the end of a turn. The turn's effects then wait until its changes are on disk or, if it has
+    /// none, until the changes of the earlier turns are.
     mutating func endTurn(_ number: UInt64, hasChanges: Bool) {
         if hasChanges { lastWithChanges = number }
         if exchange(&latestHasNews, with: false) { lastWithNews = lastWithChanges }
@@ -81,7 +83,8 @@ struct PendingEffects: Sendable {
         latest = []
     }
 
-    /// Removes and returns the effects that wait for no turn after this one, or no longer wait at all.
+    /// Removes and returns the effects whose changes are on disk, which are those up to `turn`, and the
+    /// effects that skip the disk because of `lag`.
     mutating func release(durableUpTo turn: UInt64) -> [PendingEffect] {
         if let last = lastWithNews, last <= turn { lastWithNews = nil }
         guard !waiting.isEmpty else { return [] }

@@ -7,12 +7,14 @@ package struct Recovery: Sendable {
     /// Buffered until all have been read, because they must be restored in the order of `updatedAt`.
     private var silences: [Silence] = []
     private var safeStart: SafeStart?
-    /// The inbound alerts that a safe start keeps in any case.
+    /// The alerts of inbound webhooks that are restored even if `safeStart` drops all other alerts to break a
+    /// crash loop.
     private var spared: [Change] = []
     /// Whether alerts were left out or moved to other slots, so that the journal must be rewritten.
     private var needsWholeState = false
 
-    /// This many free slots do not justify rewriting the journal.
+    /// Up to this many unused slots in the alert table are tolerated without moving alerts and rewriting the
+    /// journal.
     private static let harmlessGap = 4096
 
     /// - Parameter shortStarts: How many consecutive runs before this one ended soon after startup.

@@ -2,8 +2,8 @@ internal import AMText
 
 /// What the engine knows: its configuration, and the alerts, groups, silences and notifications under it.
 ///
-/// Only the engine writes them. A feature reads them and returns actions. It must not keep them, because a
-/// table that changes while a copy exists is copied.
+/// Only the engine writes the tables. A feature, such as on-call, reads them and returns actions. It must not
+/// keep a copy, or the engine's next write would copy the table (copy-on-write).
 struct Tables: Sendable {
     var settings: Settings
     var routes: RouteTable
@@ -16,8 +16,9 @@ struct Tables: Sendable {
     var notificationLog = NotificationLog()
     /// The running flushes by number. A flush is removed from here while the engine works on it.
     var flushes: [UInt64: Flush] = [:]
-    /// Set by alert sharing.
+    /// Decides when an expired alert counts as resolved. Only a node that shares alerts changes the default.
     var endRule = EndRule()
+    /// The gaps: when this node could not receive alerts.
     var hearing: Hearing
 
     func life(of slot: AlertSlot, at moment: Timestamp) -> Life {

@@ -14,7 +14,7 @@ enum FeatureAction: Sendable {
 struct WorkList: Sendable {
     /// Whether an action is being performed.
     private(set) var isBusy = false
-    /// Whether the flushes that have waited for the cluster go on once the list is empty.
+    /// Whether the flushes that were waiting for the cluster must be resumed once the list is empty.
     var resumesFlushes = false
     /// What the current action has caused so far.
     private var caused: [FeatureAction] = []
@@ -25,7 +25,7 @@ struct WorkList: Sendable {
         if caused.isEmpty { caused = actions } else { caused += actions }
     }
 
-    /// Ends the current action, and begins the one that it returns.
+    /// Ends the current action, and returns the next one to perform, or nil if none is left.
     mutating func next() -> FeatureAction? {
         if !caused.isEmpty { batches.append(caused[...]) }
         caused = []

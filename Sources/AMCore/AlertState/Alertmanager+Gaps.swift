@@ -1,6 +1,7 @@
 internal import AMText
 
-/// What the engine does after a gap, when it hears from senders and peers again.
+/// What the engine does after a gap, which is a period in which the node could not receive alerts. Stored
+/// alerts and log entries may be outdated then, until senders and peers correct them.
 extension Alertmanager {
     /// Call when a gap is over.
     mutating func resumeAfterGap() {
@@ -8,8 +9,8 @@ extension Alertmanager {
         // Scene: `a node without alerts writes no gap`
         if tables.alerts.count > 0 { writeGaps() }
         logByAlert = LogByAlert()
-        // A group gets the hash of its key at its first flush. If the node stood still during `group_wait`,
-        // the log entries of peers come before that, and must find the group.
+        // A group normally gets the hash of its key at its first flush. Set it now: if the process was
+        // suspended during `group_wait`, the peers' log entries arrive earlier, and find the group by it.
         // Scene: `a node that stood still during group_wait learns that a peer has resolved the alert`
         for group in tables.groups.slots.indices where tables.groups.slots[group]?.keyHash == 0 {
             tables.groups[group].keyHash = TextHash.of(tables.key(of: group))
@@ -17,9 +18,9 @@ extension Alertmanager {
         endUnconfirmedPages()
     }
 
-    /// Call when a new alert arrives from a peer. If its last update is older than a gap that is not in the
-    /// journal, the node would not know after a restart why the alert has expired, and would report it as
-    /// resolved.
+    /// Call when a new alert arrives from a peer. Writes the gaps to the journal if they are not there yet
+    /// and the alert was last updated before the end of one. Otherwise a restarted node would not know that
+    /// it may have missed an update, and would report the expired alert as resolved.
     /// Scene: `an alert that a new node got from a peer stays unconfirmed over its restart`
     mutating func writeGaps(ifTheyAffect times: AlertTimes) {
         if !tables.hearing.isWritten, tables.hearing.gap(after: times) != nil { writeGaps() }
@@ -34,27 +35,29 @@ extension Alertmanager {
     /// alert as resolved, but it has only expired, so the update continues or resolves the same incident.
     func confirm(_ slot: AlertSlot, by posted: AlertTimes, _ merged: inout AlertTimes) {
         let old = tables.alerts[slot].times
-        // The update may say that the alert resolved during the gap. Of two past `endsAt` the merge keeps the
-        // later, which here is only the time at which the stored alert expired.
+        // Use the posted `endsAt`, because the update may say that the alert resolved during the gap. Of two
+        // past `endsAt` the merge keeps the later, which here is only the time at which the stored alert
+        // expired.
         // Scene: `an unconfirmed alert resolves with the endsAt of its sender`
         (merged.endsAt, merged.endOffset) = (posted.endsAt, posted.endOffset)
-        // After a long time without updates, such as a weekend, this is a new incident and its escalation
-        // restarts.
+        // If the alert had no update for a long time, such as a weekend, keep the posted start: this is a new
+        // incident, and its escalation restarts.
         // Scene: `an incident that begins after a long gap has its own start`
         let grace = tables.hearing.hasResolveGrace(old) ? options.resolveGrace : .zero
         guard now.wall <= max(old.updatedAt + options.limits.maxUnconfirmedTime, old.endsAt) + grace else {
             return
         }
-        // Without on-call nothing depends on `startsAt`, so it is the sender's, as in Alertmanager.
+        // If none of its groups uses on-call, nothing depends on `startsAt`. So keep the sender's, as
+        // Alertmanager does.
         // Scene: `without on-call, a confirmed alert has the startsAt of its sender`
         guard tables.alerts[slot].groups.contains(where: { onCall.watches[$0] != nil }) else { return }
-        // A Prometheus that has restarted too posts a later `startsAt`. Acknowledgements and escalation steps
-        // identify an incident by its start, and would page again.
+        // Otherwise go back to the stored start if it is earlier. A Prometheus that has restarted too posts a
+        // later `startsAt`, which acknowledgements and escalation steps would treat as a new incident.
         // Scene: `a restart of sender and server together sends nothing`
         guard old.beganAt < merged.startsAt else { return }
-        // A peer was still notifying after the stored alert had expired, so it has the sender's `startsAt`.
-        // If this node kept the old one, the nodes would disagree about which acknowledgements cover the
-        // alert.
+        // But if a peer notified the group during the gap, after the stored alert had expired, that peer has
+        // the sender's `startsAt`. Then keep it here too, or the nodes would disagree about which
+        // acknowledgements cover the alert.
         // Scene: `an alert has the start of its sender if a peer has notified since it expired`
         if let gap = tables.hearing.gap(after: old) {
             let expiredAt = max(old.endsAt + grace, gap.begin)
@@ -64,8 +67,9 @@ extension Alertmanager {
         (merged.startsAt, merged.startOffset) = (old.beganAt, old.startOffset)
     }
 
-    /// Resolves the unheard alerts for which a peer has sent the resolved notification while this node was
-    /// away, or during their resolve grace. The peer's entry no longer lists them as firing, so they would page as new ones.
+    /// Resolves the alerts that a peer has reported as resolved while this node was away, or during their
+    /// resolve grace, unless they have been posted since. The peer's log entry no longer lists them as
+    /// firing, so this node would page for them as if they were new.
     /// Scene: `a node that stood still during group_wait learns that a peer has resolved the alert`
     /// - Parameter keys: Hashes of the group keys of new log entries.
     mutating func resolveAlertsReportedByPeers(inGroups keys: Set<UInt64>) {
@@ -83,18 +87,21 @@ extension Alertmanager {
                 let times = tables.alerts[slot].times
                 guard let reported = resolvedByPeerAt[tables.hash(of: slot)] else { continue }
                 guard let gap = tables.hearing.gap(after: times) else {
-                    // The peer has a shorter grace, or has got a resolving post that this node missed.
+                    // There was no gap. If the alert is in its resolve grace here, end the grace: the peer
+                    // has a shorter one, or has received the resolution from the sender while this node has
+                    // not.
                     // Scene: `the resolved notification of a peer ends the grace, and the next post pages`
                     if tables.life(of: slot, at: now.wall) == .unconfirmed, times.updatedAt < reported {
                         resolve(slot, backdatedTo: times.endsAt)
                     }
                     continue
                 }
-                // A peer has shared an update from during the gap. It comes from the sender, so until it
-                // expires it overrides any log entry.
+                // If a peer has shared an update from during the gap, trust that update until it expires. It
+                // comes from the sender, so it overrides any log entry.
                 // Scene: `a shared post from during the gap counts more than a resolved notification`
                 guard times.updatedAt <= gap.begin || times.isResolved(at: now.wall) else { continue }
-                // A "resolved" from before the last contact belongs to the incident before this one.
+                // Ignore a resolved notification from before the last moment at which this node knew that the
+                // alert was firing. That notification was about an earlier incident.
                 // Scene: `a resolved notification from before the last post resolves nothing`
                 let lastContact = max(tables.hearing.lastContact(with: times), times.updatedAt)
                 if lastContact < reported { resolve(slot, backdatedTo: lastContact) }
@@ -102,8 +109,9 @@ extension Alertmanager {
         }
     }
 
-    /// Call when a peer has reported resolutions in a group. The search visits all groups, so it runs once
-    /// for all entries that arrive within `Limits.reviewDelay`.
+    /// Call when a peer has reported resolved alerts in a group. Schedules `resolveAlertsReportedByPeers`,
+    /// which visits all groups, and so runs only once for all entries that arrive within
+    /// `Limits.reviewDelay`.
     mutating func endGracesSoon(inGroup key: UInt64) {
         if groupsResolvedByPeers.isEmpty {
             timers.add(.endGraces, at: now.steady + options.limits.reviewDelay)
@@ -111,8 +119,8 @@ extension Alertmanager {
         groupsResolvedByPeers.insert(key)
     }
 
-    /// Resolves an alert on this node only. It is backdated to this node's last contact, so that any later
-    /// update wins the merge.
+    /// Resolves an alert on this node only. The resolution is backdated to `lastContact`, when the node last
+    /// knew that the alert was firing, so that any later update wins the merge.
     mutating func resolve(_ slot: AlertSlot, backdatedTo lastContact: Timestamp) {
         var times = tables.alerts[slot].times
         (times.startsAt, times.endsAt, times.updatedAt) = (
@@ -120,15 +128,18 @@ extension Alertmanager {
         )
         _ = setTimes(slot, times)
         out.changes.append(.refresh([Change.Refresh(slot: slot, times: times)]))
-        // Sharing still has the firing copy from before the gap, and would bring it back to the peers.
+        // Stop sharing the alert, because `AlertSharing` still has its old times, and would send it to the
+        // peers as firing.
         // Scene: `a node passes on no firing copy of an alert that a peer has reported as resolved`
         sharing?.withhold(tables.alerts[slot], in: slot, askingFor: tables.hearing.senderGrace)
     }
 
-    /// Drops this node's log entries that the peers have replaced and forgotten.
+    /// Drops this node's expired log entries if the peers must have replaced them with entries that have
+    /// since expired too.
     ///
-    /// The node was away for a day. A peer has sent the resolved notification, and its entry has expired. The
-    /// entry here still says "firing", and would cause a second one.
+    /// For example, this node was away for a day. A peer has sent the resolved notification, and the peer's
+    /// entry has expired. This node's entry still says "firing", and would cause a second resolved
+    /// notification.
     /// Scene: `a node with an old volume repeats no end that its peer has reported and forgotten`
     mutating func forgetEntries(outlivedBy others: [LogEntry]) {
         let hearing = tables.hearing
@@ -138,13 +149,13 @@ extension Alertmanager {
         let notifiedAt = Dictionary(notified) { max($0, $1) }
         func isKept(_ entry: LogEntry) -> Bool {
             guard entry.key.isOfGroup else { return true }
-            // It had expired before the gap, and stayed because its alerts are muted or acknowledged. Peers
-            // keep such an entry too, without passing it on.
+            // Keep an entry that had already expired before the gap. It was kept then because its alerts are
+            // muted or acknowledged, and peers keep such an entry too, without passing it on.
             // Scene: `an entry that had expired under a silence before the gap is kept for the resolved
             // notification`
             if entry.expiresAt < hearing.latest.begin { return true }
-            // Only a later notification to the same receiver shows that a peer was running. If the whole
-            // cluster was down, the resolved notification is still owed.
+            // Keep the entry unless a peer notified the same receiver after the entry expired, which shows
+            // that a peer was running. If the whole cluster was down, the resolved notification is still due.
             // Scene: `an entry that expired while all nodes were down is kept for the resolved notification`
             return notifiedAt[entry.key.receiver] ?? .zero < entry.expiresAt
         }

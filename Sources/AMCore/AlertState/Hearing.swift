@@ -19,8 +19,11 @@ package struct Gap: Sendable, Hashable {
     }
 }
 
-/// Tracks when this node could not receive alerts. An alert that nobody has posted since a gap is *unheard*.
-/// After a gap the senders have a *grace period*, in which each of them repeats all its alerts once.
+/// Tracks the gaps, in which this node could not receive alerts. Each startup ends a gap, and so does the end
+/// of a long standstill (a suspension of the process).
+///
+/// An alert that nobody has posted since a gap is *unheard*: the node may have missed an update. After a gap
+/// the senders have a *grace period*, in which each of them repeats all its alerts once.
 struct Hearing: Sendable {
     /// In chronological order. Never empty, because every startup ends a gap.
     private(set) var gaps: [Gap]
@@ -30,13 +33,13 @@ struct Hearing: Sendable {
     private(set) var startedAt: Timestamp
     /// From when the current grace period is counted.
     private(set) var listensSince: Timestamp
-    /// When the grace period first began. Further standstills can at most double its length, not counting
-    /// standstills that are longer than the grace period.
+    /// When the current grace period began, before any further standstill extended it. Those can at most
+    /// double its length, not counting standstills that are longer than the grace period.
     private var firstAwaited: Timestamp
     /// The length of the grace period.
     let senderGrace: GoDuration
-    /// The maximum time for which an alert is unconfirmed, unless another gap follows. Also how long after
-    /// its last update an alert may be owed its first page.
+    /// The maximum time for which an alert is unconfirmed, unless another gap follows. An unconfirmed alert
+    /// that nobody was notified of also pages only within this time after its last update.
     let maxUnconfirmedTime: GoDuration
     /// For how long an expired alert is unconfirmed even without a gap (`--alerts.resolve-grace`).
     let resolveGrace: GoDuration
@@ -65,10 +68,12 @@ struct Hearing: Sendable {
     /// Alertmanager whose files this node has taken over.
     func wasAway(at moment: Timestamp) -> Bool { latest.begin < moment && moment <= latest.end }
 
-    /// Whether the grace period is running, so that alerts may fire of which this node has not heard.
+    /// Whether the grace period is running, so that there may be firing alerts that this node has not
+    /// received yet.
     func awaitsSenders(at now: Timestamp) -> Bool { now < listensSince + senderGrace }
 
-    /// Whether peers may have alerts in their resolve grace that this node lacks, because it has started empty.
+    /// Whether the node started without a journal less than `resolveGrace` ago. Its peers may then have
+    /// expired alerts that are still in their resolve grace, and that this node never received.
     func mayLackUnconfirmedAlerts(at now: Timestamp) -> Bool {
         gaps[0].begin.isZero && now < gaps[0].end + resolveGrace
     }
@@ -84,7 +89,8 @@ struct Hearing: Sendable {
         resolveGrace > .zero && !times.isTimeout && !times.isEndedBySender
     }
 
-    /// The last moment at which this node would have heard of a change to an alert that is not posted any more.
+    /// The last moment at which this node knew the state of an alert: the beginning of the gap if the alert
+    /// was firing then and has not been posted since, and otherwise its last update.
     func lastContact(with times: AlertTimes) -> Timestamp {
         guard let gap = gap(after: times), gap.begin < times.endsAt else { return times.updatedAt }
         return gap.begin
@@ -101,27 +107,29 @@ struct Hearing: Sendable {
         return gaps[first].beganAfterEnd(of: times) && now < deadline(of: senderGrace, afterGap: first)
     }
 
-    /// When a wait for the senders is over. It begins at `gaps[first].end`, and later gaps extend it.
+    /// Returns when a wait for the senders ends. The wait begins at `gaps[first].end`, and later gaps extend
+    /// it.
     func deadline(of wait: GoDuration, afterGap first: Int) -> Timestamp {
         var (deadline, limit) = (gaps[first].end + wait, gaps[first].end + wait * 2)
-        // The awaited update may be lost in a second restart during the wait, so the wait restarts.
+        // If another gap begins during the wait, restart the wait, because the awaited update may be lost in
+        // that gap.
         // Scene: `further gaps at most double the wait`
         for gap in gaps[(first + 1)...] where gap.begin < deadline {
-            // For example, the node ran for a minute and then stopped for a day. The senders still need their
-            // time.
+            // A gap that is longer than the wait does not count towards the limit. If the node ran for a
+            // minute and then stopped for a day, the senders still need their time.
             // Scene: `a long second stop does not use up the wait for the sender`
             if gap.end - gap.begin > wait { limit = limit + (gap.end - gap.begin) }
-            // A node that restarts every few minutes must resolve its alerts eventually.
+            // Apply the limit, or a node that restarts every few minutes would never resolve its alerts.
             // Scene: `further gaps at most double the wait`
             deadline = min(gap.end + wait, limit)
         }
         return deadline
     }
 
-    /// Adds a standstill.
+    /// Adds the gap of a standstill that has just ended.
     mutating func add(_ gap: Gap) {
-        // A standstill within a grace period extends that one. If each began its own, a machine that stalls
-        // every minute would wait for its senders for ever.
+        // If the standstill began within a grace period, it only extends that period. If each standstill
+        // began a new one, a machine that stalls every minute would wait for its senders forever.
         // Scene: `standstills at most double the grace period`
         if !awaitsSenders(at: gap.begin) { firstAwaited = gap.end }
         gaps = gaps.suffix(keptGaps - 1) + [gap]
@@ -135,8 +143,8 @@ struct Hearing: Sendable {
 
     /// Adds the gaps of earlier runs.
     mutating func restore(_ stored: [Gap]) {
-        // The clock of the last run may have been ahead. With a gap dated in the future, everything that
-        // peers have sent meanwhile would seem to be from before the shutdown.
+        // Drop the gaps that are dated in the future, because the clock of the last run was ahead. Otherwise
+        // everything that peers have sent meanwhile would seem to be from before the shutdown.
         // Scene: `a stored gap from the future does not hide what a peer has sent`
         let past = stored.filter { $0.begin < latest.begin && $0.end <= latest.end }
         gaps = past.suffix(keptGaps - 1) + [latest]

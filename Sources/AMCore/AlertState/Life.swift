@@ -1,12 +1,13 @@
 package import AMText
 
 /// Whether an alert is over. An alert fires until the `endsAt` that its sender gave. An unconfirmed alert
-/// causes no notification, as in a restarted Alertmanager, except for a first page that is owed.
+/// causes no notification, as in a restarted Alertmanager, unless nobody has been notified of it yet
+/// (`Standing.owed`).
 package enum Life: Sendable {
     /// Its `endsAt` has not passed, however long the node was down, or `EndRule` still waits for a peer.
     case firing
-    /// It has expired, and its sender still has time to post it again: the node may have missed a post in a gap,
-    /// or `--alerts.resolve-grace` allows for a sender that has restarted.
+    /// It has expired, but may still be firing, so the node waits for its sender to post it again. The node
+    /// may have missed an update during a gap, or `--alerts.resolve-grace` gives a restarted sender time.
     case unconfirmed
     case resolved
 }
@@ -20,22 +21,24 @@ extension Hearing {
 
     /// Until when an alert whose `endsAt` has passed waits for another post, or nil if it does not wait.
     func confirmationDeadline(of times: AlertTimes, withGrace: Bool = true) -> Timestamp? {
-        // The sender has posted it as resolved, perhaps to a peer while this node was away.
+        // Do not wait if the sender has posted the alert as resolved, perhaps to a peer while this node was
+        // away.
         // Scene: `an alert that was posted as resolved to a peer during the gap is not unconfirmed`
         guard !times.isEndedBySender else { return nil }
         let grace = withGrace && hasResolveGrace(times) ? resolveGrace : .zero
         let graceEnd = times.endsAt + grace
-        // An alert that was over before a gap began has lost no post in that gap.
+        // If the alert was over before any gap began, no update was lost, so only the resolve grace applies.
         // Scene: `a crash revives no alert that ran out on an idle server`
         guard let gap = gaps.lastIndex(where: { $0.begin < graceEnd }) else { return graceEnd }
-        // Nor has one that was posted after the gap.
+        // The same holds if the alert was posted after the gap.
         // Scene: `a stop equals a pause, and a second gap changes no verdict`
         guard times.updatedAt < gaps[gap].end else { return graceEnd }
-        // 15 minutes by default. If Prometheus has restarted too, its alerts are pending for their `for`
-        // duration.
+        // Wait for three times `resolve_timeout`, 15 minutes by default. If Prometheus has restarted too, it
+        // sends no alert until the rule's `for` duration has passed.
         // Scene: `a restart of sender and server together sends nothing`
         let usual = min(gaps[gap].resolveTimeout, maxUnconfirmedTime) * 3
-        // A sender that sets `endsAt` 40 minutes ahead may post only every half hour.
+        // Wait longer for a slow sender: one that sets `endsAt` 40 minutes ahead may post only every half
+        // hour.
         // Scene: `a sender with a long interval gets its own time, up to an hour`
         let wait = max(usual, times.endsAt - times.updatedAt)
         // The wait is capped: a job that set `endsAt` a week ahead will never post again, and the receiver
@@ -46,15 +49,16 @@ extension Hearing {
 }
 
 extension InhibitionTable {
-    /// The alert that inhibits the one in a slot, and the position of its rule.
+    /// Returns the alert that inhibits the alert in `slot` (the target), and the index of the inhibition
+    /// rule. After a gap, an unconfirmed source still inhibits a target that has not been posted since.
     func cause(
         of slot: AlertSlot, among alerts: Chunked<AlertSlot, Alert?>, _ hearing: Hearing, at now: Timestamp
     )
         -> (rule: UInt32, slot: AlertSlot)?
     {
         if let cause = cause(of: alerts[taken: slot], at: now) { return cause }
-        // The target was posted after the gap and its source was not. A restarted Alertmanager would know
-        // only the target, and page.
+        // If the target has been posted since the gap, only a firing source inhibits it. A restarted
+        // Alertmanager would know only the target too, and would page.
         // Scene: `a target that is posted again pages, as in Alertmanager`
         guard let gap = hearing.gap(after: alerts[taken: slot].times) else { return nil }
         var moment = gap.begin
@@ -70,7 +74,8 @@ extension InhibitionTable {
             {
                 return cause
             }
-            // That source is resolved, but a second one may have outlasted it, and be unconfirmed.
+            // This source is resolved. Look again at the time when it ended, because a second source may have
+            // outlasted it, and be unconfirmed now.
             // Scene: `an unconfirmed source inhibits although another source has resolved`
             guard moment < source.endsAt else { break }
             moment = source.endsAt

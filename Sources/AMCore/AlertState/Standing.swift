@@ -1,6 +1,7 @@
 internal import AMText
 
-/// An alert's `Life`, together with how fresh this node's knowledge of it is.
+/// Whether an alert is firing, unconfirmed or resolved, and whether a gap (a period in which the node could
+/// not receive alerts) may have made that state outdated.
 enum Standing: Sendable, Equatable {
     case firing
     case unconfirmed
@@ -8,7 +9,8 @@ enum Standing: Sendable, Equatable {
     case owed
     /// It was posted after the latest gap, so this node has seen it resolve.
     case resolved
-    /// It was already resolved when the first gap since its last post began. It may have fired again since, at a peer.
+    /// It was already resolved when a gap began, and has not been posted since. It may have fired again
+    /// meanwhile, which only a peer would know.
     case resolvedBeforeGap(begin: Timestamp)
     /// It resolved during or after a gap or its resolve grace, and has not been posted since. Usually it was
     /// unconfirmed until the wait for its sender timed out.

@@ -16,7 +16,8 @@ package struct Alert: Sendable, Packable {
     /// Numbers of the silences that match it: all that have not ended, and those that `EndedSilences`
     /// chooses. In ascending order, so in order of creation.
     package var silences: ContiguousArray<SilenceNumber> = []
-    /// Its positions among the sources of inhibition rules.
+    /// Where it is listed as a source in `InhibitionTable`: one element for each source side of a rule that
+    /// it matches.
     package var inhibits: ContiguousArray<InhibitionPlace> = []
 
     package var labels: LabelRun { content.labels }
@@ -32,7 +33,7 @@ package struct Alert: Sendable, Packable {
     package var annotationsAndURL: (annotations: LabelSet, generatorURL: String) { content.annotationsAndURL }
 }
 
-/// The position of an alert among the sources of one source side of inhibition rules.
+/// Where `InhibitionTable` lists an alert that matches the source matchers (the source side) of a rule.
 package struct InhibitionPlace: Sendable, Hashable {
     package var side: UInt32
     /// The bucket of sources that have the same `equal` labels.

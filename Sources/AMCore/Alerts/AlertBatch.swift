@@ -7,7 +7,7 @@ package struct PostedAlert: Sendable {
     /// The range of its body in `AlertBatch.bytes`.
     package var bodyStart: Int
     package var bodyEnd: Int
-    /// Where its details begin, from `bodyStart`.
+    /// Where its details (annotations and generator URL) begin, as an offset from `bodyStart`.
     package var detailsOffset: Int
     package init(
         fingerprint: Fingerprint, times: AlertTimes, bodyStart: Int, bodyEnd: Int, detailsOffset: Int
@@ -26,7 +26,7 @@ package struct PostedAlert: Sendable {
 /// The alerts of one request, ready for the engine: parsed, defaulted, validated, sorted and fingerprinted on
 /// the thread that read them.
 package struct AlertBatch: Sendable {
-    /// The bodies, one after another.
+    /// The encoded labels, annotations and generator URLs of all alerts, one `AlertBody` after another.
     package var bytes: [UInt8]
     /// In the order of the request, invalid ones left out.
     package var alerts: [PostedAlert]
@@ -38,11 +38,14 @@ package struct AlertBatch: Sendable {
     /// and how many do not (`resolved`).
     package var firing: Int
     package var resolved: Int
-    /// Whether more alerts of the same request follow: only the last piece is counted and gets a reply.
+    /// Whether more alerts of the same request follow. A large request is split into pieces, and only the
+    /// last piece updates the counters and gets the reply.
     package private(set) var isContinued = false
-    /// In the last piece of a request: whether the alerts of the earlier ones will be repeated.
+    /// In the last piece of a request: whether the sender will also post the alerts of the earlier pieces
+    /// again.
     private var repeatsEarlierPieces = true
-    /// Log lines about accepted alerts of which a part was dropped.
+    /// Warnings for the log about alerts that were accepted without some part, such as a label without a
+    /// name.
     package var log: [LogLine] = []
     /// Whether the server has made the alerts itself. No limit drops them.
     var isOwn = false
@@ -62,7 +65,8 @@ package struct AlertBatch: Sendable {
         self.resolved = resolved
     }
 
-    /// A range of the alerts; shares the bytes. Only the last piece carries the errors for the reply.
+    /// Returns a range of the alerts as a batch that shares `bytes`. Only the last piece carries the errors
+    /// for the reply.
     package func piece(_ range: Range<Int>) -> AlertBatch {
         var piece = self
         if range != alerts.indices {
@@ -86,8 +90,9 @@ package struct AlertBatch: Sendable {
         errorPositions.append(place)
     }
 
-    /// Estimates whether new alerts use more than half of `bytes`, if `known` alerts are not new. In a piece,
-    /// `bytes` still holds the whole request.
+    /// Estimates whether the new alerts of this batch use more than half of `bytes`, which holds the whole
+    /// request even if the batch is only a piece of it.
+    /// - Parameter known: How many alerts of the batch are already stored.
     func isMostlyNew(knowing known: Int) -> Bool {
         guard let first = alerts.first, let last = alerts.last else { return false }
         return 2 * (last.bodyEnd - first.bodyStart) * (alerts.count - known) > bytes.count * alerts.count

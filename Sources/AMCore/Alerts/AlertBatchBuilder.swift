@@ -82,7 +82,8 @@ package struct AlertBatchBuilder: ~Copyable {
             all = unique
         }
 
-        /// Drops the entry with an empty name, unless it is the only one. Returns whether it dropped one.
+        /// Drops the entry with an empty name, unless the list has no other entry. Returns whether it dropped
+        /// one.
         mutating func dropNameless() -> Bool {
             // Names are sorted and unique, so at most the first one is empty.
             guard all.count > 1, all[0].name.isEmpty else { return false }
@@ -224,7 +225,8 @@ package struct AlertBatchBuilder: ~Copyable {
 
 // Validity and identity of the current alert.
 extension AlertBatchBuilder {
-    /// Drops the label and the annotation with an empty name, each unless it is the only one.
+    /// Drops a label or an annotation with an empty name, unless it is the alert's only label or only
+    /// annotation.
     private mutating func dropNameless(in texts: Span<UInt8>) {
         let count = (labels.dropNameless() ? 1 : 0) + (annotations.dropNameless() ? 1 : 0)
         guard count > 0 else { return }
@@ -247,7 +249,7 @@ extension AlertBatchBuilder {
 
     /// The first invalid label name, quoted.
     private func invalidName(_ entries: [Entry], in texts: Span<UInt8>) -> String? {
-        // In UTF-8 only the empty name is invalid, and it comes first.
+        // Outside the classic dialect only the empty name is invalid. It sorts first, so one check is enough.
         for entry in entries.prefix(dialect == .classic ? .max : 1)
         where !isValid(texts.extracting(entry.name)) {
             return Quote.quote(String(decoding: texts.extracting(entry.name)))

@@ -1,9 +1,9 @@
 /// Labels, annotations and generator URL of an alert as bytes. They are parsed once and written to the
 /// journal unchanged.
 ///
-/// The labels come first, then the details. Both lists: count, then for each entry name and value; details
-/// end with the URL. Counts and lengths are LEB128 varints; entries are sorted by name in byte order, names
-/// unique, label values not empty.
+/// The encoding is the list of labels, followed by the *details*: the list of annotations and the URL. A list
+/// is a count, followed by the name and value of each entry. Counts and string lengths are LEB128 varints.
+/// Entries are sorted by name in byte order, names are unique, and label values are not empty.
 package struct AlertBody: Sendable, Hashable {
     /// Labels and details together.
     package var bytes: ArraySlice<UInt8>

@@ -1,6 +1,6 @@
 private import CXXHash
 
-/// The labels and the details of an alert in the table.
+/// The labels and the details (annotations and generator URL) of an alert in the table.
 ///
 /// The alerts of one rule have nearly the same annotations and generator URL. So an alert refers to the
 /// details of an earlier one, its base, and stores only the difference.
@@ -51,7 +51,8 @@ struct AlertContent: Sendable {
         withExtendedLifetime(self) { unretained.forEachPiece(body) }
     }
 
-    /// Valid as long as the content lives.
+    /// Pointers to the content's bytes, without reference counting. They are valid as long as the content
+    /// lives.
     var unretained: Bytes {
         @inline(always) get { Bytes(labels: labels.unretained, base: base.withUnsafeBytes { $0 }) }
     }

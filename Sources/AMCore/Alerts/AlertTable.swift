@@ -28,11 +28,11 @@ package struct AlertTable: Sendable {
         _modify { yield &slots[taken: slot] }
     }
 
-    /// Avoids the subscript: in debug builds, Swift 6.3 may copy the times after freeing the accessor's
-    /// frame.
+    /// Returns the times of an alert without using the subscript, with which a debug build of Swift 6.3 may
+    /// copy them after it has freed the accessor's frame.
     func times(of slot: AlertSlot) -> AlertTimes { slots[taken: slot].times }
 
-    /// Valid until the table changes.
+    /// Returns the labels of an alert without retaining them. They are valid until the table changes.
     @inline(always)
     func labels(of slot: AlertSlot) -> LabelRun.Elements { slots[taken: slot].content.unretained.labels }
 
@@ -63,7 +63,7 @@ package struct AlertTable: Sendable {
         count -= 1
     }
 
-    /// Replaces the content of an alert by one with the same labels.
+    /// Replaces the content of an alert. The new content must have the same labels.
     mutating func setContent(_ content: AlertContent, of slot: AlertSlot) {
         self[slot].content = content
         packer.countChange(of: slot, in: &slots)

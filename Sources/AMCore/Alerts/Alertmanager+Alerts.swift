@@ -6,8 +6,8 @@ extension Alertmanager {
     mutating func storeAlerts(_ batch: AlertBatch, _ request: RequestID) {
         let firstNewGroup = tables.groups.nextNumber
         let known = tables.alerts.count(among: batch.alerts)
-        // The event of a new alert is kept until the history has it. It must not retain a buffer of mostly
-        // other alerts.
+        // The history event of a new alert refers to the request's buffer until the event is written. If most
+        // of that buffer is other alerts, the event gets a copy, so that the buffer can be freed.
         let sharesBytes = batch.isMostlyNew(knowing: known) && options.perAlertnameLimit == 0
         let correction = sharing?.time.correction ?? .zero
         for var posted in batch.alerts {
@@ -24,12 +24,13 @@ extension Alertmanager {
         counters.invalid += UInt64(batch.errors.count)
         for line in batch.log { log(line) }
         let reply = Effect.reply(request, .alerts(refusals: batch.errors))
-        // A request that only repeats alerts waits only while new or resolved alerts may not be on disk yet.
+        // Reply at once if all new and resolved alerts are on disk. Mere repeats do not wait for the disk.
         guard pending.hasUnwrittenNews else { return out.effects.append(reply) }
         pending.add(batch.willBeRepeated ? .replyToRepeatingSender(reply) : .effect(reply))
     }
 
-    /// - Parameter sharesBytes: Whether what is kept of a new alert may refer to the bytes of the batch.
+    /// - Parameter sharesBytes: Whether the journal change and the event of a new alert may refer to the
+    ///   batch's bytes, instead of copying them.
     mutating func storeAlert(_ posted: PostedAlert, _ batch: AlertBatch, sharesBytes: Bool = true) {
         if alertLimit.isReached, !batch.isOwn, tables.alerts.find(posted.fingerprint) == nil {
             makeRoomForAlert()
@@ -145,15 +146,15 @@ extension Alertmanager {
         writeTimes(slot, old: old, joins: joins, mayLag: posted.willBeRepeated && !batch.isOwn)
         if sharing != nil {
             let hasChangedState = times.isOtherState(than: old, at: now.wall)
-            // An earlier start is news, because peers use it to decide whether an acknowledgement covers the
-            // alert.
+            // An earlier start is more than a repeat, because peers use the start to decide whether an
+            // acknowledgement covers the alert.
             let isNews = joins || hasChangedState || times.startsAt < old.startsAt
             sharing?.sendSoon(slot, until: times.endsAt, isNews: isNews, hasNewDetails: hasOthers)
         }
     }
 
-    /// Sets new times. An alert returns to the groups that released it if it fires again, or if they still
-    /// owe its resolved notification.
+    /// Sets the times of a stored alert. If it has left groups because it resolved, it rejoins them if it
+    /// fires again, or if they have yet to send its resolved notification.
     /// - Returns: Whether the alert rejoined a group.
     mutating func setTimes(_ slot: AlertSlot, _ times: AlertTimes) -> Bool {
         let old = tables.alerts[slot].times
@@ -220,7 +221,8 @@ extension Alertmanager {
         timers.add(.collectAlerts, at: now.steady + pause)
     }
 
-    /// Removes one slice of unneeded alerts, and returns whether the search has reached the end of the table.
+    /// Removes the next batch of unneeded alerts, and returns whether the search has reached the end of the
+    /// table.
     mutating func collectSlice() -> Bool {
         guard regrouping == nil else { return false }
         if collectFrom == .lowest {
@@ -243,7 +245,8 @@ extension Alertmanager {
         resolvedAlerts.forget(gone.lazy.map(\.slot))
         guard !gone.isEmpty else { return isComplete }
         lateWrites.writeDetails(tables.alerts, to: &out.changes)
-        // The encoder would otherwise keep the details of rules that no longer fire.
+        // Reset the encoder, which would otherwise keep the annotations of alerting rules that no longer
+        // fire.
         detailsEncoder = DetailsEncoder()
         tables.labels.removeSlots(gone.map(\.alert.labels), dropped: Set(gone.map(\.slot)))
         for (slot, alert) in gone {
@@ -272,8 +275,9 @@ extension Alertmanager {
         return tables.alerts[slot]
     }
 
-    /// Prometheus resends a resolved alert for 15 minutes. If the alert were removed meanwhile, the next
-    /// repeat would look like a new alert, and its group would report it as resolved a second time.
+    /// Whether the sender may still repeat a resolved alert, as Prometheus does for 15 minutes. If the alert
+    /// were removed meanwhile, the next repeat would look like a new alert, and its group would report it as
+    /// resolved a second time.
     private func mayBeRepeated(_ times: AlertTimes) -> Bool {
         times.isEndedBySender
             && now.wall - times.updatedAt < min(options.limits.resolvedResendWait, options.retention)

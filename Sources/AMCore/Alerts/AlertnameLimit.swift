@@ -30,7 +30,8 @@ struct AlertnameLimit: Sendable {
 
     init(limit: Int) { self.limit = limit }
 
-    /// Whether an alert may be stored. It may replace one that has ended.
+    /// Whether an alert may be stored. If its name is at the limit, it can take the place of an alert that
+    /// has ended.
     mutating func admits(_ fingerprint: Fingerprint, name: String, endsAt: Timestamp, now: Timestamp) -> Bool
     {
         guard limit > 0 else { return true }
@@ -44,8 +45,8 @@ struct AlertnameLimit: Sendable {
         return true
     }
 
-    /// Stops counting an alert towards the limit, even if a user, a peer or an inbound webhook has resolved
-    /// it.
+    /// Stops counting an alert towards the limit from `moment` on. This covers resolutions that do not pass
+    /// through `admits`: those by a user, a peer or an inbound webhook.
     mutating func end(_ fingerprint: Fingerprint, name: String, at moment: Timestamp) {
         let key = Array(name.utf8)
         if names[key]?.ends[fingerprint] != nil { names[key]?.set(fingerprint, moment) }

@@ -1,15 +1,16 @@
-/// Stores the details of an alert as the difference from those of a recent alert with the same name.
+/// Saves memory by storing the details (annotations and generator URL) of an alert as the difference from a
+/// *base*: the details of a recent alert with the same name.
 struct DetailsEncoder: Sendable {
     /// Recent bases, indexed by the ID of the `alertname` label modulo the count. Each list has the most
     /// recently used base first.
     private var recent = [[DetailsBase]](repeating: [], count: 1021)
-    /// The number of the name `alertname` when it was last found.
+    /// The cached ID of the label name `alertname`.
     private var nameID = UInt32.max
 
     /// The maximum number of bases for one name. Several rules, or several Prometheus servers, may use it.
     private static let basesPerName = 4
 
-    /// The label by which the bases of an alert are chosen.
+    /// Returns the ID of an alert's `alertname` label, which selects its list of bases, or 0 if it has none.
     mutating func alertname(in run: some Collection<UInt64>, _ texts: borrowing LabelTexts) -> LabelID {
         for element in run where UInt32(element >> 32) == nameID {
             return LabelID(truncatingIfNeeded: element)
@@ -19,7 +20,8 @@ struct DetailsEncoder: Sendable {
         return label
     }
 
-    /// The content of an alert. If no base is similar enough, its details become one.
+    /// Encodes the labels and details of an alert. If no base is similar enough, the details become a new
+    /// base.
     mutating func content(
         labels: some Collection<UInt64>, details: UnsafeRawBufferPointer, alertname: LabelID
     ) -> AlertContent {
@@ -41,7 +43,8 @@ struct DetailsEncoder: Sendable {
     }
 }
 
-/// Details from which others are encoded, with a hash table that finds eight bytes in them.
+/// The details of one alert, against which those of similar alerts are encoded. A hash table finds where a
+/// sequence of eight bytes occurs in them.
 struct DetailsBase: Sendable {
     let bytes: [UInt8]
     /// Maps the hash of eight bytes to a candidate offset in `bytes`. The count is a power of two.
@@ -103,7 +106,7 @@ struct DetailsBase: Sendable {
                 var count = commonPrefix(
                     UnsafeRawBufferPointer(rebasing: base[start...]),
                     UnsafeRawBufferPointer(rebasing: details[offset...]))
-                // The table loses positions whose hashes collide, so the piece may begin earlier.
+                // Extend the match backwards, because the hash table loses positions whose hashes collide.
                 while offset > written, start > 0, details[offset - 1] == base[start - 1] {
                     (offset, start, count) = (offset - 1, start - 1, count + 1)
                 }

@@ -9,13 +9,13 @@ package struct DetailsPatch: Sendable, Hashable {
     /// Inline storage, so that a typical patch needs no allocation.
     private var short = SIMD32<UInt8>()
     private var shortCount = 0
-    /// All bytes of a longer one.
+    /// All bytes of a patch that does not fit into `short`.
     private var long: [UInt8] = []
 
     private static let checksumSize = 4
 
-    /// Compares text by text, so that a change costs the same wherever it is. Both are encoded like the
-    /// details of `AlertBody`.
+    /// Creates the patch between two details in the encoding of `AlertBody`. Names and values are compared
+    /// one by one, so that a change gives an equally small patch wherever it is.
     package init(from old: UnsafeRawBufferPointer, to new: UnsafeRawBufferPointer) {
         var editor = Editor(old: old, new: new)
         editor.edits.append(bytesOf: Self.checksum(new).littleEndian)

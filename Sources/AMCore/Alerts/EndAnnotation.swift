@@ -10,13 +10,14 @@ package enum EndAnnotation {
 }
 
 extension Tables {
-    /// Whether a resolved alert is an inbound alert or a manual page that has expired. This is not stored:
-    /// every node computes it, and a late update may continue the alert.
+    /// Whether a resolved alert came from an inbound webhook or a manual page, and has expired instead of
+    /// being resolved by anybody. This is computed and not stored, because a late update may make the alert
+    /// fire again.
     func hasTimedOut(_ slot: AlertSlot, _ times: AlertTimes) -> Bool {
         !times.isEndedBySender && (origin(of: slot) != nil || labels.texts.isManualPage(alerts[slot].labels))
     }
 
-    /// A resolved alert for the history.
+    /// Returns a resolved alert as the history records it, with the annotation `timedOut` if that applies.
     func endedAlert(_ slot: AlertSlot, _ times: AlertTimes) -> EventAlert {
         guard hasTimedOut(slot, times) else { return eventAlert(slot, times) }
         let (annotations, url) = alerts[slot].annotationsAndURL

@@ -1,6 +1,7 @@
 internal import AMText
 
-/// Changes from repeated alerts that are not in the journal yet.
+/// Collects the changes from repeats of known alerts, so that they are written to the journal together, after
+/// a short delay. These are new times, and patches of the details (annotations and generator URL).
 struct LateWrites: Sendable {
     /// Whether the timer that writes them is set.
     var isScheduled = false
@@ -49,7 +50,8 @@ extension Alertmanager {
     mutating func writeTimes(_ slot: AlertSlot, old: AlertTimes, joins: Bool, mayLag: Bool = true) {
         let times = tables.alerts[slot].times
         let isRepeat = mayLag && !joins && !times.isOtherState(than: old, at: now.wall)
-        // Write it now, or the alert would seem expired after a crash. No response waits for this write.
+        // If the stored `endsAt` is about to pass, write even a repeat now, or the alert would seem expired
+        // after a crash. No response waits for this write.
         let wasAboutToEnd = now.wall < old.endsAt && old.endsAt <= now.wall + options.limits.refreshLag
         if isRepeat, !wasAboutToEnd { return writeLater(slot) }
         if !isRepeat { pending.markNewsOfAlerts() }

@@ -17,8 +17,8 @@ package struct Resolution: Sendable {
 
 /// The alerts that a user can resolve: those that no sender is about to post again, and unconfirmed ones.
 package struct ResolvableAlerts: Sendable {
-    /// Prometheus sets `endsAt` four intervals ahead, which is 20 minutes for a rule that is evaluated every
-    /// five.
+    /// An alert that expires later than this is assumed not to be repeated. Prometheus sets `endsAt` four
+    /// intervals ahead, which is 20 minutes for a rule that is evaluated every five minutes.
     private static let minTimeToExpiry = GoDuration.minutes(25)
 
     /// The alerts of inbound webhooks, and manual pages.
@@ -40,14 +40,14 @@ package struct ResolvableAlerts: Sendable {
             || hearing.life(of: alert.times, at: now) == .unconfirmed
     }
 
-    /// Returns the resolvable alerts among those that a link could acknowledge.
+    /// Returns the resolvable alerts among those that the acknowledgement link of a notification refers to.
     package func all(of linked: LinkedAlerts) -> [Alert] {
         (linked.alerts + linked.parts.flatMap(\.alerts)).filter(contains)
     }
 }
 
 extension SilencePermission {
-    /// Whether the client may silence just the alert with these labels.
+    /// Whether the client's permission allows it to silence the alert with these labels.
     package func covers(_ labels: LabelSet) -> Bool {
         scopes.contains { $0.allSatisfy { limit in labels[limit.name].map { limit.matches($0) } == true } }
     }

@@ -7,9 +7,10 @@ struct AlertFacts: Sendable {
         case none
         /// A silence, an inhibition or a time interval keeps it out of notifications.
         case muted
-        /// It stays in notifications, and causes none.
+        /// It is still listed in notifications, but does not cause one.
         case acknowledged(since: Timestamp)
-        /// It was escalated out of an acknowledgement, and does not page this receiver (`Sparing`).
+        /// Somebody has escalated it although it was acknowledged. This receiver already knew of it and is
+        /// not the target of the escalation, so it is not paged (`Sparing`).
         case spared(allowsRepeats: Bool)
     }
 
@@ -21,13 +22,16 @@ struct AlertFacts: Sendable {
 
     // The rest is set only for groups with on-call or an acknowledgement.
 
-    /// Whether its resolution goes only to integrations at which it is open, because it resolved while acknowledged.
+    /// Whether it resolved while it was acknowledged. Then only the integrations that have reported it as
+    /// firing, and not yet as resolved, report the resolution.
     var endsQuietly = false
-    /// The latest end of an acknowledgement or a mute that pages again, or zero.
+    /// When its last acknowledgement ended, or its last mute with `notify_when_unmuted`. Receivers that were
+    /// last notified before this time are paged again. Zero if there is none.
     var freedAt = Timestamp.zero
     /// Its start time if it began too late to be covered by an acknowledgement that matches it, or zero.
     var returnedAt = Timestamp.zero
-    /// From the beginning of an acknowledgement until an escalation lifted it.
+    /// If an escalation has lifted its acknowledgement: when the acknowledgement began, and when it was
+    /// lifted.
     var liftedAcknowledgement: (since: Timestamp, until: Timestamp)?
     /// The silence that `notify_silenced` reports, and whether it is recent enough to cause a notice.
     var silence: (startsAt: Timestamp, isRecent: Bool)?
@@ -46,8 +50,8 @@ struct DeliveryRules: Sendable {
     var sharesLogEntry = false
     /// Whether the node has just started or resumed, so that senders may have yet to repeat their alerts.
     var awaitsSenders = false
-    /// Whether the node started empty less than the resolve grace ago. Peers do not share their unconfirmed
-    /// alerts.
+    /// Whether the node started without a journal less than the resolve grace ago. Its peers may then have
+    /// unconfirmed alerts that it lacks, because those are not shared.
     var mayLackUnconfirmedAlerts = false
     /// Whether a peer, or the Alertmanager that this node replaces, wrote the log entry while this node was away.
     var isEntryForeign = false

@@ -11,7 +11,7 @@ enum AlertPart: Sendable {
     /// It is listed as resolved only because of `notify_resolved_when_muted`.
     case resolvedWhileMuted
 
-    /// - Parameter standing: The result of `Standing.trusted`.
+    /// - Parameter standing: The alert's state, or nil if it may be outdated (`Standing.trusted`).
     init(
         _ known: ReceiverKnowledge.State, _ standing: Standing?, _ mute: AlertFacts.Mute, onlyIfOpen: Bool,
         reportsMuted: Bool
@@ -32,30 +32,34 @@ enum AlertPart: Sendable {
 }
 
 extension Standing {
-    /// This standing, or nil if it may be outdated and would be news to the receiver.
+    /// Returns this state, or nil if the alert must be left out of the notification: a gap may have made the
+    /// state outdated, and the receiver should not learn it from this node.
     func trusted(_ known: ReceiverKnowledge.State, _ knowledge: ReceiverKnowledge, awaitsSenders: Bool)
         -> Standing?
     {
-        // With `notify_missed`, a receiver that could not be reached learns of the alert when it is over.
+        // With `notify_missed`, always report a resolved alert to a receiver whose page could not be
+        // delivered.
         // Scene: `notify_missed reports an alert that has run out during a long stop`
         if isResolved && knowledge.hasMissedPage { return self }
         switch self {
         case .firing, .owed, .resolved: return self
         case .unconfirmed:
-            // A receiver that does not have it as firing would be paged for a problem that may be over.
+            // List it only if the receiver's last notification had it as firing. Otherwise the receiver would
+            // be paged for a problem that may be over.
             // Scene: `the old entry of a failing integration brings no unconfirmed alert back`
             return known == .firing ? self : nil
         case .expiredUnheard:
-            // If it is not open, the receiver was never paged for it, or a peer has sent its resolution.
+            // Report it only if the receiver is waiting for its resolution. Otherwise the receiver was never
+            // paged for it, or a peer has already sent the resolution.
             // Scene: `an alert that never paged and has expired unheard is not reported as resolved`
             return known.isOpen ? self : nil
         case .resolvedBeforeGap(let begin):
-            // No node has notified the receiver since this node stopped, so the resolution is still due.
+            // If no node has notified the receiver since the gap began, the resolution is still due.
             // Scene: `an alert that its sender resolved stays resolved after a restart`
             if knowledge.notifiedAt <= begin { return self }
-            // A later notification, usually from a peer, had newer information. If it left the alert open,
-            // the resolution is still due. But the alert may have fired again at the peer, so wait until its
-            // sender could have posted it here.
+            // Otherwise a later notification, usually from a peer, had newer information. If the receiver is
+            // still waiting for the resolution, send it. But first wait until the senders have repeated their
+            // alerts, because the alert may have fired again at the peer.
             // Scene: `a stored resolution that a peer has left open is sent after the grace period`
             return known == .stillOpen && !awaitsSenders ? self : nil
         }

@@ -1,6 +1,9 @@
 internal import AMText
 
-/// Writes what follows from the end of an incident.
+/// Updates the notification log and the groups when alerts resolve.
+///
+/// If no notification reports a resolution, for example because it is muted, the log entry is *amended*: it
+/// stops listing the alert as firing, so that the alert's next incident pages.
 extension Alertmanager {
     mutating func amendLog(after event: IncidentEvent) {
         if case .flushEnded(let flush) = event { resolvedAlerts.updateMutes(after: flush, tables) }
@@ -9,8 +12,8 @@ extension Alertmanager {
 
     /// Call for each group at startup.
     mutating func amendLog(ofRestored group: GroupIndex) {
-        // If no flush was running or has become due, an alert that fires again before the next one has only
-        // flapped.
+        // Amend only if a flush was running at the shutdown, or is due now. Otherwise an alert that fires
+        // again before the next flush has only flapped, and continues its incident.
         // Scene: `a restart between two flushes makes no new incident of a flap`
         guard tables.groups[group].dueAt <= max(now.steady, options.dispatchAt) else { return }
         amendLog(after: .restored(group: group))
@@ -18,8 +21,9 @@ extension Alertmanager {
 
     /// Call when a peer has sent a log entry that is no newer than this node's.
     mutating func amendLog(from copy: LogEntry) {
-        // A node that did not start empty has seen the alerts itself. A peer that has missed their updates
-        // must not make it page.
+        // Accept the peer's amendments only if this node started without a journal and is still joining.
+        // Otherwise it has seen the alerts itself, and a peer that has missed their updates must not make it
+        // page.
         // Scene: `a running node does not take over the amendment of a peer`
         guard tables.hearing.startedEmpty, cluster?.isDelayingNotifications == true else { return }
         amendLog(after: .peerCopy(copy))
@@ -32,10 +36,12 @@ extension Alertmanager {
         return .pass
     }
 
-    /// Takes the resolved alerts of a flush that is over out of their group. An alert stays while an
-    /// integration has yet to report it: the flush has failed or waits for the senders, the message is in a
-    /// queue, or on-call keeps it for `notify_resolved_when_muted` or for a receiver that gets one message
-    /// when all its alerts are resolved.
+    /// Removes the resolved alerts from the group of a flush that is over. An alert stays while an
+    /// integration has yet to report it, which is when:
+    /// - the flush has failed, or has postponed the resolution until senders have repeated their alerts;
+    /// - the notification waits in a queue;
+    /// - on-call keeps the alert for `notify_resolved_when_muted`, or for a receiver that gets a single
+    ///   message when all its alerts are resolved.
     mutating func releaseResolvedAlerts(after flush: Flush) {
         let resolved = flush.keepsResolvedAlerts ? [] : flush.releaseCandidates(tables)
         var reported = Set<AlertSlot>()
@@ -57,8 +63,8 @@ extension Alertmanager {
         releaseAlerts(reported.union(abandoned), from: flush.group)
     }
 
-    /// Whether a resolved alert that is posted again joins its group of a route. `probe` must have its
-    /// labels.
+    /// Whether a resolved alert that is posted again rejoins its group on a route. `probe` must contain the
+    /// alert's labels.
     mutating func returnsToGroup(_ slot: AlertSlot, on route: Int) -> Bool {
         let entry = tables.routes.entries[route]
         let labels = tables.labels.texts.set(router.withGroupLabels(of: route, probe) { LabelRun($0) })

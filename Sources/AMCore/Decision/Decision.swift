@@ -12,6 +12,8 @@ internal import AMText
 /// | still open | The receiver was paged and has got no resolution, but the alert pages again if it fires. |
 /// | open | The receiver knows it as firing or still open. |
 /// | former receiver | It was paged by a step or in an earlier shift, and gets only the alerts that are open. |
+/// | spared | It was escalated while acknowledged, and does not page this receiver, who knows of it. |
+/// | entry | The integration's last notification about the group, in the notification log. |
 ///
 /// **1. Each alert gets an `AlertPart`**, from its `Standing`, what the receiver knows, and its mute.
 ///
@@ -56,28 +58,29 @@ internal import AMText
 /// Source: notify/notify.go DedupStage.needsUpdate.
 enum Decision: Sendable {
     case nothing
-    /// The only news arrived while the delivery waited. The nodes before this one have had no time to report it,
-    /// so it is left to the next flush.
+    /// The only reason to notify arose while the delivery waited. The nodes with a lower position have had no
+    /// time to report it, so it is left to the next flush.
     case leaveToNextFlush
-    /// The message would resolve the whole group just after startup, while a sender may be about to post a
-    /// firing alert.
+    /// Nothing is sent yet. The message would resolve the whole group just after startup, while a sender may
+    /// be about to post a firing alert.
     case awaitSenders
     case send(Message)
 
     struct Message: Sendable {
         var reason: NotifyReason
-        /// The positions of its alerts.
+        /// The indices of the message's alerts in the list that was passed to `make`.
         var positions: [Int] = []
-        /// The hashes for the next log entry.
+        /// The hashes of the firing and of the resolved alerts, for the next log entry.
         var firing: [UInt64] = []
         var resolved: [UInt64] = []
-        /// Whether an alert can page, so that escalation steps may count from it.
+        /// Whether the message has an alert that pages, so that the delays of escalation steps may count from
+        /// this message.
         var hasPagingAlert = false
     }
 
-    /// The state of a delivery before it waited for its position or for a retry.
+    /// The state of a delivery before it waited for the nodes with a lower position, or for a retry.
     struct BeforeWait: Sendable {
-        /// The same alerts in the same order.
+        /// The alerts that are passed to `make`, in the same order, as they were before the wait.
         var alerts: [AlertFacts]
         /// The resolved alerts of the log entry at that time.
         var reported: [UInt64]
@@ -89,7 +92,8 @@ enum Decision: Sendable {
     ) -> Decision {
         guard let message = PartTally(knowledge, alerts, rules).message else { return .nothing }
         if let beforeWait {
-            // A resolution is no reason if it was reported before the wait, or if the alert fires again.
+            // Check whether there was a reason to notify before the wait too. A resolution does not count if
+            // it had already been reported then, or if the alert fires again now.
             let returned = zip(beforeWait.alerts, alerts).filter {
                 $0.standing.isResolved && !$1.standing.isResolved
             }
@@ -104,15 +108,17 @@ enum Decision: Sendable {
     }
 
     /// A shortcut for the most common flush. If it returns true, `make` would return `nothing`.
-    /// - Parameter paging: The hashes of the alerts that are not muted. All of them must fire, without on-call marks.
+    /// - Parameter paging: The hashes of the alerts that are not muted. All of them must be firing, and their
+    ///   group must use neither on-call nor acknowledgements.
     static func isUnchanged(
         _ paging: some Sequence<UInt64>, since entry: LogEntry, repeatInterval: GoDuration, at now: Timestamp
     ) -> Bool {
         entry.timestamp >= now - repeatInterval && paging.elementsEqual(entry.firing)
     }
 
-    /// The next log entry when incidents have ended without a notification, or nil if nothing changes. It keeps its
-    /// timestamp, because nothing was sent, and `repeat_interval` counts from that.
+    /// Amends a log entry for incidents that have ended without a notification, by moving their alerts from
+    /// firing to still open. Returns nil if nothing changes. The entry keeps its timestamp, because nothing
+    /// was sent, and `repeat_interval` counts from the timestamp.
     /// - Parameter notifiedAt: The entry's timestamp, unless a wrong clock has dated it in the future.
     static func entry(
         replacing entry: LogEntry, of notifiedAt: Timestamp, after ends: [UInt64: IncidentEnd],
@@ -128,7 +134,7 @@ enum Decision: Sendable {
         return next
     }
 
-    /// Whether an alert of a resolved group may fire without this node having heard of it yet.
+    /// Whether a group that looks resolved may have a firing alert that this node has not received yet.
     private static func mayStillFire(
         _ knowledge: ReceiverKnowledge, _ alerts: [AlertFacts], _ rules: DeliveryRules
     )
@@ -138,18 +144,22 @@ enum Decision: Sendable {
         guard rules.awaitsSenders || rules.mayLackUnconfirmedAlerts, let entry = knowledge.entry else {
             return false
         }
-        // Without `send_resolved` nothing is sent, and this node's entry lists alerts that are long resolved.
-        // Waiting for these would make the next incident look like a repeat.
+        // Do not wait if the integration lacks `send_resolved` and this node wrote the entry. Such an entry
+        // may list alerts that resolved long ago, and waiting for them would make the next incident look like
+        // a repeat.
         // Scene: `without send_resolved, an incident just after a restart in a cluster pages`
         guard rules.isEntryForeign || rules.integration.sendResolved else { return false }
-        // An alert that was resolved before the shutdown may have fired again while the node was down.
+        // Wait if an alert was resolved before the shutdown, because it may have fired again while the node
+        // was down.
         // Scene: `a resolution from before the stop waits until its sender could contradict it`
         if alerts.contains(where: { $0.isStoredResolution && knowledge[$0.hash].isOpen }) { return true }
-        // A single node knows all alerts of its own entry. One that the group lacks has moved to another route.
+        // A node without peers need not wait if it wrote the entry itself. It knows all alerts of that entry,
+        // so one that the group lacks has moved to another route.
         // Scene: `a single node does not wait for an alert that has left the group`
         guard rules.isEntryForeign || rules.hasPeers else { return false }
-        // A peer has paged for db1 and db2. This node starts empty, and its first post resolves db1. db2 still
-        // fires, but the pager would close the incident.
+        // Wait if the entry lists a firing alert that the group lacks. For example, a peer has paged for db1
+        // and db2. This node starts empty, and the first post that it gets resolves db1. db2 still fires, but
+        // "all alerts resolved" would close the incident at the receiver.
         // Scene: `after a switch, a group is resolved only when the senders have had their time`
         return !Set(alerts.map(\.hash)).isSuperset(of: entry.firing)
     }

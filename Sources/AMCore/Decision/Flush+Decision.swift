@@ -9,7 +9,8 @@ extension Flush {
         let isAheadOfLog =
             !tables.groups[group].partlyNotified.isEmpty
             && tables.groups[group].partlyNotified[logKey(of: i)] == entry?.timestamp ?? .zero
-        // Every on-call setting of a route or an integration gives its groups marks.
+        // Try the shortcut. A group with any on-call setting, of its route or of an integration, has
+        // `plan.marks`, and needs the full decision.
         if let entry, plan.marks == nil, !isAheadOfLog, remaining.allSatisfy({ alerts[$0].life == .firing }),
             Decision.isUnchanged(
                 remaining.lazy.map { alerts[$0].hash }, since: entry, repeatInterval: repeatInterval,

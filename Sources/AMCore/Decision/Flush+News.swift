@@ -1,8 +1,10 @@
 internal import AMText
 
 extension Flush {
-    /// Marks what is new in a delivery: the alerts that its integration does not know yet, or their silences.
-    /// - Parameter positions: Where the alerts of the list are in the flush.
+    /// Sets `isNew` on the alerts of a notification that its integration does not know as firing, or that
+    /// page again after a mute or an acknowledgement. For the notice of a silence, sets each alert's
+    /// `silence` instead.
+    /// - Parameter positions: The index in the flush of each alert in `list`.
     func markNews(in list: inout [NotifiedAlert], among positions: [Int], of i: Int, _ tables: Tables) {
         let (marks, reason) = (plan.marks, deliveries[i].reason)
         if reason == .silenced {

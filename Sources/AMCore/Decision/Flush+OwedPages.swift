@@ -1,10 +1,10 @@
 internal import AMText
 
 /// The one case in which an unconfirmed alert pages: the node accepted it, and it expired before anybody was
-/// notified. Otherwise the failure of a job that posts only once would go unnoticed.
+/// notified. Its page is then *owed*. Otherwise the failure of a job that posts only once would go unnoticed.
 extension Flush {
-    /// The stage that gives alerts the standing `owed`. It asks the group's newest log entry, so that the old entry
-    /// of a failing integration revives no alert.
+    /// The stage that sets `isOwed` on such alerts. It reads only the group's newest log entry, because the
+    /// older entry of a failing integration would make an alert look as if nobody had been notified.
     /// Scene: `an alert of which nobody was told is notified after a stop of up to an hour`
     mutating func markOwedPages(_ logged: inout LogByAlert, _ tables: Tables) -> StageResult {
         let unconfirmed = remaining.filter { snapshot[$0].life == .unconfirmed }
@@ -17,19 +17,19 @@ extension Flush {
         for i in unconfirmed {
             let alert = snapshot[i]
             let lastContact = tables.hearing.lastContact(with: alert.times)
-            // It was notified before the shutdown.
+            // No page is owed if the last notification listed the alert as firing.
             // Scene: `an alert that no sender repeats is listed, pages nobody and is resolved`
             if told.contains(alert.hash) { continue }
-            // A peer has since sent a notification for the group, which would list the alert if it were still
-            // firing.
+            // Nor if a peer has notified the group since this node last knew the alert's state. That
+            // notification would have listed the alert if it were still firing.
             // Scene: `a stored gap from the future does not hide what a peer has sent`
             if lastContact < notifiedAt { continue }
-            // After days of downtime, the page would wake somebody for a problem that is long over.
+            // Nor after a long downtime, when the page would wake somebody for a problem that is long over.
             // Scene: `an alert of which nobody was told is notified after a stop of up to an hour`
             if startedAt.wall - alert.times.updatedAt > tables.hearing.maxUnconfirmedTime { continue }
-            // It has paged, and the last message only left it out.
+            // Nor if the alert has paged earlier, and the last notification only left it out.
             // Scene: `an alert that is still open is owed a page only for a later incident`
-            // But if it began after that message, the open alert in the entry is its previous incident.
+            // But if the alert began after that notification, the earlier page was for its previous incident.
             // Scene: `an alert that is still open is owed a page only for a later incident`
             if stillOpen.contains(alert.hash), alert.times.startsAt <= notifiedAt { continue }
             snapshot[i].isOwed =
@@ -42,12 +42,12 @@ extension Flush {
     /// Whether the alert was not notified because it was muted. The mute may be over now, but so may the
     /// problem.
     private func wasMuted(_ alert: FlushAlert, before lastContact: Timestamp, _ tables: Tables) -> Bool {
-        // One nanosecond earlier, because an inhibiting alert that a peer has reported as resolved is
-        // backdated to the last contact.
+        // Check one nanosecond before `lastContact`. If a peer has reported the inhibiting alert as resolved,
+        // that alert was backdated to end exactly then.
         // Scene: `an inhibited alert is owed no page when a peer has resolved its source`
         let instant = GoDuration(nanoseconds: 1)
         if isMuted(alert, at: max(lastContact - instant, alert.times.updatedAt), tables) { return true }
-        // Without a gap, the node has also seen the time from the last post to the expiry.
+        // If there was no gap, the node was running when the alert expired, so check that moment too.
         // Scene: `an alert that was muted when it expired is owed no page`
         return lastContact == alert.times.updatedAt && tables.hearing.hasResolveGrace(alert.times)
             && isMuted(alert, at: alert.times.endsAt - instant, tables)
@@ -69,7 +69,7 @@ extension Flush {
         // An entry from before `startsAt` is about an earlier incident.
         // Scene: `the page for an earlier incident on another route does not settle an owed one`
         let keys = logged.keys(listing: alert.hash, since: alert.times.startsAt, in: tables.notificationLog)
-        // This group was created after the shutdown, so a page from any group counts.
+        // If this group was created after the shutdown, a page from any group counts.
         // Scene: `an unconfirmed alert that was told does not page because a route changes`
         if lastContact < tables.groups[group].createdAt { return !keys.isEmpty }
         // With `continue`, another route may have notified a chat while this group still owes the page.

@@ -1,10 +1,12 @@
 internal import AMText
 
-/// A flush amends only the log entries that were written before it began. Wrong clocks must not change that
-/// order.
+/// When a flush sees a resolved alert, it amends the log entries that were written before it began, so that
+/// they no longer list the alert as firing. These functions tell which entries are older, even if a clock is
+/// wrong.
 extension Flush {
-    /// Call when the flush begins. An entry that exists by then is older than the flush, even if a clock that
-    /// was ahead has dated it tomorrow. Without an amendment, no new incident would page until then.
+    /// Call when the flush begins. Records the entries that a wrong clock has dated in the future: they exist
+    /// already, so they are older than the flush. If they were not amended, no new incident would page until
+    /// their date.
     /// Scene: `the next incident pages although a wrong clock has dated the last page ahead`
     mutating func findPostdatedEntries(_ tables: Tables) {
         guard snapshot.contains(where: \.isResolved) else { return }

@@ -1,8 +1,11 @@
 internal import AMText
 
-/// The moments at which this node learns that incidents have ended. `Decision.entry(replacing:)` then moves their
-/// alerts from firing to still open in the log entries that no notification has replaced. Every node does that for
-/// itself, so these entries are not broadcast. Peers see them only in an exchange of whole states.
+/// The moments at which this node learns that incidents have ended, perhaps without a resolved notification.
+///
+/// A log entry that still lists such an alert as firing would make its next incident look like a repeat. So
+/// the entry is *amended*: the alert moves to `stillOpen`, the alerts that page again if they fire, and whose
+/// resolution the receiver has not been sent. Every node amends its own log, so amendments are not broadcast.
+/// Peers see them only in an exchange of whole states.
 enum IncidentEvent {
     /// A flush has removed its muted alerts, and is about to compare the others with the log.
     case flushBegan(Flush)
@@ -10,7 +13,8 @@ enum IncidentEvent {
     case flushEnded(Flush)
     /// A group whose flush was running or is due has been restored at startup.
     case restored(group: GroupIndex)
-    /// This node has started empty, and while it joins a peer sends an entry that is no newer than its own.
+    /// This node has started without a journal. While it joins the cluster, a peer sends a log entry that is
+    /// no newer than the one that it has.
     case peerCopy(LogEntry)
     /// A user has resolved these alerts.
     case resolvedByHand([AlertSlot])
@@ -25,14 +29,16 @@ enum IncidentEvent {
                 flush.postdatedEntries[$0.key] == $0.timestamp ? flush.begin(by: now) : $0.timestamp
             }
         case .restored(let group):
-            // The node was killed while a resolved notification was in flight, which may have arrived. If the
-            // alert fires again before the first flush after the restart, no flush would see it resolved.
+            // The node may have been killed while a resolved notification was in flight, which may have
+            // arrived. Amend now: if the alert fires again before the first flush after the restart, no flush
+            // would see it resolved.
             // Scene: `the next incident pages although a crash cost the answer to the resolved notification`
             let resolved = tables.groups[group].alerts.filter { tables.isResolved($0, at: now.wall) }
             return tables.entries(of: group, after: Self.ends(of: resolved.map(tables.hash), pageAll: false))
         case .peerCopy(let copy):
-            // The node gets each entry from several peers, with the same timestamp, and keeps the first. That
-            // copy may come from an Alertmanager, which does not record unreported resolutions.
+            // Copy the peer's amendments. The node gets each entry from several peers, with the same
+            // timestamp, and keeps the first. That copy may come from an Alertmanager, which makes no
+            // amendments.
             // Scene: `a new node learns of a muted end from either peer`
             guard let known = tables.notificationLog[copy.key], known.timestamp == copy.timestamp else {
                 return []
@@ -45,7 +51,7 @@ enum IncidentEvent {
             // next flush.
             // Scene: `after a person has resolved it, the next post notifies`
             let ends = Self.ends(of: slots.map(tables.hash), pageAll: true)
-            // The groups of routes with equal matchers share their entries.
+            // Return each entry once, because the groups of routes with equal matchers share their entries.
             var seen = Set<LogKey>()
             return Set(slots.flatMap { tables.alerts[$0].groups }).sorted()
                 .flatMap { tables.entries(of: $0, after: ends) }.filter { seen.insert($0.key).inserted }
@@ -74,20 +80,23 @@ extension Flush {
         var ends: [UInt64: IncidentEnd] = [:]
         for position in remaining where !tables.alerts[snapshot[position].slot].silences.isEmpty {
             let alert = snapshot[position]
-            // A `startsAt` in the future comes from a wrong clock, and is later than any entry.
+            // Skip an alert whose `startsAt` is in the future. That comes from a wrong clock, and would look
+            // newer than every log entry.
             // Scene: `a startsAt in the future is no new incident when a silence runs out`
             guard alert.mayPage, alert.times.startsAt <= now else { continue }
-            // Acknowledgements have their own rule, and a silence that was expired before it began has muted
-            // nothing.
+            // Find when its last silence ended. Skip acknowledgements, which have their own rule, and
+            // silences that were expired before they began, which have muted nothing.
             // Scene: `a silence that was expired before it began makes no new incident`
             let mutedUntil = tables.alerts[alert.slot].silences.lazy
                 .map { tables.silences.slots[taken: $0] }
                 .filter { $0.purpose == .mute && $0.startsAt < $0.endsAt && $0.endsAt <= now }
                 .map(\.endsAt).max()
             guard let mutedUntil else { continue }
-            // The alert must have begun after the entry was written, or it has merely outlasted the silence.
+            // Amend only an entry from before the alert began. Otherwise the alert has merely outlasted the
+            // silence.
             // Scene: `a later start without an end is no new incident`
-            // And a silence from before that entry has nothing to do with this start.
+            // The entry must also be from before the silence ended, or the silence has nothing to do with
+            // this start.
             // Scene: `a silence from before the last page makes no new incident`
             let knownAt = min(mutedUntil, alert.times.startsAt) - GoDuration(nanoseconds: 1)
             ends[alert.hash] = IncidentEnd(knownAt: knownAt, pagesEveryIntegration: true)
@@ -107,22 +116,24 @@ extension Flush {
         for position in resolved {
             let alert = snapshot[position]
             let standing = tables.hearing.standing(of: alert.times, life: .resolved)
-            // The problem was fixed while the alert was muted, so the next failure must page.
+            // If the problem was fixed while the alert was muted, the next failure must page every
+            // integration.
             // Scene: `without send_resolved, an alert that resolved while it was inhibited pages again`
             // The same applies if somebody has acknowledged and fixed it.
             // Scene: `without send_resolved, an alert that was mended after its acknowledgement pages again`
             let wasHandled =
                 !unmuted.contains(position)
                 || tables.silences.hasAcknowledgement(among: tables.alerts[alert.slot].silences)
-            // If only unconfirmed alerts remain, do what a restarted Alertmanager would, which would not have
-            // them. It would log the whole group as resolved, but not because of an alert that it has not
-            // received since the restart.
+            // The same applies if no other alert of the group can page, for example because the rest are
+            // unconfirmed. A restarted Alertmanager would not have those, and would log the whole group as
+            // resolved, but only for an alert that it has received since the restart.
             // Scene: `beside an unconfirmed alert, a new incident pages without send_resolved`
             // Scene: `without send_resolved, an alert that expired unheard beside an unconfirmed one stays
             // quiet`
             var end = IncidentEnd(
                 knownAt: begin, pagesEveryIntegration: wasHandled || standing == .resolved && nothingFires)
-            // A peer may have paged for its next incident while this node was away.
+            // If the alert resolved before a gap, amend only entries from before that gap. A peer may have
+            // paged for the alert's next incident while this node was away.
             // Scene: `a stored end that is muted does not make a peer's page count as that of an earlier
             // incident`
             if case .resolvedBeforeGap(let gapBegin) = standing { end.knownAt = min(gapBegin, begin) }

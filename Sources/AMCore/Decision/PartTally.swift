@@ -1,21 +1,26 @@
 internal import AMText
 
-/// Adds up the parts of a group's alerts, and finds the reason to notify: the second table of `Decision`.
+/// Finds the reason to notify one integration, from how each alert of the group would appear in the message
+/// (`AlertPart`). This implements the second table of `Decision`. An alert is *open* if the receiver was
+/// paged for it and has got no resolved notification.
 struct PartTally {
     private let knowledge: ReceiverKnowledge
     private let rules: DeliveryRules
     private let alerts: [AlertFacts]
-    /// Whether the receiver only waits for the resolution of its open alerts.
+    /// Whether the receiver was paged earlier but is no longer responsible, and so gets only the resolution
+    /// of its open alerts.
     private let isFormer: Bool
     private(set) var parts: [AlertPart] = []
 
     private var (hasPaging, hasNewPaging, hasListed) = (false, false, false)
-    /// These three ignore muted alerts.
+    /// Whether any alert is listed as resolved, whether that is new to the receiver, and whether such an
+    /// alert is open. Muted alerts do not count.
     private var (hasResolved, hasNewResolved, resolvesOpen) = (false, false, false)
     /// Whether an open alert is reported as resolved, muted or not, and whether one stays open.
     private var (closesOpen, leavesOpen) = (false, false)
     private var (allowsRepeats, knowsLiftedAcknowledgement) = (false, false)
-    /// The latest events of the alerts.
+    /// Over all alerts: the latest acknowledgement, the latest end of an acknowledgement or a mute, and the
+    /// latest start of an alert that is too new for its acknowledgement.
     private var (acknowledgedAt, freedAt, returnedAt) = (Timestamp.zero, Timestamp.zero, Timestamp.zero)
 
     init(_ knowledge: ReceiverKnowledge, _ alerts: [AlertFacts], _ rules: DeliveryRules) {
@@ -99,7 +104,8 @@ struct PartTally {
 
     private var isRepeatDue: Bool { knowledge.notifiedAt < rules.now - rules.repeatInterval }
 
-    /// The on-call events that page even for alerts that the receiver knows.
+    /// The reason if an escalation step, a handover or the end of a mute pages the receiver, even for alerts
+    /// that it already knows.
     private var eventReason: NotifyReason? {
         if case .step(_, let since, let dueAt, let reason) = rules.role, lacksStep(since: since, dueAt: dueAt)
         {
@@ -120,14 +126,15 @@ struct PartTally {
         guard leavesOpen || closesOpen, let entry = knowledge.entry else { return true }
         // The page of another route does not count as the step.
         let reachedAt = (rules.sharesLogEntry ? entry.stepSentAt : entry.timestamp) ?? .zero
-        // Nor does a notice or a resolved notification, which former receivers get too.
+        // Nor does the notice of an acknowledgement or a resolved notification, because receivers get those
+        // without being paged by the step.
         let wasNoPage =
             reachedAt == entry.timestamp
             && [.acknowledged, .someAlertsResolved, .allAlertsResolved].contains(entry.reason)
         return reachedAt < since || wasNoPage && reachedAt < dueAt
     }
 
-    /// Alertmanager's reasons while alerts fire.
+    /// The reason by Alertmanager's rules, if at least one alert can page.
     private var pageReason: NotifyReason? {
         if hasNewPaging { return knowledge.hasFiring ? .newAlertsAdded : .firstNotification }
         if returnedAt > knowledge.notifiedAt { return .newAlertsAdded }
@@ -146,17 +153,20 @@ struct PartTally {
         return resolvesOpen || sendsResolved && isOwed || hasGroupAsFiring ? .allAlertsResolved : nil
     }
 
-    /// Whether the group is firing for the receiver, although none of the resolved alerts is open there.
+    /// Whether the receiver considers the group firing, even if it was paged for none of the alerts that are
+    /// resolved now.
     private var hasGroupAsFiring: Bool {
         // If a peer wrote the entry after this flush began, its firing alerts may be newer than the flush.
         // Scene: `a node that waited for its position does not resolve a group in which a peer has seen news`
         guard let entry = knowledge.entry, entry.timestamp <= rules.now else { return false }
-        // Alertmanager's entry would list the still open alerts as firing, unless it had resolved the group.
+        // Alerts in `stillOpen` count too, unless the last notification resolved the group. Alertmanager,
+        // which amends no entries, would still list them as firing.
         return knowledge.hasFiring
             || hasNewResolved && !entry.stillOpen.isEmpty && entry.reason != .allAlertsResolved
     }
 
-    /// The positions of the open alerts that are silenced, if `notify_silenced` has yet to report one of them.
+    /// The indices of the open alerts that are silenced. Empty unless `notify_silenced` has yet to report at
+    /// least one of them.
     private var newlySilenced: Set<Int> {
         guard rules.integration.notifySilenced else { return [] }
         let notice = knowledge.lastSilenceNotice

@@ -24,7 +24,7 @@ struct ReceiverKnowledge: Sendable {
     var hasMissedPage = false
     /// Whether a failed attempt since the entry reached some recipients, who then know more than the log says.
     var isAheadOfLog = false
-    /// The record of the last notice of a silence.
+    /// The log record of the last notice that `notify_silenced` sent.
     var lastSilenceNotice: LogEntry?
     private var states: [UInt64: State] = [:]
 
@@ -44,7 +44,9 @@ struct ReceiverKnowledge: Sendable {
     /// Whether the last notification listed a firing alert. That alert may have left the group since.
     var hasFiring: Bool { entry?.firing.isEmpty == false }
 
-    /// Counts alerts as reported, unless they are open. An entry lists only the resolutions of its own notification.
+    /// Marks alerts as already reported as resolved, unless the receiver is waiting for their resolution.
+    /// This adds what earlier notifications reported, because an entry lists only the resolved alerts of its
+    /// own.
     mutating func addResolved(_ alerts: [UInt64]) {
         guard entry != nil else { return }
         for hash in alerts where !self[hash].isOpen { states[hash] = .resolved }
@@ -56,7 +58,8 @@ struct IncidentEnd: Sendable {
     /// The last time at which the incident was known to be over, or nil if that is now. A later entry that lists
     /// the alert is about its next incident.
     var knownAt: Timestamp?
-    /// Whether the next incident also pages an integration that ignores flapping.
+    /// Whether the next incident pages even an integration that is normally not paged again when an alert
+    /// resolves and fires again (flaps).
     var pagesEveryIntegration: Bool
 
     /// Whether this incident end moves the alert from firing to still open in an entry written at

@@ -2,19 +2,21 @@ internal import AMText
 
 /// Keeps a resolved alert in its group, or brings it back, until its resolved notification is sent or given up.
 ///
-/// Ordinarily the next flush reports the alert, and the group releases it. There are two exceptions:
+/// Ordinarily the next flush reports the alert, and the group releases (removes) it. There are two
+/// exceptions:
 ///
-/// 1. A muted alert is released without a message, as in Alertmanager. If the mute is over while Prometheus
-///    still repeats the resolved alert, it returns to its group (`returnsToGroup`), and is reported unless the
-///    whole group was reported as resolved meanwhile and the alert is not still open. Only `notify_resolved_when_muted` reports it during the mute.
+/// 1. A muted alert is released without a message, as in Alertmanager. Only `notify_resolved_when_muted`
+///    reports it during the mute. If the mute ends while Prometheus still repeats the resolved alert, the
+///    alert returns to its group (`returnsToGroup`). It is then reported, unless the whole group was
+///    reported as resolved meanwhile and the log entry does not have the alert in `stillOpen`.
 /// 2. After a failure the group keeps the alert for its next flush. `abandoned` says for how long.
 struct ResolvedAlerts: Sendable {
     private let retention: GoDuration
     /// For each resolved alert, the routes on which it was muted at the last flush that saw it, as hashes of their
     /// identities. Its group may be gone by now, and a reload may have moved the route.
     private var mutedOn: [AlertSlot: [UInt64]] = [:]
-    /// The open alerts of long log entries, so that a post with thousands of resolved alerts does not search
-    /// a list for each of them.
+    /// For each long log entry, a cached set of the alerts whose resolution the receiver is waiting for.
+    /// Otherwise a post with thousands of resolved alerts would search the entry's lists for each of them.
     private var openAlerts: [LogKey: (timestamp: Timestamp, hashes: Set<UInt64>)] = [:]
     private static let longEntry = 64
 
@@ -30,18 +32,19 @@ struct ResolvedAlerts: Sendable {
     )
         -> Bool
     {
-        // It resolved under a silence, and a notification about other alerts of the group removed it from the
-        // log entry.
+        // It returns if it was muted at its last flush. The log cannot show that, because a later
+        // notification about other alerts of the group may have removed it from the entry.
         // Scene: `a muted end is notified although a later notification left the alert out`
-        // Only on that route, or the receivers of the others would get the resolution again.
+        // It returns only on the route that muted it, or the receivers of other routes would get the
+        // resolution again.
         // Scene: `a muted route does not make another route repeat a resolution`
         if mutedOn[slot]?.contains(TextHash.of(route.identity)) == true { return true }
-        // A receiver was paged for it, and has not got its resolved notification.
+        // It also returns if a receiver was paged for it, and has not got its resolved notification.
         // Scene: `a released alert returns to its group if a peer has listed it as firing since`
         let hash = tables.hash(of: slot)
         return tables.logEntries(of: groupKey, route).contains { entry in
-            // An integration without `send_resolved` lists the alert as firing until its next message, but is
-            // owed nothing.
+            // Skip an integration without `send_resolved`. Its entry lists the alert as firing until its next
+            // message, but it expects no resolved notification.
             // Scene: `an integration without send_resolved makes no other one hear of an end twice`
             let integration = route.recipient(named: entry.key.receiver).integration(entry.key.integrationID)
             guard integration?.sendResolved == true else { return false }
@@ -80,8 +83,8 @@ struct ResolvedAlerts: Sendable {
         let stop = tables.hearing.latest.begin
         for slot in tables.alerts.slots.indices
         where tables.alerts.slots[slot]?.times.isResolved(at: stop) == true {
-            // The mute lasted until the shutdown, or ended so shortly before that the sender had not repeated
-            // the alert yet.
+            // The alert counts as muted if the mute lasted until the shutdown, or ended so shortly before
+            // that the sender had not repeated the alert yet.
             // Scene: `an alert that resolved under a silence shortly before a restart is still reported`
             let moments = [stop, max(stop - tables.hearing.senderGrace, tables.alerts[slot].times.endsAt)]
             for position in tables.routeSets.lists[Int(tables.alerts[slot].routeSet)] {

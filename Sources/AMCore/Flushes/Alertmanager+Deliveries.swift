@@ -75,7 +75,7 @@ extension Alertmanager {
     /// Fails a delivery at the deadline of its flush.
     mutating func giveUp(_ flush: inout Flush, _ i: Int) {
         guard cancelAttempt(&flush, i, .contextDeadlineExceeded) || flush.deliveries[i].attempts > 0 else {
-            // This node was still waiting for the nodes before it.
+            // No attempt was made, because this node was still waiting for the nodes with a lower position.
             flush.deliveries[i].state = .failed(DeliveryOutcome.deadlineExceeded)
             return
         }
@@ -89,9 +89,9 @@ extension Alertmanager {
             flush.deliveries[i].lastReason)
     }
 
-    /// Fails attempts that have passed the deadline of the flush that began them. If they got the new flush's
-    /// deadline, a reload every few minutes would keep a hung request, and the notification behind it,
-    /// waiting forever.
+    /// Fails the attempts that a flush has taken over from the flush that it replaced, once the old flush's
+    /// deadline has passed. If they got the new deadline, a reload every few minutes would keep a hung
+    /// request, and the notification behind it, waiting forever.
     mutating func failOverdueAttempts(ofFlush number: UInt64) {
         for (i, delivery) in (tables.flushes[number]?.deliveries ?? []).enumerated() {
             guard case .delivering(let id) = delivery.state, let deadline = delivery.formerDeadline,
@@ -158,14 +158,15 @@ extension Alertmanager {
         tracer.deliveryEnded(flush, i, at: now.wall)
     }
 
-    /// Gives a delivery the alerts of the flush that began during its attempt.
+    /// Call when an attempt ends whose flush was replaced while it was in flight. The delivery switches to
+    /// the alerts of the new flush, and starts over unless it waits for a retry.
     private mutating func catchUp(_ flush: inout Flush, _ i: Int) {
         flush.deliveries[i].forgetAlerts()
         let old = flush.deliveries[i]
         guard old.isConfigured else { return }
         if case .failed(let text) = old.state, flush.called == nil {
-            // The receiver has rejected the old message, perhaps because of a template that the reload has
-            // corrected. The new flush has not made an attempt yet.
+            // Start over although the receiver has rejected the old message. The cause may be a template that
+            // a reload has corrected, and the new flush has not made an attempt yet.
             log(flush.failing(text))
         } else if old.state != .done {
             return
@@ -198,10 +199,10 @@ extension Alertmanager {
         if write(entry) { addRecentNotification(entry, flush, replaced: replaced) }
     }
 
-    /// The timestamp of the log entry.
+    /// Returns the timestamp for the log entry of a successful delivery.
     private func notifiedAt(_ delivery: borrowing Delivery, after replaced: LogEntry?) -> Timestamp {
-        // Use the start of the attempt if the node was suspended, because notifications that peers sent
-        // meanwhile are newer. The same applies if an event has replaced the flush during the attempt.
+        // If the node was suspended during the attempt, use the attempt's start, because notifications that
+        // peers sent meanwhile are newer. Do the same if the flush was replaced during the attempt.
         let (startedAt, isOutdated) = (delivery.startedAt, delivery.isOutdated)
         let wasPaused = stoodStill(since: startedAt)
         let sentAt = wasPaused || isOutdated ? now.wall + (startedAt - now.steady) : now.wall

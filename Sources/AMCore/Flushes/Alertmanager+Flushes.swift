@@ -4,8 +4,9 @@ internal import AMText
 extension Alertmanager {
     /// Starts a flush of a group whose timer fired. While a reload is still moving alerts between groups, the
     /// flush is postponed.
-    /// - Parameter late: How long the flush has waited in the backlog. That does not move the next flush:
-    ///   other nodes have no such wait, and their timers must keep their offset from this node's.
+    /// - Parameter late: How long the flush was delayed because its receiver was overloaded (`Backlog`). The
+    ///   next flush keeps its original time: other nodes had no such delay, and their timers must keep their
+    ///   offset from this node's.
     mutating func beginFlush(_ group: GroupIndex, late: GoDuration = .zero) {
         guard regrouping == nil else { return schedule(group, in: options.limits.slicePause) }
         tables.groups[group].isOverdue = false
@@ -24,10 +25,12 @@ extension Alertmanager {
     }
 
     /// Starts a flush and runs it as far as it can go. The caller must pass it to `settle`.
-    /// - Parameter called: The integration whose queue is sending, if the flush is only for that one.
+    /// - Parameter called: If a queue starts the flush to build its next message, the one integration that
+    ///   the flush is for.
     /// - Returns: The flush, or nil if the group is empty.
     mutating func makeFlush(_ group: GroupIndex, for called: IntegrationID? = nil) -> Flush? {
-        // A reload may have moved all alerts away from a flush that waits for a retry. That must end too.
+        // An empty group needs no flush, unless a reload has moved its alerts away while a flush waited for a
+        // retry. Then a new flush must replace that one to end it.
         guard !tables.groups[group].alerts.isEmpty || tables.flush(of: group)?.predatesReload == true else {
             return nil
         }
@@ -50,7 +53,8 @@ extension Alertmanager {
 
     /// Runs the group stages, starting at the one at which the flush waited. The last one begins the deliveries.
     mutating func passGroupStages(_ flush: inout Flush) {
-        // The stages need their actions to run at once, which a busy work list would defer.
+        // The stages rely on the actions of features, such as on-call, running at once. A busy work list
+        // would defer them.
         precondition(!workList.isBusy, "the action of a feature has begun a flush")
         var active = flush.remaining
         for stage in Pipeline.perGroup[flush.stage...] {
@@ -81,7 +85,7 @@ extension Alertmanager {
             var flush = tables.flushes.removeValue(forKey: number)
         else { return failOverdueAttempts(ofFlush: number) }
         if missedDeadlineInStandstill(flush), !flush.isDelivering {
-            // Its alerts may have changed, so the flush begins again.
+            // The process was suspended past the deadline, and the alerts may have changed, so start again.
             amendLog(after: .flushEnded(flush))
             tables.groups[flush.group].flush = nil
             tables.groups[flush.group].isOverdue = false
@@ -94,8 +98,8 @@ extension Alertmanager {
         settle(flush)
     }
 
-    /// Ends a flush that is not in `flushes` if all its deliveries are over. Otherwise puts it there, and
-    /// writes its progress to the journal.
+    /// Call after working on a flush that was taken out of `tables.flushes`. Ends the flush if all its
+    /// deliveries are over. Otherwise puts it back, and writes the group's state to the journal.
     mutating func settle(_ flush: Flush) {
         if flush.isOver {
             endFlush(flush)

@@ -29,7 +29,8 @@ extension Alertmanager {
         var sendAt = now.steady + positionWait
         flush.deliveries[i].othersFrom =
             cluster.position == 0 ? sendAt + cluster.settings.peerTimeout : sendAt
-        // If the last notification failed, all nodes will retry, so use slots.
+        // If the last flush failed, all nodes will try again. So wait for this node's time slot
+        // (`Limits.retrySlot`), or several nodes could succeed at once.
         if tables.groups[flush.group].hasFailed {
             let slot = ownSlot(from: sendAt, notBefore: sendAt)
             if slot + options.limits.retryWindow < flush.deadline { sendAt = slot }
@@ -39,8 +40,9 @@ extension Alertmanager {
         return .wait(until: sendAt)
     }
 
-    /// The first time, from `moment` on, at which this node may retry while no other node does.
-    /// - Parameter others: The time from which other nodes may retry.
+    /// Returns the first time from `moment` on that is in one of this node's time slots. The nodes take turns
+    /// (`Limits.retrySlot`), so that no two of them retry at once.
+    /// - Parameter others: The time from which other nodes may send too. Before that, no slot is needed.
     mutating func ownSlot(from moment: SteadyTime, notBefore others: SteadyTime) -> SteadyTime {
         guard let cluster, cluster.peers.count > 1, moment >= others else { return moment }
         let length = options.limits.retrySlot.nanoseconds / 1_000_000_000
@@ -57,7 +59,7 @@ extension Alertmanager {
         return moment + (next - wall) + GoDuration(nanoseconds: Int64(scatter))
     }
 
-    /// Continues what waited for the cluster.
+    /// Resumes the flushes and attempts that were waiting for the cluster.
     mutating func resumeNotifications() {
         for item in postponed { timers.add(item, at: now.steady) }
         postponed = []

@@ -1,7 +1,7 @@
 internal import AMText
 
-/// One round of notifications about a group, with everything that its stages need, from the time its timer
-/// fired.
+/// One round of notifications about a group. It begins when the group's timer fires, and holds everything
+/// that the stages of the `Pipeline` need.
 struct Flush: Sendable {
     /// The state of an alert when a stage looked at it. Labels and annotations are read only when a
     /// notification is built, so a waiting flush retains no outdated ones. The alert keeps its slot while a
@@ -19,7 +19,7 @@ struct Flush: Sendable {
         var mayPage: Bool { life == .firing || isOwed }
     }
 
-    /// Counted from 1.
+    /// The sequence number of the flush, counted from 1.
     var number: UInt64
     /// The group's index and number.
     var group: GroupIndex
@@ -36,7 +36,8 @@ struct Flush: Sendable {
     var snapshot: [FlushAlert]
     /// Positions in the snapshot of the alerts that no stage removed.
     var remaining: [Int]
-    /// Whether a delivery leaves the resolved alerts to a later flush.
+    /// Whether the resolved alerts stay in the group, because a delivery has postponed reporting them until
+    /// senders have repeated their alerts.
     var keepsResolvedAlerts = false
     /// The timestamps of log entries that are older than the flush, although a wrong clock has dated them later.
     var postdatedEntries: [LogKey: Timestamp] = [:]
@@ -46,9 +47,9 @@ struct Flush: Sendable {
     var queueCall = QueueCall.closed
     /// One for each integration of its receivers; empty until the flush reaches them.
     var deliveries: [Delivery] = []
-    /// How many of the stages for the whole group it has passed.
+    /// How many stages of `Pipeline.perGroup` the flush has passed.
     var stage = 0
-    /// Whether the next of these stages makes it wait for the cluster.
+    /// Whether the flush is waiting, at the next of these stages, for the node to learn the cluster's state.
     var awaitsCluster = false
     /// Why the flush failed as a whole, or nil if it did not.
     var waitFailure: String?
@@ -85,7 +86,8 @@ struct Flush: Sendable {
     /// The alerts as a delivery sees them, parallel to `snapshot`.
     func alerts(of i: Int) -> [FlushAlert] { deliveries[i].currentSnapshot ?? snapshot }
 
-    /// Brings the alerts of a delivery up to date after it has waited for its position or for a retry.
+    /// Brings the alerts of a delivery up to date after it has waited for the nodes with a lower position, or
+    /// for a retry.
     mutating func updateAlerts(of i: Int, _ tables: Tables, at now: Timestamp) {
         let before = alerts(of: i)
         var handled: Set<UInt64>?
@@ -93,8 +95,9 @@ struct Flush: Sendable {
         for (position, alert) in before.enumerated() {
             let (times, life) = (tables.alerts[alert.slot].times, tables.life(of: alert.slot, at: now))
             guard (life == .resolved) != alert.isResolved || times != alert.times else { continue }
-            // The receiver was down for two minutes, and the alert resolved meanwhile. Its page is still due, as
-            // in Alertmanager, unless the log shows that a peer has handled the alert.
+            // If a firing alert has ended during the wait, for example while the receiver was down, keep it
+            // as firing. Its page is still due, as in Alertmanager, unless the log shows that a peer has
+            // handled it.
             // Scene: `a page is retried although its alert has resolved`
             if alert.mayPage, life != .firing {
                 handled = handled ?? handledAlerts(of: i, tables)
@@ -121,7 +124,8 @@ struct Flush: Sendable {
     /// The indices in `alerts(of:)` of the alerts that a delivery reports.
     func positions(of i: Int) -> [Int] { deliveries[i].selected ?? remaining }
 
-    /// Positions of the alerts that are sent. The others are only logged.
+    /// The indices of the alerts that a delivery sends. Without `send_resolved`, resolved alerts go only into
+    /// the log entry.
     func sentPositions(of i: Int) -> [Int] {
         let (alerts, sendsResolved) = (alerts(of: i), deliveries[i].integration.sendResolved)
         return sendsResolved ? positions(of: i) : positions(of: i).filter { !alerts[$0].isResolved }
@@ -148,7 +152,8 @@ struct Flush: Sendable {
             : deliveries.allSatisfy { condition($0.isOutdated ? snapshot : $0.currentSnapshot ?? snapshot) }
     }
 
-    /// The alerts that every delivery saw as resolved and that have not changed since.
+    /// Returns the alerts that may leave the group: every delivery saw them as resolved, and they have not
+    /// changed since.
     func releaseCandidates(_ tables: Tables) -> Set<AlertSlot> {
         var gone = Set<AlertSlot>()
         for i in snapshot.indices where holdsForAllDeliveries({ $0[i].isResolved }) {
@@ -192,7 +197,8 @@ struct Flush: Sendable {
     mutating func takeOver(_ running: Flush) {
         number = running.number
         deliveries = running.deliveries
-        // A flush for one integration cannot restart the other deliveries, and leaves that to the next flush.
+        // A flush that a queue has started for one integration cannot restart the other deliveries. So it
+        // keeps the flag, and the next full flush restarts them.
         predatesReload = running.predatesReload && called != nil
         for i in deliveries.indices {
             deliveries[i].role = .former
@@ -208,15 +214,16 @@ struct Flush: Sendable {
         }
     }
 
-    /// Adds a delivery for each integration of a receiver that the flush is for. One that was taken over and
-    /// is still busy goes on in its new role.
+    /// Adds a delivery for each integration of a receiver, or only for `called` if that is set. A delivery
+    /// that was taken over from a replaced flush and is not finished continues, with its role updated.
     /// - Returns: The indices of the deliveries whose stages must run now.
     mutating func address(_ recipient: FlushPlan.Recipient, at now: SteadyTime) -> [Int] {
         let (receiver, earlier) = (recipient.receiver, deliveries.indices)
         return receiver.integrations.compactMap { integration in
             let role = recipient.role(of: integration)
             var new = Delivery(receiver: receiver, role: role, integration: integration, startedAt: now)
-            // It waited for its position before it entered its queue.
+            // A queued notification has already waited for the nodes with a lower position, before it entered
+            // the queue.
             new.hasWaitedForPosition = called != nil
             guard let known = earlier.first(where: { deliveries[$0].id == new.id }) else {
                 guard isFor(new.id) else { return nil }
@@ -227,7 +234,8 @@ struct Flush: Sendable {
                 called == nil ? deliveries[known].isOver : isFor(new.id) && !deliveries[known].isDelivering
             guard isReplaced else {
                 deliveries[known].role = role
-                // The pause between notices delays nothing else.
+                // If the delivery only waits for the minimum time between two notices, run its stages again,
+                // so that this wait cannot delay a page.
                 return called == nil && deliveries[known].isBetweenNotices ? known : nil
             }
             deliveries[known] = new

@@ -4,8 +4,8 @@ internal import AMText
 enum FlushPlan: Sendable {
     /// As in Alertmanager: the route's receiver, if any alert is not muted.
     case ordinary
-    /// The flush of a watched group.
-    /// Each receiver is listed once, and there are marks for each alert of the snapshot.
+    /// The flush of a group that has on-call settings or an acknowledgement. Each receiver is listed once.
+    /// `marks` has the on-call state of each alert of the snapshot.
     case onCall(recipients: [Recipient], marks: [AlertMarks])
 
     struct Recipient: Sendable {
@@ -15,15 +15,16 @@ enum FlushPlan: Sendable {
         var due: [DelayedIntegration] = []
         var sparing = Sparing()
 
-        /// Until an integration with `after` is due, it only waits for the resolved notification of its open
-        /// alerts.
+        /// Returns why an integration takes part. One with `after` that is not due yet is `former`: it gets
+        /// only the resolution of alerts that it was paged for earlier.
         func role(of integration: IntegrationRef) -> Delivery.Role {
             guard integration.after > .zero else { return role }
             return due.first { $0.id == IntegrationID(integration, of: receiver) }?.role ?? .former
         }
     }
 
-    /// One for each alert of the snapshot, or nil if the group is not watched.
+    /// The on-call state of each alert of the snapshot, or nil if the group has neither on-call settings nor
+    /// an acknowledgement.
     var marks: [AlertMarks]? { if case .onCall(_, let marks) = self { marks } else { nil } }
 
     /// Why a receiver is notified. This can differ from the role of its integrations with `after`.

@@ -17,7 +17,8 @@ extension Alertmanager {
             return .pass
         case .awaitSenders: flush.keepsResolvedAlerts = true
         case .leaveToNextFlush:
-            // The group must keep an alert that has ended during the wait.
+            // Go back to the flush's snapshot, so that an alert that resolved during the wait stays in the
+            // group for the next flush.
             (flush.deliveries[i].currentSnapshot, needsUpdate) = (nil, false)
         case .nothing:
             needsUpdate = false
@@ -40,8 +41,8 @@ extension Alertmanager {
         return .wait(until: nil)
     }
 
-    /// Leaves a delivery in the queue of its destination, unless the queue lets it go now. A delivery that
-    /// only writes a log entry never waits.
+    /// Leaves a delivery in the queue of its destination, unless the queue allows it to be sent now. A
+    /// delivery that sends nothing and only writes a log entry never waits.
     mutating func waitInQueue(_ flush: inout Flush, _ i: Int) -> StageResult {
         guard !queues.all.isEmpty, queues.index(of: flush.deliveries[i].id) != nil,
             !flush.sentPositions(of: i).isEmpty

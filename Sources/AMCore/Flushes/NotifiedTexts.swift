@@ -1,6 +1,7 @@
 internal import AMBytes
 
-/// The labels and details of the alerts of one notification, without a reference to the table of labels.
+/// A copy of the labels and details (annotations and generator URL) of the alerts of one notification. It
+/// does not refer to the engine's label table.
 ///
 /// The alerts of a group share most labels, so a label is stored only once if the previous alert has it at
 /// the same index. Details are shared with the alert table, whose buffers are immutable.
@@ -38,7 +39,8 @@ final class NotifiedTexts: EncodedAlerts {
                     texts.append(label: labels[i], to: &bytes)
                 }
             }
-            // The entries keep the bytes of both runs alive.
+            // The entries retain the labels of each alert, which keeps the unretained `labels` and `earlier`
+            // valid.
             entries.append(Entry(content: content, firstPlace: first))
             before = content.labels
         }

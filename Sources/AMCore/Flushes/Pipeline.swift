@@ -25,7 +25,7 @@ struct GroupStage {
     var decidesStates: Bool { suppresses == .inhibition || suppresses == .silence }
 }
 
-/// A stage that each delivery of a flush passes separately. It gets the delivery's position.
+/// A stage that each delivery of a flush passes separately. It gets the delivery's index in the flush.
 struct IntegrationStage {
     let run: @Sendable (inout Alertmanager, inout Flush, Int) -> StageResult
 }

@@ -1,6 +1,6 @@
 internal import AMText
 
-/// The engine that a `Forecaster` runs ahead.
+/// The private engine that a `Forecaster` fast-forwards to see which notifications it would send.
 extension Alertmanager {
     private static let never = GoDuration.hours(10 * 365 * 24)
 
@@ -19,9 +19,10 @@ extension Alertmanager {
         onCall.watches.configuredAt = view.configuredAt
     }
 
-    /// Copies a group of the view.
-    /// - Parameter isJoined: Whether an alert will join it, so that it is needed even if nothing in it fires.
-    /// - Returns: Its index here, or nil if none of its alerts can page.
+    /// Copies a group of the view into this engine.
+    /// - Parameter isJoined: Whether a new alert will join the group, so that it is needed even if nothing in
+    ///   it fires.
+    /// - Returns: The group's index in this engine, or nil if none of its alerts can page.
     mutating func load(
         _ original: Group, watch: GroupWatch?, entries: [LogEntry], from view: AlertmanagerView,
         isJoined: Bool = false
@@ -45,7 +46,8 @@ extension Alertmanager {
                 (alert.times.startsAt, alert.times.endsAt) = (alert.times.beganAt, now.wall + Self.never)
                 hasFiring = true
             case .unconfirmed:
-                // Whether it is owed a first page depends on past mutes, which a view cannot look up.
+                // Skip an unconfirmed alert that the last notification did not list. Whether it would still
+                // page depends on past mutes, which a view cannot look up.
                 guard notified.contains(AlertHash.hash(of: alert.labels, view.labels)) else { continue }
             case .resolved: break
             }
@@ -60,7 +62,8 @@ extension Alertmanager {
     }
 
     /// Runs the timers until the route's receiver has been paged and no step is left.
-    /// - Parameter isFlushing: Whether a flush is under way. It begins again now.
+    /// - Parameter isFlushing: Whether the real group has a flush in progress. The forecast then starts one
+    ///   at once.
     mutating func runAhead(_ group: GroupIndex, isFlushing: Bool) -> Forecast {
         let start = now.wall
         let end =

@@ -28,7 +28,8 @@ extension Alertmanager {
                 == true
         }
         if let known, var group = view.groups[known] {
-            // This table cannot look up the view's labels, so the group needs the numbers that the new alert gets.
+            // This engine's label table cannot look up the view's labels by their text. So add the group's
+            // labels again, to give them the same IDs that the new alert gets.
             group.labels = tables.labels.retain(groupLabels)
             _ = load(
                 group, watch: known < view.watches.endIndex ? view.watches[known] : nil,
@@ -60,8 +61,8 @@ extension Alert {
 }
 
 extension AlertmanagerView {
-    /// The active and pending silences that would mute a new alert, in ascending order. Acknowledgements hold only
-    /// older alerts.
+    /// The active and pending silences that would mute a new alert, in ascending order. Acknowledgements are
+    /// left out, because they cover only alerts that began earlier.
     func silences(muting labels: LabelSet, from now: Timestamp) -> [SilenceNumber] {
         silences.indices.filter { number in
             silences[number].map { now < $0.endsAt && !$0.isAcknowledgement && $0.matches(labels) } == true
@@ -75,8 +76,8 @@ extension AlertmanagerView {
                 UInt32($0)
             }
         }
-        // A value that the label table lacks equals no source's value, and no rule compares a name that the
-        // table lacks.
+        // Convert the labels to IDs without changing the view's label table. An unknown name is skipped,
+        // because no rule compares it. An unknown value gets an ID that equals no source's value.
         let elements = set.labels.compactMap { label -> UInt64? in
             guard
                 let name = (0..<labels.names.count).first(where: {

@@ -2,8 +2,8 @@ package import AMText
 
 /// The next page of each integration about one group, if its alerts go on firing and nobody acts.
 ///
-/// Inhibited alerts stay inhibited, and an integration that is failing goes on failing. The times leave out pauses,
-/// and the wait for other nodes.
+/// Inhibited alerts stay inhibited, and an integration that is failing goes on failing. The times do not
+/// include waits in a queue (`pause`) or for other nodes.
 package struct Forecast: Sendable {
     package struct Page: Sendable {
         package var dueAt: Timestamp
@@ -13,7 +13,7 @@ package struct Forecast: Sendable {
         package var addressee: String
         /// Whether the integration has `after`.
         package var isDelayed: Bool
-        /// `IntegrationRef.medium`.
+        /// A name for the integration's messages, such as `call`, or empty.
         package var medium: String
         /// Whether the integration's last attempt has failed.
         package var isRetry: Bool
@@ -49,9 +49,9 @@ package struct Forecaster: Sendable {
     static let maxRounds = 100
 
     private let view: AlertmanagerView
-    /// The view's configuration and silences, without alerts.
+    /// An engine with the view's configuration and silences, but without alerts.
     private let emptyEngine: Alertmanager
-    /// By the hash of the group key.
+    /// The log entries of the requested groups, by the hash of the group key.
     private let logEntries: [UInt64: [LogEntry]]
 
     /// - Parameter groups: The groups that will be asked for. Their log entries are found in one pass.

@@ -1,5 +1,6 @@
-/// The order of a group's alerts in notifications and responses: by `job`, then by `instance`, with those
-/// that lack it last, then by all labels. Source: types.AlertSlice of Alertmanager.
+/// The order of a group's alerts in notifications and responses: by `job`, then by `instance`, then by all
+/// labels. An alert that lacks one of the two labels sorts after those that have it.
+/// Source: types.AlertSlice of Alertmanager.
 struct AlertOrder {
     /// A label with the start of its value, which decides most comparisons.
     fileprivate struct Value {

@@ -4,7 +4,8 @@ internal import AMText
 /// its groups then, so a timer that simply continued could page a whole `group_interval` later than
 /// Alertmanager does.
 extension Alertmanager {
-    /// How long a new group waits. An alert that is older than `group_wait` is not delayed further.
+    /// The *first wait*: the time from the creation of a group to its first flush. It is `group_wait`, or
+    /// zero if the alert began longer ago than that.
     func firstWait(of group: GroupIndex, forAlertSince startsAt: Timestamp) -> GoDuration {
         let wait = tables.routes.entries[tables.groups[group].route].route.groupWait
         return startsAt + wait < now.wall ? .zero : wait
@@ -14,7 +15,8 @@ extension Alertmanager {
     mutating func restartTimersAfterReload() {
         for group in tables.groups.slots.indices {
             guard let state = tables.groups.slots[group] else { continue }
-            // A notification that is in flight or has failed has already waited.
+            // If a notification is in flight or has failed, the group has already waited, so flush it at
+            // once.
             var wait = state.flush != nil || state.hasFailed ? .zero : tables.route(of: group).route.groupWait
             for slot in state.alerts where wait > .zero {
                 wait = firstWait(of: group, forAlertSince: tables.alerts[slot].times.startsAt)
@@ -25,7 +27,8 @@ extension Alertmanager {
 
     /// Call when an alert joins a group, or a sender posts it to this node. After a restart the timer counts
     /// from the group's first update, because a Prometheus that has restarted too is silent for minutes.
-    /// - Parameter startsAt: As posted. Alertmanager has forgotten the earlier start that merging keeps here.
+    /// - Parameter startsAt: The start as posted. The stored alert may have an earlier one from before the
+    ///   restart, which Alertmanager would have forgotten.
     mutating func restartTimerAtFirstPost(of slot: AlertSlot, startsAt: Timestamp, in group: GroupIndex) {
         guard tables.groups[group].awaitsFirstPost, tables.isKnownWithoutJournal(slot, at: now.wall) else {
             return
@@ -37,8 +40,9 @@ extension Alertmanager {
         writeGroup(group)
     }
 
-    /// Call when a flush has ended. If only restored, unconfirmed or resolved alerts are left, Alertmanager has no
-    /// such group now, and would give the next alert `group_wait`.
+    /// Call when a flush has ended. If the group has only alerts that are resolved, unconfirmed or not posted
+    /// since startup, the next post restarts its timer. Alertmanager would have no such group now, and would
+    /// give the next alert `group_wait`.
     mutating func awaitFirstPostIfDrained(_ group: GroupIndex) {
         for slot in tables.groups[group].alerts
         where tables.isKnownWithoutJournal(slot, at: now.wall) && !tables.isResolved(slot, at: now.wall) {
@@ -54,9 +58,9 @@ extension Alertmanager {
         return now.steady < firstWaitEnd ? min(interval, firstWaitEnd - now.steady) : interval
     }
 
-    /// Whether the first wait has ended while an earlier flush still runs. That flush may be retrying a
-    /// restored notification to a broken integration, which must not delay a new alert for the other
-    /// integrations.
+    /// Whether the `group_wait` of a restarted timer has ended while an earlier flush still runs, which is
+    /// then replaced. That flush may be retrying a restored notification to a broken integration, which must
+    /// not delay a new alert for the other integrations.
     func flushOutlastsFirstWait(of group: GroupIndex) -> Bool {
         guard let flush = tables.flush(of: group), !flush.awaitsCluster else { return false }
         // A flush that waits for the nodes before this one is not replaced, or the new alert would skip that wait.
@@ -99,8 +103,9 @@ extension Tables {
 }
 
 extension Hearing {
-    /// Whether a post of a stored alert can be the first post of one of its groups. Most posts cannot, and so need
-    /// not read their groups. During the grace period, a peer's copy may have updated the times before the post.
+    /// Whether a post of a stored alert may have to restart the timer of one of its groups
+    /// (`restartTimerAtFirstPost`). For most posts it is false, which saves reading their groups. Just after
+    /// a gap any firing post may, because a peer's copy may have updated the stored times before it.
     func mayBeFirstPost(_ times: AlertTimes, after old: AlertTimes, at now: Timestamp) -> Bool {
         guard old.updatedAt > resumedAt else { return true }
         return !times.isResolved(at: now) && (old.isResolved(at: now) || awaitsSenders(at: now))

@@ -27,7 +27,8 @@ extension Alertmanager {
         writeGroup(group)
     }
 
-    /// The group of a route that the probed alert belongs in, if it exists.
+    /// Returns the route's group for the alert whose labels are in `probe`, or nil if that group does not
+    /// exist.
     @inline(always)
     func probedGroup(of route: Int) -> GroupIndex? {
         // A closure that captures `self` would copy the engine.
@@ -73,7 +74,7 @@ extension Alertmanager {
         }
     }
 
-    /// Writes a group's row, if it has changed.
+    /// Writes a group to the journal, if it has changed since it was last written.
     /// - Parameter texts: Its labels, if the caller has them.
     mutating func writeGroup(_ group: GroupIndex, labels texts: LabelSet? = nil) {
         let row = row(of: group, labels: texts)
@@ -83,8 +84,8 @@ extension Alertmanager {
 
     func row(of index: GroupIndex, labels texts: LabelSet? = nil) -> GroupRow {
         let group = tables.groups[index]
-        // Queues are not stored. A flush that was running or queued is repeated after a restart, and enters
-        // the queues again. So is a failed flush, because the restart may have fixed its receiver.
+        // Queues are not stored. So a flush that is running or queued is repeated after a restart, and enters
+        // the queues again. A failed flush is repeated too, because the restart may have fixed its receiver.
         let isFlushing = group.flush != nil || !group.queued.isEmpty || group.hasFailed
         let row = GroupRow(
             number: group.number, route: tables.routes.entries[group.route].identity,

@@ -3,7 +3,7 @@ import AMText
 /// The alerts that change groups after a reload. If there are many, several turns move them, with other input
 /// in between. Until all are in their groups, no group begins a flush and no alert is removed.
 struct Regrouping {
-    /// One step of one alert.
+    /// An alert joins one group, or leaves its old groups.
     struct Move {
         var slot: AlertSlot
         /// The route whose group the alert joins. If nil, it leaves the groups of routes that it no longer

@@ -29,19 +29,20 @@ package struct Group: Sendable {
     package var isOverdue: Bool
     /// Whether its last flush failed.
     package var hasFailed = false
-    /// Whether the next post restarts its timer, because Alertmanager would make a new group for it.
+    /// Whether the next posted alert restarts the timer with `group_wait`. Alertmanager would not have this
+    /// group, for example after a restart, and would create it for that alert.
     var awaitsFirstPost = false
-    /// When the `group_wait` of a restarted timer ends. The group is flushed then, even if its restored timer
-    /// has just flushed it.
+    /// When the `group_wait` of a restarted timer ends. The group is flushed then, even if the timer from
+    /// before the restart has caused a flush shortly before.
     var firstWaitEnd = SteadyTime(nanoseconds: .min)
-    /// Zero if the group was restored from the journal.
+    /// When the group was created, or zero if it was restored from the journal.
     var createdAt = Timestamp.zero
     /// The integrations in whose queues it waits. Without duplicates.
     package var queued: [IntegrationID] = []
     /// Distinguishes the current timer from those that it replaced in the queue.
     package var timer: UInt32
-    /// The hash of its key, set at its first flush. The notification log keeps the entries of existing
-    /// groups.
+    /// The hash of its key, or 0 until its first flush. The notification log uses it to keep the entries of
+    /// existing groups beyond their expiry.
     package var keyHash: UInt64 = 0
     /// The hash of the group's row in the journal, or 0 if unknown.
     var writtenHash = 0
@@ -50,8 +51,8 @@ package struct Group: Sendable {
     /// Without duplicates.
     package var missed: [IntegrationID] = []
     /// The integrations whose failed attempts reached some recipients, each with the timestamp of its log
-    /// entry at that time, or zero if it had none. Until there is a newer entry, the log does not say what
-    /// they know.
+    /// entry at that time, or zero if it had none. Until there is a newer entry, these recipients know more
+    /// than the log says.
     var partlyNotified: [LogKey: Timestamp] = [:]
     /// The last results of its integrations. Without duplicates.
     package var lastNotifications: [LastNotification] = []

@@ -18,7 +18,7 @@ package struct LastNotification: Sendable, Hashable {
     package struct Failure: Sendable, Hashable {
         package var at: Timestamp
         package var text: String
-        /// The first of the attempts that have failed in a row.
+        /// When the first of the consecutive failed attempts was made.
         package var since: Timestamp
         /// Whether it is a phone call that nobody answered, which is not a malfunction.
         package var isUnanswered = false
@@ -38,7 +38,8 @@ extension Group {
     private static var failureLength: Int { 500 }
 
     mutating func setLastSuccess(of flush: borrowing Flush, _ i: Int, at now: Timestamp) {
-        // `repeat_interval` does not count from a silence notice.
+        // The notice of a silence only clears the failure. It is not recorded as the last success, because
+        // `repeat_interval` does not count from it.
         guard flush.deliveries[i].reason != .silenced else {
             return change(flush.deliveries[i].id) { $0.failure = nil }
         }
@@ -76,8 +77,9 @@ extension Group {
         }
     }
 
-    /// Remembers that a delivery failed to report firing alerts, until its integration's next success. A
-    /// former receiver knows its alerts already.
+    /// With `notify_missed`, remembers that a delivery failed to report firing alerts, until its
+    /// integration's next success. A receiver that only waits for resolutions (`Role.former`) is skipped,
+    /// because it already knows its alerts.
     mutating func markMissed(of flush: Flush, _ i: Int) {
         let delivery = flush.deliveries[i]
         guard delivery.integration.notifyMissed, delivery.integration.sendResolved, delivery.role != .former,
@@ -86,7 +88,7 @@ extension Group {
         missed.append(delivery.id)
     }
 
-    /// Whether an integration must report that the alerts are resolved even if it never reported them.
+    /// Sets whether an integration must report resolved alerts even if it never reported them as firing.
     mutating func setMissed(_ hasMissed: Bool, by integration: IntegrationID) {
         missed.removeAll { $0 == integration }
         if hasMissed { missed.append(integration) }
@@ -104,7 +106,7 @@ extension Group {
 }
 
 extension NotificationLog {
-    /// What the notification log says of a group.
+    /// Rebuilds a group's last successful notifications from its log entries.
     func lastNotifications(of key: String, to receivers: [Receiver]) -> [LastNotification] {
         var found: [LastNotification] = []
         for receiver in receivers {

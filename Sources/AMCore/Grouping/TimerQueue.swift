@@ -13,15 +13,15 @@ struct TimerQueue: Sendable {
         case deadline(flush: UInt64)
         /// Replace a running flush with one that sees the current state of the group.
         case renewal(flush: UInt64)
-        /// Look at a watched group between its flushes.
+        /// Check the escalation and the acknowledgements of a group between its flushes.
         case reviewGroup(index: GroupIndex)
-        /// Look at a silence that ends itself or returns.
+        /// Check a silence that repeats, or that ends when its alerts have stopped firing.
         case reviewSilence(number: SilenceNumber)
         /// Send the next message of a queue.
         case queue(index: Int)
-        /// Check a delivery whose attempt was rate limited.
+        /// Check whether a delivery has been rate limited for so long that it counts as failed.
         case throttled(flush: UInt64, delivery: Int, attempt: Int)
-        /// Write postponed refreshes.
+        /// Write the delayed updates of repeated alerts to the journal.
         case writeRefreshes
         /// Write that the node is alive.
         case alive
@@ -39,7 +39,7 @@ struct TimerQueue: Sendable {
     private static let alwaysKept = 128
 
     private var items = TimeOrderedQueue<SteadyTime, Item>()
-    /// How many entries the last removal left.
+    /// How many entries remained after the last `removeOutdated`.
     private var keptLast = 0
 
     var first: SteadyTime? { items.firstTime }
@@ -50,7 +50,8 @@ struct TimerQueue: Sendable {
     /// Removes and returns the first entry if it is due.
     mutating func next(due now: SteadyTime) -> Item? { items.next(upTo: now)?.element }
 
-    /// Whether most entries must be outdated.
+    /// Whether the queue is so much larger than the number of timers in use that most entries must be
+    /// outdated.
     /// - Parameter living: How many timers are in use.
     func needsCleanup(living: Int) -> Bool { count > 2 * max(living, keptLast) + Self.alwaysKept }
 

@@ -2,7 +2,8 @@ internal import AMText
 
 /// Passes inputs to the heartbeats and performs their actions.
 extension Alertmanager {
-    /// Records a beat from the API. It counts even if the journal cannot write, or a full disk would page.
+    /// Records a beat from the API. The beat counts even if the journal cannot write, because otherwise a
+    /// full disk would raise the alerts of all heartbeats.
     mutating func recordBeat(_ name: String, _ request: RequestID) {
         guard let actions = heartbeats.beat(name, tables, at: now) else {
             return out.effects.append(.reply(request, .notFound))
@@ -11,7 +12,7 @@ extension Alertmanager {
         pending.add(.confirmBeat(request))
     }
 
-    /// Responds to a beat that no longer waits for the disk.
+    /// Responds to the request of a beat, once the beat is on disk or the journal has failed.
     mutating func confirmBeat(_ request: RequestID) {
         let refusal = journalFailure.map {
             Reply.unavailable("the beat counts, but a restart would lose it: the journal cannot write: \($0)")

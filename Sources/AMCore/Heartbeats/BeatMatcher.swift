@@ -9,13 +9,14 @@ struct BeatMatcher: Sendable {
     /// The heartbeats that require certain values of one label.
     private struct Index {
         let name: [UInt8]
-        /// By the hash of the value.
+        /// The indices of these heartbeats, by the hash of the required value.
         var positions: [UInt64: [Int]] = [:]
     }
 
     private let lists: [[Matcher]]
     private var indexes: [Index] = []
-    /// The heartbeats whose matchers list no values. They are tried with every alert.
+    /// The heartbeats that cannot be indexed, because none of their matchers requires a value from a fixed
+    /// list. They are tried with every alert.
     private var others: [Int] = []
 
     /// Returns nil if no heartbeat has matchers.

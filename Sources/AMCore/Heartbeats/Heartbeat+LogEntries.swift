@@ -1,6 +1,7 @@
 internal import AMText
 
-/// The two records that a heartbeat has in the notification log.
+/// The two records that a heartbeat has in the notification log: its last beat, and since when its first beat
+/// has been awaited.
 extension Heartbeat {
     var groupKey: String { LogKey.groupKey(ofHeartbeat: name) }
     var beatKey: LogKey { .beat(of: name) }

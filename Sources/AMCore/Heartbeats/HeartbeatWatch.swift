@@ -5,15 +5,17 @@ package struct HeartbeatWatch: Sendable {
     package private(set) var heartbeat: Heartbeat
     /// The time of the last beat, if any.
     package private(set) var lastSeen: Timestamp?
-    /// When to look at it again.
+    /// When `review` must be called next.
     var reviewAt: SteadyTime
-    /// When a receiver was last notified that the alert fires, if this node has started without that alert.
+    /// When a receiver was last notified that the heartbeat's alert fires, according to the log at startup.
+    /// Nil if this node has the alert.
     var notifiedAt: Timestamp?
     /// When a peer last notified a receiver that the alert fires.
     var reportedAt: Timestamp?
 
     private var fingerprint: Fingerprint
-    /// Since when the first beat has been awaited: the earliest start that this node has heard of.
+    /// Since when the first beat has been awaited: the earliest such time of any node that this node knows
+    /// of.
     private var awaitedSince: Timestamp
     /// The timestamp of the log entry that `lastSeen` comes from.
     private var loggedAt: Timestamp?
@@ -21,7 +23,8 @@ package struct HeartbeatWatch: Sendable {
     private var wroteAt: SteadyTime?
     /// When this node must post the alert again, or nil if it has not raised it.
     private var renewAt: SteadyTime?
-    /// When its matchers were set, or a peer ended its alert.
+    /// When this node began to expect beats: when the matchers were configured, or a peer last resolved the
+    /// alert. Senders get some time from then on before the alert is raised.
     private var expectedSince: SteadyTime
 
     init(_ heartbeat: Heartbeat, at now: Now) {
@@ -79,10 +82,12 @@ package struct HeartbeatWatch: Sendable {
         guard isMissing(at: now.wall) else {
             reviewAt = now.steady + min(deadline - now.wall, limits.maxReviewInterval)
             if hasBeatSinceNotification {
-                // Resolve it at the receiver, or the next alert would look like a repeat.
+                // The receiver was paged for an alert that this node does not have. Post it as resolved, or
+                // the next alert would look like a repeat.
                 return [post(from: now.wall, until: now.wall)]
             }
-            // A peer's clock or timeout may differ, so its alert is ended only for a beat that came after it.
+            // If a peer raised the alert, resolve it only for a beat that came after it began, because the
+            // peer's clock or timeout may differ.
             let isOver = renewAt != nil || beat(after: alertTimes(tables)) != nil
             renewAt = nil
             return start + (isOver ? resolve(tables, at: now.wall) : [])
@@ -116,10 +121,11 @@ package struct HeartbeatWatch: Sendable {
         let firing = times.flatMap { tables.hearing.life(of: $0, at: now.wall) == .resolved ? nil : $0 }
         let isReported = reportedAt.map { isMissing(at: $0) && times?.endsAt ?? .zero < $0 } ?? false
         if renewAt == nil, firing != nil || isReported || (notifiedAt != nil && !hasBeatSinceNotification) {
-            // It was raised before a restart, or by a peer.
+            // The alert was raised before a restart, or by a peer, so post it at once.
             renewAt = now.steady
         } else if renewAt != nil, firing == nil, let times, times.isEndedBySender, times.endsAt > deadline {
-            // A peer has ended it, for a beat or a configuration that is about to arrive here too.
+            // A peer has resolved the alert, because of a beat or a new configuration. That is about to
+            // arrive here too, so wait before raising the alert again.
             (renewAt, expectedSince) = (nil, now.steady)
         }
         guard isInformed else { return [] }
@@ -138,13 +144,15 @@ package struct HeartbeatWatch: Sendable {
         return [post(from: firing.startsAt, until: end), raised]
     }
 
-    /// Whether the alert that is open at a receiver is over, even if the heartbeat is missing again.
+    /// Whether a beat has arrived since a receiver was notified of the alert. That incident is then over,
+    /// even if the heartbeat is missing again.
     private var hasBeatSinceNotification: Bool {
         guard let notifiedAt, let lastSeen else { return false }
         return lastSeen > notifiedAt
     }
 
-    /// The last beat, if it came after an alert had begun.
+    /// Returns the time of the last beat if it came after the start of the alert with these times, or else
+    /// nil.
     private func beat(after times: AlertTimes?) -> Timestamp? {
         guard let times, let lastSeen, lastSeen >= times.startsAt else { return nil }
         return lastSeen

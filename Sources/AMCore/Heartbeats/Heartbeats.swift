@@ -18,7 +18,7 @@ struct Heartbeats: Sendable {
     /// When the next review is due, or nil if there are no heartbeats.
     private(set) var wakeAt: SteadyTime?
     private var positions: [String: Int] = [:]
-    /// By the hash that the notification log has for their alerts.
+    /// The index of each heartbeat in `watches`, by the hash that the notification log has for its alert.
     private var positionsOfAlerts: [UInt64: Int] = [:]
     private var matcher: BeatMatcher?
     private var hasReadNotifications = false
@@ -99,8 +99,8 @@ struct Heartbeats: Sendable {
         return actions
     }
 
-    /// Finds the heartbeat alerts that are open at a receiver. A node that restarted without a journal has no
-    /// other source for them, because no sender repeats them.
+    /// Finds the heartbeat alerts that the notification log lists as firing. A node that restarted without a
+    /// journal has no other source for them, because no sender repeats them.
     private mutating func readNotifications(_ tables: Tables) {
         hasReadNotifications = true
         guard !watches.isEmpty else { return }

@@ -5,7 +5,7 @@ internal import AMText
 struct Muting: Sendable {
     /// Whether an ordinary silence mutes it.
     private(set) var isSilenced = false
-    /// The author of the latest acknowledgement that holds the alert, if any.
+    /// The author of the latest acknowledgement that covers the alert, if any.
     private(set) var acknowledgedBy: String?
     /// When that acknowledgement began, or zero if there is none.
     private(set) var acknowledgedAt = Timestamp.zero
@@ -43,7 +43,8 @@ extension Silence {
 
 extension Chunked<SilenceNumber, Silence?> {
     /// What these silences do to an alert.
-    /// - Parameter applying: Called with each silence that mutes or holds the alert, in the order of creation.
+    /// - Parameter applying: Called with each silence that mutes or acknowledges the alert, in the order of
+    ///   creation.
     func muting(
         of alert: Alert, at moment: Timestamp,
         applying: (Silence, Silence.Effect) -> Void = { _, _ in }
@@ -63,12 +64,12 @@ extension Chunked<SilenceNumber, Silence?> {
 }
 
 extension Tables {
-    /// The slot of a firing alert that inhibits the one in a slot.
+    /// Returns the slot of the alert that inhibits the alert in `slot`, or nil if none does.
     func inhibitor(of slot: AlertSlot, at moment: Timestamp) -> AlertSlot? {
         inhibitionCause(of: slot, at: moment)?.slot
     }
 
-    /// That alert, and the position of its rule.
+    /// Returns the alert that inhibits the alert in `slot`, and the index of the inhibition rule.
     func inhibitionCause(of slot: AlertSlot, at moment: Timestamp) -> (rule: UInt32, slot: AlertSlot)? {
         inhibition.table.cause(of: slot, among: alerts.slots, hearing, at: moment)
     }

@@ -13,7 +13,7 @@ package struct MutingReader: Sendable {
     private let view: AlertmanagerView
     private let now: Timestamp
     private var byRouteSet: [[String]?]
-    /// By the mute and active intervals of a route, which many routes share.
+    /// Cached results, keyed by the names of a route's mute and active intervals, which many routes share.
     private var byIntervalNames: [[[String]]: Muting] = [:]
 
     package init(_ view: AlertmanagerView, at now: Timestamp) {

@@ -11,7 +11,7 @@ package enum LogMerge {
             || known.timestamp == entry.timestamp && entry.winsTie(with: known)
     }
 
-    /// Whether an entry of this node may be written: unless the known one is later.
+    /// Whether this node may write an entry, which it may unless the known entry has a later timestamp.
     package static func mayWrite(_ entry: LogEntry, known: LogEntry?) -> Bool {
         guard let known else { return true }
         return known.timestamp <= entry.timestamp

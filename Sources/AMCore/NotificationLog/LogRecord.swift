@@ -4,7 +4,7 @@ internal import AMText
 /// entries, they are persisted and replicated, even through Alertmanager nodes. Only this file knows their
 /// keys and values.
 enum LogRecord: Sendable, Equatable {
-    /// The timestamp of its entry is the last beat.
+    /// The last beat of a heartbeat. The entry's timestamp is the time of that beat.
     case beat(heartbeat: String)
     /// Since when the first beat has been awaited. The time is stored as a value and not as the entry's
     /// timestamp, because the earliest time must win, whereas a merge keeps the entry with the latest
@@ -20,14 +20,17 @@ enum LogRecord: Sendable, Equatable {
     case advances([Escalation.Advance], groupKey: String, route: Int)
     /// Hashes of the silenced alerts in the last notice of a silence.
     case silenced([UInt64], groupKey: String, IntegrationID)
-    /// Whether a node has given up fetching the button presses of an integration.
+    /// Whether a node has given up fetching the presses of message buttons, such as Acknowledge, from a
+    /// source.
     case fetching(hasFailed: Bool, source: String, node: String)
     case inboundAlert(Fingerprint, InboundOrigin)
-    /// The timestamp of its entry is the time of the webhook request.
+    /// The last event that an inbound webhook received about one problem. The entry's timestamp is the time
+    /// of the webhook request.
     case inboundState(InboundState)
 }
 
-/// The key of a real group never begins with one of these prefixes, and no kind of integration has the suffix.
+/// The prefixes of the group keys, and the suffix of the integration kinds, that mark an entry as a
+/// `LogRecord`. No real group key or integration kind has them.
 private enum Name {
     static let heartbeat = "heartbeat/"
     static let handover = "oncall/"
@@ -184,14 +187,16 @@ extension LogRecord {
         }
     }
 
-    /// Fills in the entry. Only notices list alerts, so no node mistakes another record for a notification.
+    /// Encodes the record into a log entry. Only the records of notices list alerts, so that no node mistakes
+    /// another record for a notification.
     fileprivate func write(into entry: inout LogEntry) {
         switch self {
         case .beat: break
         case .awaited(_, let since):
             entry.receiverValues = [.init(key: Value.since, value: .int((since - .epoch).nanoseconds))]
         case .handover(let notice, _):
-            // The integration's own values are not stored, so that no later notice edits this message.
+            // The values that the integration returned, such as a message ID, are not stored, so that no
+            // later notice edits this message.
             (entry.firing, entry.reason) = ([notice.alertHash], .handover)
             for (key, text) in zip(
                 Value.handover, [notice.participant, notice.previous, notice.since.rfc3339Nano()])

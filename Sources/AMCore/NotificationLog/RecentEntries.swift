@@ -1,6 +1,7 @@
 internal import AMText
 
-/// Keeps the log entries of groups for an hour, for peers that are down.
+/// Keeps the log entries of groups for an hour even if they have expired, so that a peer that is down gets
+/// them when it returns.
 ///
 /// Example: a peer stops just before the first flush of an alert. This node pages, and later sends the
 /// resolved notification. If the peer returns within an hour and does not get this node's entry, it assumes

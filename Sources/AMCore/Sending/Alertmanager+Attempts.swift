@@ -1,6 +1,7 @@
 internal import AMText
 
-/// Attempts begin, end and are repeated in one way, for the groups and for the notices of handovers.
+/// Begins, ends and retries attempts, both for the notifications of groups and for handover notices. Several
+/// attempts can be sent as one call or SMS, which is called a *bundle*.
 extension Alertmanager {
     /// Begins an attempt, and returns the notification, which the caller sends alone or in a bundle.
     mutating func beginAttempt(
@@ -18,7 +19,8 @@ extension Alertmanager {
 
     mutating func send(_ notification: Notification) { pending.add(.effect(.deliver(notification))) }
 
-    /// Sends notifications as one message. The record that its token names is on disk before it leaves.
+    /// Sends notifications as one message. The token that acknowledges such a message refers to a log record
+    /// that lists its groups, and that record is on disk before the message is sent.
     mutating func sendTogether(_ parts: [Notification]) {
         guard parts.count > 1, var message = Notification(bundling: parts) else {
             for one in parts { send(one) }
@@ -31,7 +33,7 @@ extension Alertmanager {
         send(message)
     }
 
-    /// Passes the outcome of a message to all that it stood for.
+    /// Handles the outcome of a message. For a bundle, each of its attempts gets that outcome.
     mutating func settleAttempts(_ outcome: DeliveryOutcome) {
         var own = outcome
         for part in attempts.parts(of: outcome.id) ?? [outcome.id] {
@@ -44,10 +46,11 @@ extension Alertmanager {
         }
     }
 
-    /// Gives up an attempt. A bundle is cancelled with the last one that it stands for.
+    /// Cancels an attempt. The message of a bundle is cancelled only when none of its attempts is left.
     mutating func cancelAttempt(_ id: DeliveryID) {
         guard let message = forgetAttempt(id)?.sentAs, attempts.parts(of: message) == nil else { return }
-        // After the notification to be cancelled, which may still wait for the disk.
+        // Go through `pending`, so that the cancellation cannot overtake a notification that still waits for
+        // the disk.
         pending.add(.effect(.cancel(message)))
     }
 
@@ -58,7 +61,8 @@ extension Alertmanager {
     }
 
     /// Counts an attempt, and reports its outcome to its queue.
-    /// - Returns: The attempt, or nil if the notification was not sent in time, which does not count as one.
+    /// - Returns: The attempt, or nil if the notification missed its `sendDeadline` and was not sent, which
+    ///   does not count as an attempt.
     mutating func endAttempt(of delivery: inout Delivery, _ outcome: DeliveryOutcome) -> Attempt? {
         if let index = queues.index(of: delivery.id) {
             sendToQueue(index, event(of: outcome, startedAt: delivery.startedAt, inQueue: index))

@@ -2,12 +2,12 @@ internal import AMText
 
 /// Passes events to the queues and performs their actions.
 extension Alertmanager {
-    /// Does nothing if the integration has no queue.
+    /// Passes an event to the queue of an integration, if it has one.
     mutating func sendToQueue(of id: IntegrationID, _ event: DeliveryQueue.Event) {
         if let index = queues.index(of: id) { sendToQueue(index, event) }
     }
 
-    /// Call when an entry of a peer is in the log.
+    /// Call when a peer's log entry was stored, so that the queue drops what the peer has already sent.
     mutating func sendToQueue(about entry: LogEntry) {
         let id = entry.key.integrationID
         queues.throttled.clearRejections(of: id)
@@ -61,8 +61,9 @@ extension Alertmanager {
         for index in queues.all.indices { sendToQueue(index, .changed) }
     }
 
-    /// Removes a group from an integration's queue, and clears its entry in `missed` unless the integration
-    /// has `notify_missed`. After a restart, only that entry may be left.
+    /// Removes a group from an integration's queue. Also removes the integration from `Group.missed`, where
+    /// queueing has put it, unless it has `notify_missed`. Queues are not stored, so after a restart only the
+    /// entry in `missed` may be left.
     mutating func withdraw(_ integration: IntegrationID, of group: GroupIndex) {
         sendToQueue(of: integration, .withdrawn(tables.groups[group].itemID(integration, in: group)))
         let receiver = tables.route(of: group).recipient(named: integration.receiver)
@@ -71,9 +72,9 @@ extension Alertmanager {
         }
     }
 
-    /// Whether a notification may be sent now. If so, its attempt counts for the queue. Calls and SMS always
-    /// wait for the queue's timer, so that all that are due at once are bundled.
-    /// - Parameter isCalled: Whether its queue has asked for it.
+    /// Whether a notification may be sent now. If so, the queue counts its attempt. Calls and SMS always wait
+    /// for the queue's timer, so that all that are due at once are combined into one message.
+    /// - Parameter isCalled: Whether the queue itself has requested this notification, because it is next.
     mutating func admit(_ id: QueueItem.ID, _ integration: IntegrationRef, isCalled: Bool) -> Bool {
         guard let index = queues.index(of: id.integration) else { return true }
         let mayLead = id.group == nil || integration.sender == nil
@@ -84,8 +85,8 @@ extension Alertmanager {
         return true
     }
 
-    /// Sends the next message of a queue, made from the alerts as they are now. Nothing leaves while alerts
-    /// change groups, or the node does not know what its peers have sent.
+    /// Sends the next message of a queue, made from the alerts as they are now. Nothing is sent while a
+    /// reload moves alerts between groups, or while the node does not know what its peers have sent.
     mutating func queueIsDue(_ index: Int) {
         guard regrouping == nil, cluster?.isDelayingNotifications != true else {
             return timers.add(.queue(index: index), at: now.steady + options.limits.reviewDelay)
@@ -117,7 +118,8 @@ extension Alertmanager {
     }
 }
 
-/// A queue's request for a notification from the flush that the queue has started.
+/// How a queue gets its next notification. The queue starts a flush with an `open` call, the flush stores the
+/// notification as `answered` instead of sending it, and the queue takes it with `close`.
 enum QueueCall: Sendable {
     case closed
     case open
@@ -129,7 +131,8 @@ enum QueueCall: Sendable {
 }
 
 extension Flush {
-    /// Whether a queue waits for the notification of a delivery.
+    /// Whether a queue has started this flush to get the notification of the delivery `i`, and does not have
+    /// it yet.
     func isCalled(_ i: Int) -> Bool {
         if case .open = queueCall { deliveries[i].id == called } else { false }
     }

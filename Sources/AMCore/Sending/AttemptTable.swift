@@ -1,9 +1,10 @@
 internal import AMText
 
-/// The attempts in flight, and who waits for their outcomes.
+/// The attempts in flight, and who waits for their outcomes. A *bundle* is several attempts that are sent as
+/// one message.
 struct AttemptTable: Sendable {
     enum Owner: Sendable, Equatable {
-        /// With the position of its delivery.
+        /// The number of the flush, and the index of the delivery in it.
         case flush(UInt64, Int)
         case handover
     }
@@ -11,7 +12,7 @@ struct AttemptTable: Sendable {
     struct Running: Sendable {
         let owner: Owner
         let integration: IntegrationID
-        /// `Notification.weight`.
+        /// How much it counts towards the limits on attempts in flight (`Notification.weight`).
         let weight: Int
         /// The id under which it was sent: its own, or its bundle's.
         var sentAs: DeliveryID

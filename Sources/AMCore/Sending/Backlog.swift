@@ -1,22 +1,22 @@
 internal import AMText
 
-/// Postpones work while its notifications could not leave anyway.
+/// Postpones flushes and deliveries while their integrations have too many attempts in flight.
 ///
 /// An attempt uses about 20 kB plus its body, and only a few at a time get a connection. So a delivery waits
 /// here while its integration is at capacity, and a due group waits while all integrations of its receiver
 /// are. Only the timer is stored, in a few bytes, and `next` returns it to be fired again.
 ///
-/// Nothing waits longer than `Limits.backlogWait` unless attempts keep ending quickly, because one integration
-/// may send to several hosts, of which only one hangs.
+/// The wait ends after `Limits.backlogWait`, and is extended only while attempts keep ending quickly. This is
+/// because one integration may send to several hosts, and one that hangs must not block the others.
 struct Backlog: Sendable {
-    /// The groups of one receiver, or the deliveries of one integration.
+    /// The postponed timers of one receiver's groups, or of one integration's deliveries.
     private struct Queue: Sendable {
         let integrations: [IntegrationID]
         let isOfGroups: Bool
         /// In the order in which they became due.
         var timers: ArraySlice<(item: TimerQueue.Item, until: SteadyTime)> = []
-        /// Whether the load has halved, and has not filled up since. So timers leave in batches that share a
-        /// commit.
+        /// Whether timers may leave: the load has fallen to half of its limit, and has not reached the limit
+        /// since. So timers leave in batches, which share one journal commit.
         var isOpen = false
         /// The weight of the attempts that have freed capacity for this queue since `extendedUntil` was set.
         var progress = 0
@@ -35,7 +35,7 @@ struct Backlog: Sendable {
 
     init(_ limits: Limits) { self.limits = limits }
 
-    /// When the next timer may go on, or nil if none waits.
+    /// When the next postponed timer may fire, or nil if there is none.
     var wakeAt: SteadyTime? { queues.lazy.compactMap(\.dueAt).min() }
 
     /// Whether a delivery would have to wait.
@@ -63,7 +63,7 @@ struct Backlog: Sendable {
         return true
     }
 
-    /// Removes and returns a timer that may go on.
+    /// Removes and returns a postponed timer that may fire now.
     mutating func next(at now: SteadyTime) -> TimerQueue.Item? {
         guard let i = queues.firstIndex(where: { $0.dueAt ?? now <= now }) else { return nil }
         defer { if queues[i].timers.isEmpty { queues.remove(at: i) } }

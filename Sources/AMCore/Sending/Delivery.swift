@@ -6,23 +6,24 @@ struct Delivery: Sendable {
     enum Role: Sendable, Equatable {
         /// It is the route's receiver, or the participant who is on call for it.
         case own
-        /// An escalation step is due, or an integration with `after`. The step or the route names this
-        /// receiver, or an on-call one that stands for it.
+        /// An escalation step is due, or an integration with `after`. `named` is the receiver as the step or
+        /// the route names it, which may be a schedule. `since` is when the escalation began.
         indirect case step(named: String, since: Timestamp, dueAt: Timestamp, NotifyReason)
-        /// It was one of these, and only waits for the resolved notification of alerts that are open or that
-        /// it has missed.
+        /// It had one of the other roles earlier. Now it gets only the resolution of the alerts that it was
+        /// paged for, or whose page it has missed.
         case former
 
         var dueAt: Timestamp? { if case .step(_, _, let dueAt, _) = self { dueAt } else { nil } }
 
-        /// Whether the delivery is to an integration of the route's own receiver, which no step names.
+        /// Whether the delivery goes to the route's own receiver, and not to the receiver of an escalation
+        /// step.
         func isOfReceiver(of route: RouteTable.Entry) -> Bool {
             guard case .step(let name, _, _, _) = self else { return self == .own }
             return name.sameBytes(as: route.receiver.name)
         }
     }
 
-    /// The lists of a `Notification`, and the positions of its alerts in the flush.
+    /// The `alerts` and `flushAlerts` of a `Notification`, and the indices of its alerts in the flush.
     struct SentAlerts: Sendable {
         var positions: [Int]
         var alerts: [NotifiedAlert]
@@ -55,13 +56,15 @@ struct Delivery: Sendable {
     private(set) var lastFault: DeliveryFault?
     /// Whether it has waited for the nodes before this one.
     var hasWaitedForPosition = false
-    /// The resolved alerts of the log entry when that wait began. A peer's next entry no longer lists them.
+    /// The resolved alerts of the log entry when that wait began. They are saved because a peer may replace
+    /// the entry meanwhile with one that no longer lists them.
     var resolvedBeforeWait: [UInt64] = []
-    /// Whether its next attempt has waited in the backlog.
+    /// Whether its next attempt has already waited in `Backlog` for the integration to have capacity.
     var wasInBacklog = false
-    /// Whether a notification was not sent in time, so that the stages run again for it.
+    /// Whether a notification missed its `sendDeadline` and was decided again. Later ones have no such
+    /// deadline.
     private(set) var wasLate = false
-    /// Whether it waits only because its last notice of an acknowledgement was just sent.
+    /// Whether it waits only for the minimum time between two notices of an acknowledgement or a silence.
     var isBetweenNotices = false
     /// From this time on other nodes may try to send the same notification.
     var othersFrom = SteadyTime(nanoseconds: .min)
@@ -81,7 +84,7 @@ struct Delivery: Sendable {
     private(set) var comparedWith = Timestamp.zero
     /// What the integration stored at its last success.
     private(set) var receiverValues: [LogEntry.ReceiverPair] = []
-    /// With a pause, the attempts of a notification belong to several flushes. This is when the first began.
+    /// When the first flush for this notification began. In a queue, each attempt belongs to another flush.
     private(set) var firstFlushedAt: Timestamp?
     /// The alerts of the latest attempt, for its event and for the next attempt.
     var sent: SentAlerts?
@@ -118,8 +121,8 @@ struct Delivery: Sendable {
         receiverValues = isFirst ? [] : previous?.receiverValues ?? []
     }
 
-    /// Continues the notification that waits in a queue. If `earlier` is nil, the notification begins with
-    /// this flush.
+    /// Takes over the number of attempts and the last failure from `earlier`, the delivery that waits in the
+    /// queue for the same notification. If `earlier` is nil, the notification begins with this flush.
     mutating func resume(_ earlier: Delivery?, at flushedAt: Timestamp) {
         firstFlushedAt = earlier?.firstFlushedAt ?? firstFlushedAt ?? flushedAt
         guard let earlier else { return }
@@ -155,7 +158,8 @@ struct Delivery: Sendable {
             seconds: (now - startedAt).inSeconds)
     }
 
-    /// Call when the notification was not sent in time. That does not count as an attempt.
+    /// Call when the notification missed its `sendDeadline` and was not sent. That does not count as an
+    /// attempt.
     mutating func revertAttempt() {
         (state, wasLate) = (.waiting, true)
         if isOutdated { forgetAlerts() }

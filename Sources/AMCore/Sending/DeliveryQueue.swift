@@ -3,7 +3,8 @@ internal import AMText
 /// Decides when the notifications for one destination are sent: in which order, how far apart, and how soon
 /// after a failure. It also says which of those that wait count as failed.
 struct DeliveryQueue: Sendable {
-    /// What a service rate limits, or the person who is called. It identifies a queue across reloads.
+    /// What a queue protects from too many messages: something that a service rate limits, or the person who
+    /// is called. It identifies the queue across reloads.
     enum Destination: Sendable, Hashable {
         case shared(kind: String, UInt64)
         case integration(IntegrationID)
@@ -24,16 +25,17 @@ struct DeliveryQueue: Sendable {
     }
 
     enum Event {
-        /// A notification has to wait, or still has to.
+        /// A notification has to wait: add its item, or replace the item that is already queued for it.
         case wanted(QueueItem)
-        /// There is nothing left to send.
+        /// The item has nothing left to send.
         case withdrawn(QueueItem.ID)
         case attemptBegan(QueueItem.ID)
         case delivered
         case failed(DeliveryFault, startedAt: SteadyTime, retryAt: SteadyTime)
         /// An attempt has ended in a way that says nothing about the destination.
         case cancelled
-        /// An entry of a peer is in the notification log. Without `wasSent` it only logs resolved alerts.
+        /// A peer's entry was stored in the notification log. If `wasSent` is false, the peer sent no
+        /// message, and only logged resolved alerts.
         case logged(LogEntry, wasSent: Bool)
         /// The time of `Action.wakeAt` has come.
         case wake
@@ -45,13 +47,15 @@ struct DeliveryQueue: Sendable {
         case wakeAt(SteadyTime)
         case added(QueueItem)
         case removed(QueueItem.ID)
-        /// A peer has sent what the item was for.
+        /// A peer has sent the item's notification.
         case sentByPeer(QueueItem.ID)
         /// The item counts as failed for escalations.
         case failing(QueueItem)
-        /// The item's failures from this time on were caused by the destination, and no longer count.
+        /// The item's failures since this time were caused by the destination, and no longer count for
+        /// escalations.
         case recovered(QueueItem.ID, since: Timestamp)
-        /// A notification has failed from one flush of its group to the next, and another replaces it.
+        /// An item failed and was not delivered before its group's next flush, which replaces it. It counts
+        /// as a failed notification in the metrics.
         case expired(QueueItem)
     }
 
@@ -84,8 +88,8 @@ struct DeliveryQueue: Sendable {
     /// - Parameter peerWait: How much longer than the interval this node waits after another one has delivered.
     func isReady(at now: SteadyTime, peerWait: GoDuration) -> Bool { readyAt(peerWait: peerWait) <= now }
 
-    /// The items that the next message covers: the first, and for a call or SMS also the other groups with
-    /// the same sender.
+    /// The items that the next message covers: the first item and, for a call or SMS, the items of other
+    /// groups that are sent from the same account (`IntegrationRef.sender`).
     var next: [QueueItem] {
         guard let first = items.first.flatMap({ items[$0] }) else { return [] }
         guard let sender = first.sender else { return [first] }
@@ -114,7 +118,7 @@ struct DeliveryQueue: Sendable {
 
     mutating func forget(_ id: QueueItem.ID) { items.remove(id) }
 
-    /// Empties it for a new configuration. Its times stay.
+    /// Removes all items for a new configuration. The times of past attempts are kept.
     mutating func reset() { (items, interval, dueAt) = (QueueItems(), .zero, nil) }
 
     /// Adds an item from a queue of the previous configuration.
@@ -149,7 +153,7 @@ struct DeliveryQueue: Sendable {
         if health.isDown { actions.append(.failing(item)) } else { checkWait(of: item, now) }
     }
 
-    /// Removes an item from which no attempt began.
+    /// Removes an item without sending it.
     private mutating func withdraw(_ id: QueueItem.ID) {
         guard let item = items.remove(id) else { return }
         actions.append(.removed(id))
@@ -181,7 +185,8 @@ struct DeliveryQueue: Sendable {
     private mutating func backOff(
         _ fault: DeliveryFault, begin: SteadyTime, retryAt next: SteadyTime, _ now: Now
     ) {
-        // The interval after a later attempt, and a longer wait, still apply.
+        // If another attempt has begun since the failed one, the interval after it still applies. So does an
+        // earlier backoff that ends later.
         let intervalEnd = startedAt.flatMap { $0 > begin ? $0 + interval : nil }
         retryAt = max(next, retryAt ?? intervalEnd ?? next)
         health.unansweredSince = nil
@@ -211,7 +216,8 @@ struct DeliveryQueue: Sendable {
         actions.append(.failing(item))
     }
 
-    /// Clears a failure that an item had only because of its destination.
+    /// Stops counting an item as failed, if it failed only because its destination was down or rejected
+    /// everything.
     private mutating func recover(_ item: QueueItem) {
         guard let since = health.failingSince, !item.hasOwnFailure else { return }
         actions.append(.recovered(item.id, since: since))
@@ -225,7 +231,7 @@ struct DeliveryQueue: Sendable {
         return max(own, peerSentAt.map { $0 + interval + peerWait } ?? always)
     }
 
-    /// When an attempt without a response marks the destination as down.
+    /// When the destination counts as down if the attempt in flight still has no response.
     private var downAt: SteadyTime? {
         health.isDown ? nil : health.unansweredSince.map { $0 + limits.unansweredAttempt }
     }
@@ -256,7 +262,7 @@ struct DestinationHealth: Sendable {
     var isDown = false
     /// When it first rejected a message or reported a rate limit.
     var rejectingSince: Timestamp?
-    /// When the first of the items that wait counted as failed.
+    /// When queued items first counted as failed because of the destination.
     var failingSince: Timestamp?
 }
 

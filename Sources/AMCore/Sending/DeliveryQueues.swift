@@ -1,7 +1,7 @@
 internal import AMText
 
-/// The queues of the destinations that have a `pause`. Notifications for any other integration leave at once,
-/// and wait for a retry where they were made. Views copy it.
+/// The queues of the destinations that have a `pause`. Notifications for any other integration are sent at
+/// once, and are retried by their own flush.
 struct DeliveryQueues: Sendable {
     /// In the order of the configuration.
     var all: [DeliveryQueue] = []
@@ -20,7 +20,8 @@ struct DeliveryQueues: Sendable {
 
     func awaitsTimer(_ index: Int) -> Bool { index < all.count && all[index].dueAt != nil }
 
-    /// Whether a log entry stands for a message. Resolved alerts may have been only logged.
+    /// Whether a message was sent for a log entry. Without `send_resolved`, an entry with only resolved
+    /// alerts is written without one.
     func wasSent(_ entry: LogEntry) -> Bool {
         !entry.firing.isEmpty
             || !entry.resolved.isEmpty && byIntegration[entry.key.integrationID]?.sendsResolved != false
@@ -86,7 +87,8 @@ struct ThrottledIntegrations: Sendable {
     }
 }
 
-/// What the end of a flush means for the notifications of its group that wait.
+/// Decides, at the end of a flush, which queued notifications and resolved alerts of its group are still
+/// needed.
 extension DeliveryQueues {
     /// The integrations with a queue for which the flush found nothing to send.
     func idleIntegrations(after flush: Flush, _ tables: Tables) -> [IntegrationID] {
@@ -98,8 +100,9 @@ extension DeliveryQueues {
         }
     }
 
-    /// Removes from `gone`, the alerts that a group would release, those whose resolution an integration has
-    /// yet to report, because it waits in a queue or the flush was for another integration.
+    /// Keeps resolved alerts in their group if an integration has yet to report them, because its
+    /// notification is queued or the flush was for another integration.
+    /// - Parameter gone: The alerts that are about to leave the group. Those to keep are removed from it.
     func keepUnreported(of gone: inout Set<AlertSlot>, after flush: Flush, _ tables: Tables) {
         guard !all.isEmpty || flush.called != nil, !gone.isEmpty else { return }
         func logged(_ id: IntegrationID) -> [UInt64] {

@@ -1,8 +1,9 @@
 internal import AMText
 
-/// A notification that waits in the queue of its destination. It has no message: that is made when it is sent.
+/// A notification that waits in the queue of its destination. The item contains no message, because that is
+/// built from the current alerts when it is sent.
 struct QueueItem: Sendable {
-    /// The entry of the notification log that an item is going to write.
+    /// Identifies the entry of the notification log that is written when the item is sent.
     struct Entry: Sendable, Hashable {
         /// The hash of the group's key.
         var keyHash: UInt64
@@ -18,22 +19,23 @@ struct QueueItem: Sendable {
         var integration: IntegrationID { entry.integration }
     }
 
-    /// Orders the items of a queue.
+    /// Orders the items of a queue. The lowest rank is sent first.
     struct Rank: Sendable, Comparable {
-        /// When the item was added, less its precedence.
+        /// When the item was added, minus the head start that an urgent item gets (`precedence`).
         var time = SteadyTime(nanoseconds: 0)
-        /// Unique in its queue, and increasing.
+        /// A sequence number that orders items with equal times.
         var number: UInt64 = 0
 
         static func < (a: Rank, b: Rank) -> Bool { (a.time, a.number) < (b.time, b.number) }
     }
 
     let id: ID
-    /// The delivery that has added the item, or that last confirmed it.
+    /// The delivery of the latest flush that has queued this notification.
     private(set) var delivery: Delivery
     /// Hashes of the alerts that it would have reported as firing.
     let firing: [UInt64]
-    /// Whether it was added after a failed attempt, and no flush has confirmed it since.
+    /// Whether the item was queued to retry a failed attempt, and no later flush has queued the notification
+    /// again.
     var followsFailure = false
     var rank = Rank()
 
@@ -51,14 +53,14 @@ struct QueueItem: Sendable {
         }
     }
 
-    /// The item overtakes items that are up to this much older. Because the priority is a duration, no item
-    /// starves.
+    /// Returns the item's head start: it overtakes items that were added up to this much earlier. Because the
+    /// priority is a duration, no item waits forever.
     /// - Parameter old: The item that it replaces.
     func precedence(replacing old: QueueItem?, _ limits: Limits) -> GoDuration {
         let isKnown = old.map { $0.delivery.reason.announcesFiring && Set($0.firing).isSuperset(of: firing) }
         let isNews = !followsFailure && delivery.reason.announcesFiring && isKnown != true
         let isStep = delivery.reason.escalation != nil
-        // A level of priority outweighs the other two together.
+        // One level of the integration's `priority` outweighs an escalation step and new alerts together.
         let levels = 3 * delivery.integration.priority + (isStep ? 1 : 0) + (isNews ? 1 : 0)
         return limits.queuePrecedence * Int64(followsFailure && hasOwnFailure ? min(levels, 0) : levels)
     }

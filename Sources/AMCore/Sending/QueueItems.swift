@@ -1,14 +1,15 @@
 /// The items of one queue, in their order.
 struct QueueItems: Sendable {
-    /// Sorted, so the next one is the first.
+    /// Sorted by rank, so the item to send next is the first.
     private var order: [(rank: QueueItem.Rank, id: QueueItem.ID)] = []
-    /// Each group once, in the order in which they were added.
+    /// The items by the log entry that they will write. Each list has at most one item per group, in the
+    /// order in which they were added.
     private var byEntry: [QueueItem.Entry: [QueueItem]] = [:]
 
     var count: Int { order.count }
     var isEmpty: Bool { order.isEmpty }
     var first: QueueItem.ID? { order.first?.id }
-    /// The next one comes first.
+    /// All items, in the order in which they will be sent.
     var all: some Sequence<QueueItem> { order.lazy.compactMap { self[$0.id] } }
 
     subscript(id: QueueItem.ID) -> QueueItem? { byEntry[id.entry]?.first { $0.id.group == id.group } }
