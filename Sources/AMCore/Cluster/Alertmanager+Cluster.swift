@@ -17,7 +17,7 @@ extension Alertmanager {
         switch action {
         case .transport(let action): out.effects.append(.gossip(action))
         case .lookUp(let lookup): out.effects.append(.lookUp(lookup))
-        // The state may contain changes of this node that are not on disk yet.
+        // Wait for the disk, because the snapshot may contain changes that are not written yet.
         case .encodeState: pending.add(.effect(.encodeState(snapshot())))
         case .decodeState(let bytes, let isJoin): out.effects.append(.decodeState(bytes, isJoin: isJoin))
         case .merge(let message): merge(message)

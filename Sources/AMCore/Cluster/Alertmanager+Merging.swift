@@ -46,7 +46,8 @@ extension Alertmanager {
             let fields = [LogField("err", failure)]
             log(LogLine(.warn, "merge state", component: "cluster", fields))
         }
-        // A shadow only forwards gossip.
+        // The received bytes are what gets forwarded. A shadow passes none, because it forwards only gossip
+        // messages and never full states.
         merge(silences: state.silences, shadow == nil ? state.silenceBytes : [])
         merge(entries: state.entries, shadow == nil ? state.entryBytes : [])
         if shadow == nil, tables.hearing.awaitsSenders(at: now.wall) {
@@ -94,14 +95,15 @@ extension Alertmanager {
         }
     }
 
-    /// Publishes an expired version of a silence that a peer still considers active. This node only remembers
-    /// the id and when the silence expired, so the rest comes from the peer's record.
+    /// Handles a peer's outdated record of a silence that has expired here: publishes an expired version, so
+    /// that the peer stops muting. This node only remembers the id and when the silence expired, so the other
+    /// fields come from the peer's record.
     private mutating func answer(outdated record: SilenceRecord, expiredAt: Timestamp) {
         guard record.updatedAt < expiredAt, record.endsAt > now.wall else { return }
         var silence = record.silence()
         silence.startsAt = min(silence.startsAt, expiredAt)
         (silence.endsAt, silence.updatedAt) = (expiredAt, expiredAt)
-        // Nodes reject a record whose `expiresAt` has passed.
+        // Move `expiresAt` into the future, because nodes reject a record whose `expiresAt` has passed.
         silence.expiresAt = now.wall + options.limits.owedEntryLife
         publishWhenWritten(.silence(silence))
     }
@@ -137,7 +139,8 @@ extension Alertmanager {
         }
     }
 
-    /// Completes an entry of another node, and stores it in the log if it is new.
+    /// Stores a peer's log entry if it is newer than the known one. First adds to it the alerts that it does
+    /// not list, but that the receiver still considers firing, such as muted ones.
     /// - Returns: Whether the entry was stored.
     mutating func adopt(_ entry: inout LogEntry) -> Bool {
         guard LogMerge.isNews(entry, known: tables.notificationLog[entry.key], now: now.wall) else {

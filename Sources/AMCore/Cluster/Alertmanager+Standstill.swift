@@ -1,6 +1,6 @@
 internal import AMText
 
-/// What a standstill of this node means for alerts and notifications.
+/// What a standstill (a pause of this process) means for alerts and notifications.
 extension Alertmanager {
     /// Checks whether the node stood still before this turn.
     mutating func checkStandstill(_ moment: Now) {
@@ -18,7 +18,8 @@ extension Alertmanager {
     /// Whether the node stood still at some time after `moment`.
     func stoodStill(since moment: SteadyTime) -> Bool { standstill.resumedAt.map { $0 > moment } ?? false }
 
-    /// Whether a standstill, or the catch-up after it, lasted until the deadline of a flush.
+    /// Whether the process was paused during a flush, and the flush's deadline fell into the pause or into
+    /// the time for catching up with the peers after it.
     func missedDeadlineInStandstill(_ flush: borrowing Flush) -> Bool {
         guard let wentOnAt = standstill.resumedAt, wentOnAt > flush.startedAt.steady else { return false }
         return flush.deadline <= wentOnAt + options.limits.catchUp

@@ -2,8 +2,8 @@ import AMBytes
 internal import AMGossip
 import AMText
 
-/// After a standstill, a node asks the others what happened meanwhile, and sends no notifications until it
-/// knows.
+/// The progress of a catch-up: after this process was paused, the node fetches its peers' silences and
+/// notification logs, and sends no notifications until it has them.
 struct CatchUp: Sendable {
     enum Progress: Sendable, Equatable {
         /// Some of the required nodes have not responded yet.
@@ -16,7 +16,7 @@ struct CatchUp: Sendable {
 
     /// The deadline: the catch-up ends at this time even if the other nodes have not responded.
     let until: SteadyTime
-    /// How many times the catch-up has been started without ending, including this time.
+    /// 1 for a new catch-up, plus 1 each time that another pause of the process restarts it.
     let round: Int
     /// When the catch-up ends, or nil if the other nodes have not responded yet.
     var endsAt: SteadyTime?
@@ -34,7 +34,8 @@ struct CatchUp: Sendable {
     /// When the next timer of the catch-up is due.
     var checkAt: SteadyTime { min(until, endsAt ?? until, asksAt ?? until) }
 
-    /// Records that a node was asked for its state, and how many exchanges with it must end.
+    /// Records that a node was asked for its state. It has responded when `exchanges` state exchanges with it
+    /// have ended.
     mutating func ask(_ endpoint: Endpoint, isLive: Bool, exchanges: Int) {
         asked[endpoint] = (exchanges, isLive)
     }

@@ -2,11 +2,11 @@ import AMBytes
 internal import AMGossip
 internal import AMText
 
-/// After a standstill, a node fetches the state of its peers before it notifies again, because they may have
-/// sent its notifications in the meantime.
+/// The catch-up: after a standstill (a pause of this process), a node fetches the state of its peers before
+/// it notifies again, because they may have sent its notifications in the meantime.
 extension Cluster {
-    /// The maximum delay that counts as being busy rather than as a standstill. Within it no peer has taken
-    /// over: peers need longer to declare this node dead, and longer still to take its position.
+    /// The longest delay that counts as a busy machine rather than as a standstill. In so short a time, no
+    /// peer can have declared this node dead or sent a notification in its place.
     var standstillTolerance: GoDuration {
         let soonest = min(GoDuration(settings.gossip.probeInterval) * 3, settings.peerTimeout)
         return max(limits.standstill, soonest)
@@ -74,8 +74,8 @@ extension Cluster {
         switch state.progress {
         case .isWaiting: return
         case .hasAnswers:
-            // The others learn that this node is back, and send the log entries of their latest
-            // notifications.
+            // Wait a little longer, so that the peers learn that this node is back and send it the log
+            // entries of their latest notifications.
             catchUp?.endsAt = now.steady + rest
         case .isAlone:
             guard peers.count > 1 else { return endCatchUp() }

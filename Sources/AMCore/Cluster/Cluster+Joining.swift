@@ -35,7 +35,8 @@ extension Cluster {
         var known = Set(peers.map(\.endpoint))
         switch found.purpose {
         case .join:
-            // Another node may have brought some of them into the cluster already.
+            // Count each address as failed until its node joins, so that it is retried. Skip those that are
+            // members already, because another node may have introduced them.
             for endpoint in endpoints where !known.contains(endpoint) {
                 failed.add(endpoint, at: now.steady, maxCount: limits.failedPeers)
             }
@@ -128,8 +129,8 @@ extension Cluster {
         readiness.update(progress, expectsAlerts: expectsAlerts, at: now.steady)
     }
 
-    /// The first attempt to join all peers is over. From now on the node waits for the cluster to settle and
-    /// tries the other peers again.
+    /// Ends the first attempt to join all peers. From now on the node waits for the cluster to settle, and
+    /// retries the peers that it did not reach.
     private mutating func firstJoinEnded() {
         guard settling.since == nil else { return }
         if firstJoin.joined == 0, !firstJoin.failures.isEmpty {
@@ -175,7 +176,7 @@ extension Cluster {
             for endpoint in failed.endpoints where membership.mayCall(endpoint) {
                 _ = join(endpoint, .reconnect)
             }
-            // A peer that is back may have another address.
+            // Also resolve the names again, because a failed peer may have come back at another address.
             if failed.count != 0 { lookUp(.refresh, onlyNew: true) }
         case .refresh:
             set(.refresh, in: limits.peerRefresh)

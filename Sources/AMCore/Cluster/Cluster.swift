@@ -2,10 +2,13 @@ import AMBytes
 internal import AMGossip
 internal import AMText
 
-/// The cluster state machine, on top of `Membership`. It finds and joins the peers, waits until the cluster
-/// has settled, catches up after a standstill (see `StandstillWatch`), and sends changes of silences and of
-/// the notification log to all nodes. It handles inputs and returns actions, and has no access to alerts,
-/// silences or groups.
+/// The cluster state machine, on top of `Membership`. It handles inputs and returns actions, and has no
+/// access to alerts, silences or groups.
+///
+/// It finds and joins the peers, waits until their number is stable (the cluster has *settled*), and sends
+/// changes of silences and of the notification log to all nodes. A node's *state* is all its silences and its
+/// whole notification log. After a *standstill*, in which this process was paused, it fetches the peers'
+/// states before it notifies again (a *catch-up*).
 struct Cluster: Sendable {
     let settings: ClusterSettings
     let limits: Limits
@@ -36,14 +39,15 @@ struct Cluster: Sendable {
     var firstJoin = FirstJoin()
     /// Whether the names of peers are being resolved.
     var isLookingUp = false
-    /// Whether the lookup result is only used to join new addresses, because the known ones were just tried.
+    /// Whether to join only those addresses of the lookup that are not in `failed`, because the reconnect
+    /// timer has just tried the failed ones.
     var wantsOnlyNew = false
-    /// Updates that are sent on streams.
-    /// Sorted by the names of their nodes.
+    /// Changes that wait to be sent on streams (TCP connections) instead of in gossip packets. Sorted by node
+    /// name.
     var outboxes: [Outbox] = []
     /// When the next batch of an outbox may be sent, or a batch in flight becomes overdue.
     var batchesDueAt: SteadyTime?
-    /// Stream messages that are in flight, by tag.
+    /// Stream messages that are in flight, by the tag with which `Membership` reports their outcome.
     var sends: [UInt64: ReliableSend] = [:]
     private var nextTag: UInt64 = 1
     /// Warnings for operators.
@@ -79,14 +83,15 @@ struct Cluster: Sendable {
         case first, reconnect, refresh, catchUp
     }
 
+    /// What a stream message in flight contains.
     enum ReliableSend: Sendable {
-        /// Updates, and when they were sent.
+        /// A batch of this node's changes, and when it was sent.
         case updates(ClusterUpdate.Kind, since: SteadyTime)
-        /// Updates that other nodes are asked to pass on.
+        /// A batch that other nodes are asked to pass on to a node that this one cannot reach.
         case relayRequest
-        /// Updates of another node.
+        /// A batch that this node passes on for another node.
         case relay
-        /// A message to AMServer nodes.
+        /// A `PeerMessage` about shared alerts.
         case alerts
     }
 
@@ -98,7 +103,8 @@ struct Cluster: Sendable {
         var isEmpty = false
         /// Whether the last lookup timed out for some peer.
         var hasTimedOut = false
-        /// Whether no peer's name exists, as at the first pod of a new cluster. The resolver goes on trying.
+        /// Whether DNS says that none of the peers' names exists, as when the first pod of a new cluster
+        /// starts. The resolver keeps trying.
         var findsNoName = false
         /// Error messages for the peers that were not reached, in order.
         var failures: [String] = []
@@ -209,7 +215,7 @@ struct Cluster: Sendable {
         actions.append(.membersChanged)
     }
 
-    /// Whether this node and all of the named nodes support offers (see `PeerMetadata.knowsOffers`).
+    /// Whether this node and all of the named nodes have `PeerMetadata.knowsOffers`.
     func knowOffers(_ names: [NodeName]) -> Bool {
         settings.knowsOffers && metadata.allSatisfy { $0.card.knowsOffers || !names.contains($0.name) }
     }

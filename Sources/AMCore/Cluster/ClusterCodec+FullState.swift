@@ -1,5 +1,6 @@
 extension ClusterSnapshot {
-    /// The whole state as a push/pull carries it. Slow, so it runs outside the engine.
+    /// Encodes the silences and the log for a full state exchange with a peer. Slow, so it runs outside the
+    /// engine.
     package func encoded() -> [UInt8] {
         ClusterCodec.encodeFullState([
             (ClusterCodec.logKey, ClusterCodec.encode(entries)),

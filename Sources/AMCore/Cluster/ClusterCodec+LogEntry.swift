@@ -17,7 +17,8 @@ extension ClusterCodec {
                 receiver.text(2, entry.key.integration)
                 receiver.uint(3, UInt64(UInt32(truncatingIfNeeded: entry.key.index)))
             }
-            // `foreign` also contains the deprecated fields 3 and 4 if an old version wrote them.
+            // The deprecated fields 3 and 4 are written with `unknownFields` below, if the entry arrived with
+            // them.
             inner.timestamp(5, entry.timestamp)
             inner.packed(6, entry.firing)
             inner.packed(7, entry.resolved)
@@ -108,7 +109,8 @@ extension ClusterCodec {
         }
     }
 
-    /// Numbers may be packed, as current versions write them, or come one by one.
+    /// Appends the alert hashes in a field. They may be packed, as current versions write them, or come one
+    /// per field.
     private static func append(
         _ field: ProtobufReader.Field, to hashes: inout [UInt64], unknown: inout [UInt8]
     ) throws(ClusterCodecError) {
@@ -119,7 +121,8 @@ extension ClusterCodec {
         }
     }
 
-    /// One entry of the map; nil if this version does not know the type of its value.
+    /// Decodes one key and value of `LogEntry.receiverValues`, or returns nil if this version does not know
+    /// the value's type.
     private static func receiverPair(
         _ fields: ArraySlice<UInt8>
     ) throws(ClusterCodecError) -> LogEntry.ReceiverPair? {

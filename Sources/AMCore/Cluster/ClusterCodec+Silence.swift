@@ -27,7 +27,8 @@ extension ClusterCodec {
         out.message(1) { inner in
             inner.text(1, record.id)
             let isVerbatim = !record.foreign.matchers.isEmpty
-            // Versions without matcher sets read this copy of the first one.
+            // Alertmanager versions that predate matcher sets only read field 2, so repeat the first set
+            // there.
             if withLegacyMatchers, !isVerbatim, let first = record.matcherSets.first {
                 for matcher in first { write(matcher, 2, to: &inner) }
             }

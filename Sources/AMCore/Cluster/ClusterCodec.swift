@@ -2,7 +2,8 @@ import AMBytes
 import AMText
 
 /// Encodes and decodes silences and entries of the notification log for peers, snapshot files and the
-/// journal. A state is a sequence of records, each with its length before it as a varint.
+/// journal. A *state* is a sequence of records, each with its length before it as a varint. A *part* is a
+/// key, which names the kind of data, together with that data.
 /// Source: silencepb/silence.proto, nflogpb/nflog.proto, cluster/clusterpb/cluster.proto.
 package enum ClusterCodec {
     /// The key of silences in messages and states.
@@ -43,7 +44,7 @@ package enum ClusterCodec {
         try records(bytes, decode: logEntry(_:), key: { $0.key })
     }
 
-    /// Encodes data with its key, as a user message of the gossip protocol carries it.
+    /// Encodes a part, which is what one gossip message contains.
     package static func encodePart(key: String, data: [UInt8]) -> [UInt8] {
         var out = ProtobufWriter()
         out.text(1, key)
@@ -51,7 +52,6 @@ package enum ClusterCodec {
         return out.bytes
     }
 
-    /// Decodes data with its key.
     package static func decodePart(_ bytes: [UInt8]) throws(ClusterCodecError) -> (key: String, data: [UInt8])
     {
         try part(bytes[...])

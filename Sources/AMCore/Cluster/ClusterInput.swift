@@ -3,7 +3,8 @@ import AMText
 
 /// What `Cluster` handles.
 enum ClusterInput: Sendable {
-    /// The node joins the cluster and looks up its peers. Must be the first input, and occur once.
+    /// The node looks up its peers and joins the cluster. Must be the first input, and occur once. `isEmpty`
+    /// means that the node has started without a journal.
     case start(isEmpty: Bool)
     /// A packet arrived, a stream delivered its message or ended, or the encoded state is ready.
     case gossip(GossipEvent)
@@ -11,8 +12,8 @@ enum ClusterInput: Sendable {
     case lookedUp(PeerAddresses)
     /// Send a change of this node, which is on disk, to all nodes.
     case publish(ClusterUpdate)
-    /// Forward the records of a received message, because some were new. `subject` is nil if there are
-    /// several records.
+    /// Gossip received silences or log entries on to other nodes, because some of them were new here.
+    /// `subject` identifies the silence or entry, and is nil if there are several.
     case forward([UInt8], kind: ClusterUpdate.Kind, subject: String?)
     /// Pass records on to the node with this name, which their sender cannot reach.
     case relay([UInt8], kind: ClusterUpdate.Kind, to: String)
@@ -21,11 +22,12 @@ enum ClusterInput: Sendable {
     case share([UInt8], alerts: Int, to: [NodeName], isCompact: Bool)
     /// Exchange the whole state with one node.
     case exchangeStates
-    /// The state of another node is merged.
+    /// The engine has finished merging the state of another node.
     case merged
-    /// A step of a comparison of alerts has arrived from another node.
+    /// A peer has sent a message of an alert comparison, in which two nodes find the alerts that one of them
+    /// lacks. So this node is still receiving the cluster's alerts.
     case comparedAlerts
-    /// The newest timestamp in the records of another node.
+    /// The newest timestamp in the records that another node sent, to detect a clock that is ahead.
     case newest(Timestamp)
     /// The process was paused or delayed.
     case standstill(StandstillWatch.Standstill)

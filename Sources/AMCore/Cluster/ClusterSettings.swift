@@ -17,7 +17,8 @@ package struct ClusterSettings: Sendable {
     package var reconnectTimeout: GoDuration = .hours(6)
     /// Whether alerts are shared with other AMServer nodes.
     package var sharesAlerts = true
-    /// No flag sets this. The simulation sets it to false to model versions that do not support offers.
+    /// See `PeerMetadata.knowsOffers`. No flag sets this. The simulation sets it to false to model older
+    /// versions.
     package var knowsOffers = true
 
     package init(gossip: GossipSettings, peers: [String] = []) {

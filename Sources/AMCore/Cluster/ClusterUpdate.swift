@@ -9,7 +9,7 @@ enum ClusterUpdate: Sendable {
     enum Kind: Sendable, CaseIterable {
         case silences, entries
 
-        /// The key of the state that the records belong to.
+        /// The key that marks records of this kind in cluster messages.
         var key: String { self == .silences ? ClusterCodec.silencesKey : ClusterCodec.logKey }
     }
 

@@ -27,7 +27,7 @@ struct RecentNotifications: Sendable {
     /// Whether a log entry belongs to one of these notifications.
     func contains(_ entry: LogEntry) -> Bool { latest[entry.key]?.timestamp == entry.timestamp }
 
-    /// Removes and returns this node's notification that crossed a peer's: it has the same key as `other`,
+    /// Removes and returns this node's notification that duplicates a peer's: it has the same key as `other`,
     /// and was sent within `span` of it.
     mutating func removeEntry(crossing other: LogEntry, within span: GoDuration) -> Entry? {
         guard let own = latest[other.key], own.timestamp != other.timestamp,
@@ -38,9 +38,10 @@ struct RecentNotifications: Sendable {
     }
 }
 
-/// Two nodes may send the same notification at the same time, if their timers for the group differ by exactly
-/// the position wait of the later node. The offset between the timers is constant, so this would repeat with
-/// every notification of the group. Therefore all nodes but the first move their timers.
+/// Two notifications *cross* if two nodes send the same one at the same time, so that neither sees the
+/// other's log entry. This happens if a node's timer for the group is early by exactly the time that it waits
+/// for the nodes before it. The offset between the timers is constant, so every notification of the group
+/// would be duplicated. Therefore all nodes but the first move their timers after a crossing.
 extension Alertmanager {
     /// Remembers a notification that was just written to the log.
     /// - Parameter replaced: The previous log entry.

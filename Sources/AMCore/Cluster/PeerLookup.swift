@@ -1,7 +1,8 @@
 package import AMBytes
 import AMGossip
 
-/// A request to resolve the names of peers. The result is one `Input.lookedUp`, after any preliminary ones.
+/// A request to resolve the names of peers. It ends with one final `Input.lookedUp`, which may follow others
+/// that have `isPreliminary` set.
 package struct PeerLookup: Sendable, Hashable {
     package enum Purpose: Sendable, Hashable {
         /// To join for the first time. If no address is found, the lookup is repeated for

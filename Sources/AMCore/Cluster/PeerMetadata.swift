@@ -1,12 +1,14 @@
 /// The metadata by which AMServer nodes recognise each other. Memberlist spreads it with the name of the
 /// node. Alertmanager nodes store and forward it but never read it; their own is empty. It never changes
-/// while the process runs, so that no node ever receives an update.
+/// while the process runs, so peers never have to handle a change of it.
 package struct PeerMetadata: Sendable, Hashable {
     /// Whether the node takes part in sharing alerts.
     package var sharesAlerts: Bool
-    /// Whether the node understands offers of alert details, and delta-encoded alert bodies.
+    /// Whether the node understands delta-encoded alerts, and *offers*: messages with only the hash of an
+    /// alert's new annotations, which the node then requests if it needs them.
     package var knowsOffers: Bool
-    /// The node's `Settings.contentHash` at startup, or 0 if it shares alerts with every node.
+    /// The hash of the configuration file that the node started with, by which peers recognize a node of
+    /// their own installation. 0 if the node shares alerts with every node.
     var configuration: UInt64 = 0
 
     package init(sharesAlerts: Bool, knowsOffers: Bool = true) {

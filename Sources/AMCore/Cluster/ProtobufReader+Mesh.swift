@@ -11,7 +11,8 @@ extension ProtobufReader {
         }
     }
 
-    /// Reads the next field without retaining its bytes, or returns nil at the end.
+    /// Like `field()`, but returns the range of a field's bytes instead of a slice, which saves reference
+    /// counting.
     mutating func place() throws(ClusterCodecError) -> (number: Int, value: Place)? {
         do throws(ProtobufError) {
             return try nextPlace()
@@ -37,7 +38,7 @@ extension ProtobufReader {
         return Timestamp(seconds: bounded) + GoDuration(nanoseconds: nanoseconds)
     }
 
-    /// The next record of a state.
+    /// Reads the next length-prefixed record of a list of silences or log entries.
     mutating func record() throws(ClusterCodecError) -> ArraySlice<UInt8> {
         do throws(ProtobufError) {
             return try delimited()
@@ -46,7 +47,7 @@ extension ProtobufReader {
         }
     }
 
-    /// The numbers of a packed list.
+    /// Decodes a packed repeated field of varints.
     static func numbers(_ bytes: ArraySlice<UInt8>) throws(ClusterCodecError) -> [UInt64] {
         do throws(ProtobufError) {
             return try packed(bytes)

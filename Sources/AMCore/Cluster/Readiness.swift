@@ -14,12 +14,13 @@ struct Readiness: Sendable {
         case ended
     }
 
-    /// Alerts arrive after the silences, through a comparison with a peer. A comparison has no final message,
-    /// but its steps are a quarter of a second apart, so it counts as finished after this long without a
-    /// step.
+    /// A new node gets the alerts after the silences, by comparing its alerts with a peer's in several steps.
+    /// No message marks the last step, but the steps are a quarter of a second apart, so the comparison
+    /// counts as finished after this long without one.
     private static let quietPeriod = GoDuration.seconds(1)
 
-    /// Once true it stays true, so that a node that loses its peers still gets alerts from a load balancer.
+    /// Whether the node has received the cluster's state. Once true it stays true, so that a load balancer
+    /// keeps sending alerts to a node that loses its peers.
     private(set) var hasState: Bool
     /// When `update` must be called again.
     private(set) var wakeAt: SteadyTime?

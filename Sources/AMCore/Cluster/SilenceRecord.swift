@@ -18,8 +18,8 @@ package struct SilenceRecord: Sendable, Hashable {
     }
 
     package var id = ""
-    /// A silence applies if all matchers of one set match. Old forms are upgraded: the legacy list is the
-    /// only set of an old record.
+    /// A silence applies if all matchers of one set match. A record from an old Alertmanager has a single
+    /// list of matchers, which is decoded as one set.
     package var matcherSets: [[WireMatcher]] = []
     package var startsAt = Timestamp.zero
     package var endsAt = Timestamp.zero
@@ -76,8 +76,8 @@ package struct SilenceRecord: Sendable, Hashable {
         case 1: SilenceMatcher(name: wire.name, op: .regexp, value: wire.pattern)
         case 2: SilenceMatcher(name: wire.name, op: .notEqual, value: wire.pattern)
         case 3: SilenceMatcher(name: wire.name, op: .notRegexp, value: wire.pattern)
-        // An unknown type must not match anything that its author did not mean. The received bytes are kept
-        // in `foreign`.
+        // Treat an unknown operator as broken, so that the silence mutes nothing that its author did not
+        // mean. The received bytes are kept in `foreign`.
         default: .broken(name: wire.name, op: .equal, value: wire.pattern)
         }
     }

@@ -17,7 +17,8 @@ struct StandstillWatch: Sendable {
 
     /// When the last standstill ended, or nil if there was none.
     private(set) var resumedAt: SteadyTime?
-    /// The wall clock time since the previous turn, if alert updates may have been missed during it.
+    /// The wall clock time since the previous turn, if the pause was so long that alert updates may have been
+    /// missed. Otherwise nil.
     private(set) var gapLength: GoDuration?
     /// Until when timers are delayed after a short standstill, or nil if they are not. This gives time to
     /// read pending requests: an alert or a heartbeat may have timed out while the update that extends it was
@@ -27,7 +28,8 @@ struct StandstillWatch: Sendable {
     /// When the next turn was due.
     private var expected = SteadyTime(nanoseconds: .max)
 
-    /// Checks the clocks. A delay up to `tolerance` means that the machine is busy.
+    /// Call at the start of each turn to find out whether the process was paused before it. A delay of up to
+    /// `tolerance` only means that the machine is busy.
     mutating func begin(_ moment: Now, tolerance: GoDuration, _ limits: borrowing Limits) -> Standstill {
         defer { last = moment }
         gapLength = nil

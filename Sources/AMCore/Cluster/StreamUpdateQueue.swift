@@ -1,5 +1,5 @@
-/// Encoded records that wait for a stream. A newer version of a record replaces the older one, so a queue is
-/// never larger than the state.
+/// Encoded silences or log entries that wait to be sent to a peer on a stream. A newer version of a record
+/// replaces the older one, so the queue holds each silence or entry at most once.
 struct StreamUpdateQueue: Sendable {
     struct Record: Sendable {
         let subject: String

@@ -1,13 +1,14 @@
 internal import AMText
 
-/// The sources with the same values for one list of `equal` labels. A bucket exists as long as it has
-/// sources.
+/// The alerts that can inhibit others (*sources*) and have the same values for one list of `equal` labels. A
+/// bucket exists as long as it has sources.
 struct InhibitionBucket: Sendable {
-    /// Sources that match the same source side and the same target sides. Every rule treats them alike.
+    /// Sources that match the same source matchers and the same target matchers of the rules. Every rule
+    /// treats them alike.
     struct Kind: Sendable {
-        /// The source side that they match.
+        /// The number of the source matchers that they match, in `InhibitionPlan.sources`.
         var side: UInt32
-        /// The target sides that they match, as an index into `InhibitionTable.targetSets`.
+        /// The target matchers that they match, as an index into `InhibitionTable.targetSets`.
         var targets: UInt32
         var sources = SourceList()
 
@@ -24,7 +25,8 @@ struct InhibitionBucket: Sendable {
     /// The next bucket whose labels have the same hash.
     var next = UInt32.max
 
-    /// The position of a kind, or the position to insert it.
+    /// The index in `kinds` of the element with this side and these targets, or the index at which to insert
+    /// it.
     func place(side: UInt32, targets: UInt32 = 0) -> Int {
         var low = 0
         var high = kinds.count

@@ -1,5 +1,5 @@
-/// The inhibition rules with each source side and target side stored once, even if several rules share it.
-/// Never changes.
+/// The inhibition rules in numbered form. A rule has two *sides*, its source matchers and its target
+/// matchers, and each distinct side is stored once, even if several rules share it. Never changes.
 struct InhibitionPlan: Sendable {
     /// By rule: its source side, which is a list of matchers together with the `equal` names, or `.max` if
     /// the rule cannot inhibit any alert.
@@ -12,7 +12,8 @@ struct InhibitionPlan: Sendable {
     private(set) var rulesOfTarget: [ContiguousArray<UInt32>] = []
     /// Lists of `equal` names. Sorted by name.
     private(set) var equalNames: [[UInt32]] = []
-    /// The names pinned in the label table, with one element for each call of `pin`.
+    /// The label names that the plan retains in the label table, with one element for each call of `pin`, so
+    /// that they can be released.
     private(set) var pinned: [UInt32] = []
 
     /// The matchers of the source sides and of the target sides.

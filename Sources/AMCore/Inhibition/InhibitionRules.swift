@@ -1,9 +1,9 @@
-/// The inhibition rules. An alert is matched with them once, when it is received. Whether it is inhibited now
-/// is then looked up in the table of sources.
+/// The inhibition rules. An alert is matched with both sides of the rules (their source and target matchers)
+/// once, when it is received. Whether it is inhibited now is then looked up in `table`.
 struct InhibitionRules {
     private var sources: MatcherLists
     private var targets: MatcherLists
-    /// Views copy it.
+    /// The alerts that can inhibit others. Views copy it.
     private(set) var table: InhibitionTable
 
     init(_ rules: [InhibitRule], labels: inout LabelTable) {
@@ -20,7 +20,7 @@ struct InhibitionRules {
         for name in table.plan.pinned { labels.unpin(name) }
     }
 
-    /// How many sides of rules were matched with alerts so far.
+    /// How many times the source or target matchers of a rule were evaluated for an alert.
     var triedSides: Int { sources.tried + targets.tried }
 
     /// Matches a new alert, and adds it to the table for each source side that it matches.
@@ -29,8 +29,8 @@ struct InhibitionRules {
     ) {
         alert.inhibitedAs = table.retainTargets(targets.matching(probe, labels))
         for side in sources.matching(probe, labels) {
-            // A manual page never inhibits. It still matches the side, which keeps other alerts that match both
-            // sides from inhibiting it.
+            // A manual page never inhibits, so it is not added to the table. Still record that it matches the
+            // source side, because two alerts that match both sides of a rule do not inhibit each other.
             guard !labels.texts.isManualPage(probe.run) else {
                 alert.inhibits.append(.inactive(side: side))
                 continue

@@ -1,10 +1,16 @@
 internal import AMText
 
-/// The sources of all inhibition rules. It finds the source that inhibits an alert now. Views copy it.
+/// Finds the alert that inhibits another alert now. Views copy it.
+///
+/// An inhibition rule has two *sides*: its source matchers and its target matchers. A *source* is an alert
+/// that matches a source side. The table keeps the sources in *buckets*, one for each combination of values
+/// of a rule's `equal` labels.
 package struct InhibitionTable: Sendable {
-    /// A set of target sides that some alerts match, with the rules of these sides.
+    /// The target sides that an alert matches, and thus the rules that can inhibit it. Alerts that match the
+    /// same sides share one set.
     struct TargetSet: Sendable {
-        /// The rules with one list of `equal` names.
+        /// Those rules of the set that have the same list of `equal` names. `equal` is the number of that
+        /// list.
         struct Part: Sendable {
             var equal: UInt32
             /// In ascending order.
@@ -30,7 +36,7 @@ package struct InhibitionTable: Sendable {
     private var targetNumbers: [[UInt32]: UInt32] = [:]
     private var freeTargets: [UInt32] = []
     private var freeBuckets: [UInt32] = []
-    /// The first bucket of each hash. The length of this table is a power of two.
+    /// A chained hash table of the buckets: the first bucket of each chain. Its length is a power of two.
     private var heads: Chunked<Int, UInt32> = Chunked()
 
     private static let none = UInt32.max
@@ -121,8 +127,8 @@ extension InhibitionTable {
         return best
     }
 
-    /// The first rule of a part that has a firing source in a bucket. Iterates over the part's rules or the
-    /// bucket's kinds, whichever list is shorter.
+    /// Returns the first rule of `part`, below `limit`, for which the bucket has a firing source, together
+    /// with that source. Iterates over the part's rules or the bucket's `kinds`, whichever list is shorter.
     private func first(
         of part: TargetSet.Part, in bucket: InhibitionBucket, before limit: UInt32,
         _ own: ContiguousArray<InhibitionPlace>, _ moment: Timestamp

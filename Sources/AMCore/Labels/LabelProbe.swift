@@ -1,6 +1,7 @@
 /// The labels of one alert laid out by name number, so that a matcher finds its label in one step.
 struct LabelProbe {
-    /// Indexed by name number. An entry is valid only if it has the current stamp.
+    /// Indexed by name number. An entry is valid only if it has the current `stamp`, so `load` need not clear
+    /// the array.
     private var labels: ContiguousArray<(label: LabelID, stamp: UInt32)> = []
     private var stamp: UInt32 = 0
     /// The labels that were loaded last.

@@ -1,4 +1,5 @@
-/// A label set in memory. It contains `nameID << 32 | labelID` for each label, sorted by the bytes of the name.
+/// A label set in compact form, as numbers from the `LabelTable`. Each element is `nameID << 32 | labelID`,
+/// and they are sorted by the bytes of the name.
 package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLiteral {
     /// For each label, its number in four bytes and then its name's number. Name numbers use one byte, or
     /// four if any name in the run needs more than one. An `AlertContent` stores further bytes after the

@@ -3,6 +3,8 @@ internal import CXXHash
 /// Stores every label in use once: its text and number, the number of references, and the alerts that have
 /// it.
 ///
+/// A label set is stored as a *run* (`LabelRun`), whose *elements* are `nameID << 32 | labelID`.
+///
 /// Numbers are reused only in bulk, and `generation` then changes, so that match results stored by number can
 /// be discarded together. Do not sort or hash by number.
 package struct LabelTable: Sendable {
@@ -14,7 +16,8 @@ package struct LabelTable: Sendable {
 
     private var nameIndex = TextIndex()
     private var freeNames: [UInt32] = []
-    /// The name at each position of the last alert body. The next body probably has the same names.
+    /// A cache: the name number at each position of the last alert's labels. The next alert probably has the
+    /// same names.
     private var recentNames = ContiguousArray<UInt32>(repeating: .max, count: 64)
     private var index = TextIndex()
     private var packer = Packer<Int, LabelEntry>()
@@ -58,7 +61,7 @@ package struct LabelTable: Sendable {
     @inline(always)
     private mutating func internName(_ name: UnsafeRawBufferPointer, position: Int) -> UInt32 {
         let recent = recentNames[position]
-        // A name that was removed is empty.
+        // The entry of a removed name has empty bytes, so an empty name must not use the cache.
         if recent != .max, !name.isEmpty, texts.names[Int(recent)].bytes.unretained.sameBytes(as: name) {
             return recent
         }

@@ -32,10 +32,10 @@ package struct NameEntry: Sendable {
     let bytes: PackedBytes
     /// Its labels, one for each value. In no particular order.
     package var labels: ContiguousArray<LabelID> = []
-    /// Part of the hash of each label, so that a value is found without comparing it with all others.
-    /// One for each of `labels`.
+    /// For each of `labels`, 16 bits of its hash, so that a value is found without comparing it with all
+    /// others.
     var hashes: ContiguousArray<UInt16> = []
-    /// References from matchers. A name without pins and labels is removed.
+    /// The number of references from matchers. A name with no such reference and no labels is removed.
     var pins: UInt32 = 0
 
     init(_ bytes: [UInt8]) {
@@ -61,7 +61,8 @@ package struct NameEntry: Sendable {
     }
 }
 
-/// The part of the label table that readers see.
+/// The names and values of all labels, by number: the part of `LabelTable` that views copy. A *run*
+/// (`LabelRun`) is a label set, and each of its *elements* is one label, as `nameID << 32 | labelID`.
 package struct LabelTexts: Sendable {
     package var names: Chunked<Int, NameEntry> = Chunked()
     package var entries: Chunked<Int, LabelEntry> = Chunked()
@@ -82,7 +83,8 @@ package struct LabelTexts: Sendable {
     /// Calls `body` with the bytes of a label's value. Unlike `value`, it makes no string.
     @inline(always)
     func withValue<Result>(_ label: LabelID, _ body: (UnsafeRawBufferPointer) -> Result) -> Result {
-        // The table keeps the block alive. A retain and release would cost more than most uses of a value.
+        // The table keeps the bytes alive, so they are not retained here. A retain and release would cost
+        // more than most uses of a value.
         withExtendedLifetime(self) { body(entries[Int(label)].packed.unretained) }
     }
 

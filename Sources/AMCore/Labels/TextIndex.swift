@@ -9,19 +9,20 @@ package struct TextIndex: Sendable {
         var isEmpty: Bool { id == .max }
     }
 
-    /// At most four fifths are in use. No empty entry lies between an entry and the position of its hash.
+    /// Uses linear probing: no empty entry lies between an entry and the position of its hash. At most four
+    /// fifths are in use.
     private var entries = ContiguousArray(repeating: Entry(), count: 256)
     private var used = 0
 
     package init() {}
 
-    /// The number with this hash that `isSame` accepts.
+    /// Returns the id with this hash for which `isSame` is true.
     @inline(always)
     package func find(hash: UInt64, _ isSame: (UInt32) -> Bool) -> UInt32? {
         position(hash: hash, isSame).map { entries[$0].id }
     }
 
-    /// Adds a number that is not in the table.
+    /// Adds an id that is not in the table.
     package mutating func insert(_ id: UInt32, hash: UInt64) {
         used += 1
         if used * 5 > entries.count * 4 {

@@ -50,7 +50,6 @@ struct CompiledMatcher {
 
     /// The labels that the matcher accepts, or nil if they cannot be listed or it also accepts a missing
     /// label.
-    /// label.
     var onlyLabels: ContiguousArray<LabelID>? { isNegative || matchesMissing ? nil : listed }
 
     /// The substrings that the value must contain. Empty if the label may be missing.
@@ -58,7 +57,7 @@ struct CompiledMatcher {
         matchesMissing ? [] : matcher.op == .regexp ? matcher.requiredTexts : [.nothing]
     }
 
-    /// Whether the probed labels satisfy the matcher, or nil if `evaluate` must decide by its regular
+    /// Whether the alert's labels in `probe` satisfy the matcher, or nil if `evaluate` must run its regular
     /// expression.
     @inline(always)
     func matches(_ probe: borrowing LabelProbe) -> Bool? {
@@ -67,7 +66,7 @@ struct CompiledMatcher {
         return (label == first || (listed.count > 1 && listed.hasSorted(label))) != isNegative
     }
 
-    /// Whether the regular expression accepts the probed labels.
+    /// Whether the regular expression accepts the alert's labels in `probe`. Caches the result.
     mutating func evaluate(_ probe: borrowing LabelProbe, _ table: borrowing LabelTable) -> Bool {
         guard let label = probe[name] else { return matchesMissing }
         if generation != table.generation {
@@ -92,7 +91,8 @@ extension [CompiledMatcher] {
     @inline(always)
     mutating func allMatch(_ probe: borrowing LabelProbe, _ table: borrowing LabelTable) -> Bool {
         for i in indices {
-            // Only regular expressions cache results, so `evaluate` changes the list only for them.
+            // Try the non-mutating `matches` first. Only regular expressions need `evaluate`, which writes to
+            // the list to cache its result.
             guard self[i].matches(probe) ?? self[i].evaluate(probe, table) else { return false }
         }
         return true

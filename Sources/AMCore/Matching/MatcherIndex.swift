@@ -81,7 +81,7 @@ struct MatcherIndex {
 struct MatcherLists {
     private var lists: [[CompiledMatcher]]
     private let index: MatcherIndex
-    /// How many lists were matched with alerts so far.
+    /// How many times a list was evaluated for an alert.
     private(set) var tried = 0
 
     init(_ lists: [[CompiledMatcher]]) {
@@ -89,7 +89,7 @@ struct MatcherLists {
         index = MatcherIndex(lists)
     }
 
-    /// Positions of the lists that match the probed alert. In ascending order.
+    /// Positions of the lists that match the alert whose labels are in `probe`, in ascending order.
     mutating func matching(_ probe: borrowing LabelProbe, _ labels: borrowing LabelTable) -> [UInt32] {
         guard !lists.isEmpty else { return [] }
         var found: [UInt32] = []

@@ -11,7 +11,7 @@ struct PatternTable<Entry: Sendable>: Sendable {
         let isPrefix: Bool
         /// By byte value: whether any substring ever added begins with that byte.
         var firstBytes = ContiguousArray(repeating: false, count: 256)
-        /// No list is empty.
+        /// By hash of the substring. No list is empty.
         var entries: [UInt64: [Entry]] = [:]
     }
 

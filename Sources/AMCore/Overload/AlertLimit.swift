@@ -3,11 +3,12 @@ internal import AMText
 /// The limit on all alerts, which keeps a storm from using up the memory.
 ///
 /// Below the limit every alert is accepted. Above it there is a reserve of a quarter of the limit. An
-/// alertname may use the reserve only while its alerts number less than a quarter of what is left, so the
+/// alertname may use the reserve only while it has fewer alerts than a quarter of the free reserve, so the
 /// names with the most alerts are rejected first. Several storms in a row would still use up the reserve, so
 /// its last quarter is kept for names that have no alert yet.
 struct AlertLimit: Sendable {
-    /// An alert's weight is 1, plus 1 for every this many bytes of labels, annotations and URL.
+    /// An alert counts against the limit with its *weight*: 1, plus 1 for every this many bytes of labels,
+    /// annotations and URL.
     static let largeAlert = 2048
     /// The maximum number of names that the log and the status list.
     private static let listedNames = 5
@@ -15,7 +16,7 @@ struct AlertLimit: Sendable {
     /// The limit from the flag, or derived from the memory limit. 0 means no limit.
     private var configured: Int
     private let limits: OverloadLimits
-    /// The lower limit that follows a safe start, or nil if there is none now.
+    /// The temporary lower limit after a crash loop (see `SafeStart`), or nil if there is none now.
     private var lowered: Int?
     /// When the lower limit ends, and the status no longer mentions the safe start.
     private var safeUntil: SteadyTime?
@@ -38,7 +39,7 @@ struct AlertLimit: Sendable {
     private(set) var wakeAt: SteadyTime?
     /// The earliest time at which a new alert may start another search for resolved alerts.
     var nextSearch = SteadyTime(nanoseconds: 0)
-    /// Like `nextSearch`, for the search for unconfirmed alerts.
+    /// Like `nextSearch`, for the search for alerts that still count as firing after their `endsAt`.
     var nextSearchForUnconfirmed = SteadyTime(nanoseconds: 0)
 
     init(_ limit: Int, _ limits: OverloadLimits) {
@@ -55,14 +56,16 @@ struct AlertLimit: Sendable {
     /// Whether the limit is reached even without the alerts in `leaving`.
     var isFull: Bool { limit > 0 && used >= limit }
 
-    /// How many unconfirmed alerts are resolved at once, so that searches are rare.
+    /// How many alerts one search may resolve early to free capacity. It is a tenth of the limit, so that
+    /// searches are rare.
     var evictionBatchSize: Int { (limit - 1) / 10 + 1 }
 
-    /// The total weight without the alerts in `leaving`. At most `limit` is subtracted, because those alerts
-    /// stay in memory for as long as their receiver is down.
+    /// The total weight without the alerts in `leaving`. At most `limit` is subtracted, to bound the memory:
+    /// those alerts stay for as long as their receiver is down.
     private var used: Int { total - min(leavingWeight, limit) }
 
-    /// Frees the capacity of a resolved alert before it is removed, or uses it again for one that fires again.
+    /// Adds an alert to `leaving`, so that it stops counting against the limit, or takes it out when it fires
+    /// again.
     mutating func setLeaving(_ isLeaving: Bool, _ slot: AlertSlot) {
         guard leaving.contains(slot) != isLeaving else { return }
         if isLeaving { leaving.insert(slot) } else { leaving.remove(slot) }

@@ -4,13 +4,15 @@ internal import AMText
 package struct AlertLimitStatus: Sendable, Equatable {
     /// The current limit, or 0 for no limit.
     package var limit = 0
-    /// The total weight of the stored alerts, or 0 if there is no limit.
+    /// How much of the limit the stored alerts use, or 0 if there is no limit. A large alert counts several
+    /// times.
     package var used = 0
     /// Rejections since startup. An alert counts each time that it is received.
     package var refused: UInt64 = 0
     /// The first few alertnames that were rejected. Cleared when the rejections have stopped.
     package var refusedNames: [String] = []
-    /// Whether a safe start is recent, and whether it has lowered the limit.
+    /// Whether stored alerts were recently dropped to break a crash loop (`SafeStart`), and whether the limit
+    /// is lowered because of that.
     package var isAfterSafeStart = false
     package var isLowered = false
 

@@ -8,8 +8,8 @@ extension Alertmanager {
         if alertLimit.isReached { _ = collectSlice() }
     }
 
-    /// At the limit, frees capacity before a new alert is rejected: removes resolved alerts, and ends the
-    /// resolve grace of others.
+    /// At the limit, frees capacity before a new alert is rejected: removes resolved alerts, and resolves
+    /// early some whose `endsAt` has passed.
     mutating func makeRoomForAlert() {
         if alertLimit.isReached, now.steady >= alertLimit.nextSearch {
             // Finish the search in progress first, then start anew: alerts that it has passed may have
@@ -22,8 +22,9 @@ extension Alertmanager {
         endOldestGraces()
     }
 
-    /// At the limit, resolves the alerts that have been in their resolve grace for longest. Their capacity is free
-    /// at once, and their next flush reports them.
+    /// At the limit, cuts short the resolve grace, in which an alert still counts as firing after its
+    /// `endsAt`. The alerts whose `endsAt` is oldest are resolved. Their capacity is free at once, and their
+    /// next flush reports them.
     mutating func endOldestGraces() {
         guard options.resolveGrace > .zero, alertLimit.isFull,
             now.steady >= alertLimit.nextSearchForUnconfirmed

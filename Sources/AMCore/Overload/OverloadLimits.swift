@@ -6,15 +6,16 @@ package struct OverloadLimits: Sendable {
     /// rejections are logged.
     package var reviewInterval: GoDuration = .seconds(10)
     package var logInterval: GoDuration = .minutes(1)
-    /// The pause after a complete search of the full table for resolved alerts. Without it, each new alert of
-    /// a storm would start a search.
+    /// The minimum time between two searches for resolved alerts while the limit is reached. Without it, each
+    /// new alert of a storm would start a search.
     package var searchPause: GoDuration = .seconds(1)
     /// How long the status warns after the last rejection. Prometheus resends an alert sooner than this.
     package var warningKept: GoDuration = .minutes(5)
 
-    /// A run counts as successful if it lasted this long or ended with a clean shutdown.
+    /// A run of the server counts as successful if it lasted this long or ended with a clean shutdown.
     package var minSuccessfulRun: GoDuration = .minutes(10)
-    /// The number of unsuccessful runs in a row that triggers a safe start.
+    /// The number of unsuccessful runs in a row that triggers a safe start, which may drop the stored alerts
+    /// and groups to break a crash loop.
     package var shortStarts = 3
     /// A safe start keeps the stored state if it has at most this many alerts and this many groups, because
     /// so few cannot have caused the crashes.

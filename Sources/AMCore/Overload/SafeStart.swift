@@ -1,7 +1,8 @@
 internal import AMText
 
-/// Breaks a crash loop. After several short runs in a row, it holds back the stored groups and alerts during
-/// startup, and drops them if there are so many that they may have caused the crashes.
+/// Breaks a crash loop. If the last few runs of the server ended soon after startup, the alerts and groups
+/// from the journal are counted before they are loaded. They are dropped if there are so many that they may
+/// have caused the crashes.
 struct SafeStart: Sendable {
     private let shortStarts: Int
     private let limits: OverloadLimits
@@ -9,7 +10,8 @@ struct SafeStart: Sendable {
     private var alerts = 0
     private var weight = 0
     private var groups = 0
-    /// The rows held back, in order, or nil if there are too many and they are dropped.
+    /// The stored alerts and groups that wait to be loaded, in order, or nil if there are too many and they
+    /// are dropped.
     private(set) var rows: [Change]? = []
 
     /// Returns nil for a normal startup.
@@ -19,7 +21,8 @@ struct SafeStart: Sendable {
         (limits, capacity) = (options.limits.overload, options.alertsWithinMemory)
     }
 
-    /// Holds back a change if it is a group or an alert, and returns whether it did.
+    /// If a change from the journal is a group or an alert, counts it and keeps it for later. Returns whether
+    /// it did.
     mutating func setsAside(_ change: Change) -> Bool {
         switch change {
         case .group: groups += 1

@@ -35,7 +35,8 @@ struct PreparedRoutes {
         }
     }
 
-    /// Returns the prepared route set of an alert, or nil if the alert arrived after its slot was matched.
+    /// Returns the number in `routeSets` of an alert's new routes, or nil if they are not prepared, as for an
+    /// alert that arrived after its slot was matched.
     func routeSet(in slot: AlertSlot, of fingerprint: Fingerprint) -> UInt32? {
         guard slot < matches.endIndex, let match = matches[slot], match.fingerprint == fingerprint else {
             return nil

@@ -31,7 +31,7 @@ struct Router {
 
     /// With no more children than this, trying them all is fast.
     private static let fewChildren = 8
-    /// How many routes were matched with alerts so far.
+    /// How many times the matchers of a route were evaluated for an alert.
     private(set) var tried = 0
 
     private static func byBytes(_ a: String, _ b: String) -> Bool { a.utf8.lexicographicallyPrecedes(b.utf8) }
@@ -44,7 +44,7 @@ struct Router {
         }
     }
 
-    /// The routes of the probed alert, in match order.
+    /// The routes of the alert whose labels are in `probe`, in match order.
     mutating func match(_ probe: borrowing LabelProbe, _ labels: borrowing LabelTable) -> [Int] {
         var found: [Int] = []
         _ = match(0, probe, labels, &found)
@@ -74,7 +74,7 @@ struct Router {
         return true
     }
 
-    /// Calls `body` with the labels by which a route groups the probed alert. The buffer must not escape
+    /// Calls `body` with the labels by which a route groups the alert in `probe`. The buffer must not escape
     /// `body`.
     @inline(always)
     func withGroupLabels<Result>(

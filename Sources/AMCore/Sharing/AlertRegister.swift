@@ -6,11 +6,13 @@ internal import CXXHash
 package struct AlertRegister: Sendable, Hashable {
     // The fields are ordered so that the small ones fill the padding after the stamp.
 
+    /// When the update was posted, in an order on which all nodes agree.
     package var stamp: HybridStamp
     /// The node, as its number in `OriginTable`.
     package var origin: UInt16
-    /// Whether the node knew that the alert was resolved before this `startsAt`, although an older register
-    /// may still show it firing then. The register with that resolution may have been replaced since.
+    /// Whether this register begins a new incident: the node knew that the alert was resolved before this
+    /// `startsAt`. The register with that resolution may have been replaced since, and without this flag an
+    /// older one that still fires would pass on its earlier `startsAt`.
     package var followsEnd: Bool
     /// A hash of annotations and generator URL. It shows whether a node has the right ones.
     package var details: UInt64
@@ -27,9 +29,9 @@ package struct AlertRegister: Sendable, Hashable {
         self.followsEnd = followsEnd
     }
 
-    /// Whether this register shows that the alert was resolved before `start`, the merged `startsAt` of a
-    /// later update. If this register still fires at `start`, there must have been a resolution in between,
-    /// because merging would otherwise have given the update this register's earlier `startsAt`.
+    /// Whether the alert must have been resolved between this register and a later update, whose `startsAt`
+    /// after merging is `start`. That is also the case if this register still fires at `start`: without a
+    /// resolution in between, merging would have given the update this register's earlier `startsAt`.
     func showsEnd(before start: Timestamp) -> Bool {
         guard times.startsAt < start else { return followsEnd && times.startsAt == start }
         return start < times.endsAt || times.isEndedBySender

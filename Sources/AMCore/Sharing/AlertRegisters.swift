@@ -1,10 +1,11 @@
 internal import AMText
 
-/// Everything known about one alert: the newest register of each node.
+/// Everything known about one alert: the newest register of each node. A *register* is one node's version of
+/// the alert, its *origin* is that node, and its *stamp* is the time of its last update.
 ///
-/// Two nodes with the same registers show the same alert, in whatever order they received them. Of each
-/// origin only the newest stamp counts, old registers are dropped by a rule that depends on the registers
-/// alone, and the resulting times are merged in the order of the stamps.
+/// Two nodes with the same registers show the same alert, in whatever order they received them. That is
+/// because only the newest register of each origin counts, old registers are dropped by a rule that depends
+/// on the registers alone, and the times are merged in the order of the stamps.
 package struct AlertRegisters: Sendable, Hashable {
     /// Sorted by stamp, then by the origin's name; one for each origin.
     package private(set) var all: ContiguousArray<AlertRegister> = []
@@ -12,7 +13,7 @@ package struct AlertRegisters: Sendable, Hashable {
     /// The maximum number of origins of one alert. If there are more, those with the newest stamps are kept.
     package static let limit = 16
     /// A register that is older than the newest one by more than this many nanoseconds is dropped, because
-    /// the newer registers have merged it since.
+    /// the newer registers already include what it says.
     package static let fade: Int64 = 3_600_000_000_000
 
     package init() {}
@@ -46,7 +47,8 @@ package struct AlertRegisters: Sendable, Hashable {
         return true
     }
 
-    /// The resulting times and the hash of the resulting details, or nil if nothing is known.
+    /// Merges all registers into the alert's times and the hash of its details. Returns nil if there are no
+    /// registers.
     /// - Parameter pending: The current register of this node, if the others do not know it yet.
     package func effective(
         pending: AlertRegister?, _ origins: borrowing OriginTable
@@ -61,7 +63,8 @@ package struct AlertRegisters: Sendable, Hashable {
             var newer = register.times
             newer.updatedAt = max(newer.updatedAt, before.times.updatedAt)
             var merged = AlertMerge.received(newer, over: before.times, now: register.times.updatedAt).times
-            // A register that had expired before this update may belong to an earlier incident.
+            // If the alert was resolved before this update, a new incident has begun, so do not keep the
+            // earlier `startsAt`.
             if register.followsEnd || before.times.isResolved(at: register.times.updatedAt) {
                 (merged.startsAt, merged.startOffset) = (newer.startsAt, newer.startOffset)
             }
@@ -82,7 +85,8 @@ package struct AlertRegisters: Sendable, Hashable {
         return result
     }
 
-    /// The alert's hash for a digest. Nodes with the same registers and details compute the same value.
+    /// The hash by which two nodes compare this alert. Nodes with the same registers and details compute the
+    /// same value.
     /// - Parameter details: The hash of the details that this node has.
     func mark(_ fingerprint: Fingerprint, details: UInt64, _ origins: borrowing OriginTable) -> UInt64 {
         guard !all.isEmpty else { return 0 }
@@ -91,7 +95,7 @@ package struct AlertRegisters: Sendable, Hashable {
             let stamp = UInt64(bitPattern: register.stamp.wall) &+ UInt64(register.stamp.counter) << 40
             sum &+= Self.mix(origins.hash(register.origin) ^ Self.mix(stamp))
         }
-        // 0 means that nothing is known.
+        // Never return 0, which stands for an alert without registers.
         return max(Self.mix(sum), 1)
     }
 

@@ -1,6 +1,7 @@
 import AMText
 
-/// Announces new and resolved alerts to the peers, unless the first node does. See `Announcements`.
+/// Announces new and resolved alerts, which means sending them to the peers at once. A node leaves that to
+/// the cluster's first node if that one usually gets the same alerts (see `Announcements`).
 extension AlertSharing {
     mutating func announce(_ slot: AlertSlot) {
         let isFollower = makesOffers && rank > 0
@@ -14,7 +15,8 @@ extension AlertSharing {
         }
     }
 
-    /// Sends the announcements that have stopped waiting and that the first node has not made.
+    /// Sends the alerts that were waiting for the first node to announce them, if the wait is over and it has
+    /// not done so.
     mutating func reviewAnnouncements() { release(announcements.takeEnded(at: now.steady)) }
 
     mutating func releaseAllAnnouncements() { release(announcements.takeAll()) }

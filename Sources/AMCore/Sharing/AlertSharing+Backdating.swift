@@ -1,10 +1,11 @@
 import AMText
 
-/// When this node resolves an alert on behalf of a peer, the update is backdated to when the peer received
-/// the resolution. Otherwise it would win over a new incident of the alert that has not reached this node
-/// yet.
+/// When a peer reports that an inbound webhook has resolved an alert, this node resolves its own copy too.
+/// That update is backdated to when the peer received the webhook. Otherwise it would win over a new incident
+/// of the alert that has not reached this node yet.
 extension AlertSharing {
-    /// Returns a stamp that is later than everything this node knows of the alert. Call before the update.
+    /// Returns the stamp for an update at `moment`, or a later one if this node knows a newer update of the
+    /// alert. Call before storing the update.
     func stamp(of slot: AlertSlot, forPostAt moment: Timestamp) -> HybridStamp? {
         entry(slot).map { max(HybridStamp(moment), HybridStamp(wall: $0.newest.wall &+ 1)) }
     }

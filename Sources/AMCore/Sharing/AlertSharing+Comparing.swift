@@ -1,12 +1,13 @@
 import AMGossip
 import AMText
 
-/// Finds differences between what two nodes know of alerts, and exchanges only these.
+/// A *comparison* finds the alerts in which two nodes differ, and exchanges only these.
 ///
-/// One node sends a digest: for each bucket, the sum of its alerts' hashes (marks). The peer lists the alerts
-/// in the buckets that differ, each with its mark. The first node sends its records of the alerts that differ
-/// and requests the peer's. What does not fit into one step is compared again a moment later, for a limited
-/// number of steps; the next heartbeat continues from there.
+/// Each firing alert has a *mark*, a hash of what the node knows about it, and belongs to a *bucket* by its
+/// fingerprint. One node sends a *digest*: the sum of the marks in each bucket. The peer lists the alerts in
+/// the buckets that differ, with their marks. The first node sends its records of the alerts that differ, and
+/// requests the peer's. This is one *step*. What does not fit is compared a moment later, for a limited
+/// number of steps, and the next periodic comparison continues from there.
 extension AlertSharing {
     /// Schedules sending a digest to a peer.
     mutating func scheduleComparison(with name: NodeName, steps: Int) {
@@ -23,7 +24,8 @@ extension AlertSharing {
         }
     }
 
-    /// The peers that have lately sent a message, or else all. A killed node stays a member for a while.
+    /// The peers that have sent a message lately, or all peers if none has. This avoids a killed node, which
+    /// stays a member for a while.
     var responsivePeers: [NodeName] {
         let heard = peers.filter { known[$0]?.ahead(at: now.steady) != nil }
         return heard.isEmpty ? peers : heard
@@ -94,7 +96,8 @@ extension AlertSharing {
         for mark in message.marks where listed.insert(mark.fingerprint).inserted {
             let slot = reader.alerts.find(mark.fingerprint)
             let entry = slot.flatMap { self.entry($0) }
-            // An alert that is resolved here but not at the peer is exchanged even if the marks are equal.
+            // Skip an alert whose marks are equal, unless it is resolved here: the peer has listed it as
+            // firing.
             if let entry, entry.mark == mark.mark, entry.isCompared(at: decisionTime) {
                 continue
             }
@@ -107,7 +110,8 @@ extension AlertSharing {
                 !listed.contains(entry.fingerprint),
                 buckets.contains(PeerMessage.bucket(of: entry.fingerprint))
             else { return }
-            // The peer may have resolved the alert without this node knowing.
+            // The peer did not list this alert, so it either lacks it or has resolved it. Send it, and ask
+            // for the peer's version.
             reply.wanted.append(entry.fingerprint)
             differing.append(slot)
         }

@@ -4,8 +4,8 @@ import AMText
 extension AlertSharing {
     mutating func markPeerMissing() { peerMissingAt = now.steady }
 
-    /// Records whether an alert was resolved long before `former`, the `endsAt` that its sender had given
-    /// earlier.
+    /// Records whether an alert was resolved long before `former`, its previous `endsAt`. If so, a missing
+    /// peer's copy keeps firing for a long time, so the resolved alert must be kept for longer.
     mutating func updateEndedEarly(of slot: AlertSlot, insteadOf former: Timestamp) {
         if former > now.wall + limits.keepsEnded { endedEarly.insert(slot) } else { endedEarly.remove(slot) }
     }

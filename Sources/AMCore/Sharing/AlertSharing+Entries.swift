@@ -1,6 +1,7 @@
 import AMText
 
-/// Creates the entries of alerts that were restored from the journal, or posted while the node had no peers.
+/// Creates the entries (`SharedAlert`) of alerts that were restored from the journal, or posted while the
+/// node had no peers.
 ///
 /// While a node is alone, the alert table has everything that is known of an alert: the times and details of
 /// its last update. So such an alert gets its entry only when another node appears.
@@ -11,7 +12,8 @@ extension AlertSharing {
         clock.receive(HybridStamp(min(alert.times.updatedAt, now.wall)), at: now.wall)
         lacksEntries = true
         restored.insert(slot)
-        // The journal does not say which `endsAt` its sender had given before.
+        // The journal does not have the `endsAt` from before the resolution, so assume that it was far ahead.
+        // A peer's copy may then still fire, and the alert is kept for longer.
         if alert.times.isEndedBySender { endedEarly.insert(slot) }
     }
 
@@ -50,8 +52,8 @@ extension AlertSharing {
         let hash = AlertRegister.hash(details: alert.details)
         let stamp = HybridStamp(min(times.updatedAt, now.wall) + (isRestored ? .zero : clock.shift))
         var entry = SharedAlert(alert.fingerprint, details: hash, at: now.steady)
-        // A stored `startsAt` is already merged, so an older register with an earlier start belongs to
-        // another incident.
+        // The journal's `startsAt` already includes what the peers knew. So a restored register sets
+        // `followsEnd`: a peer's older register with an earlier start belongs to a previous incident.
         let own = AlertRegister(
             origin: OriginTable.own, stamp: stamp, details: hash, times: times, followsEnd: isRestored)
         _ = entry.registers.put(own, origins)

@@ -17,12 +17,12 @@ extension AlertSharing {
         send(message, to: [chosen])
     }
 
-    /// Counts alerts that other nodes receive again and again, while their sender has not reached this node
-    /// for a long time.
+    /// Counts the alerts that are posted to other nodes again and again, but have not been posted to this
+    /// node for a long time.
     ///
-    /// A load balancer sends each client to every node sooner or later; a client that is configured with only
-    /// some nodes never comes here. Refreshes that others received are counted too, because an alert that was
-    /// posted once, with an `endsAt` far ahead, proves nothing.
+    /// This finds a sender that is configured with only some of the nodes. A load balancer, in contrast,
+    /// reaches every node sooner or later. An alert counts only if other nodes got several updates of it,
+    /// because one that was posted once, with an `endsAt` far ahead, proves nothing.
     private mutating func countMissingSenders() {
         missingSenders = 0
         guard !peers.isEmpty else { return }
@@ -38,7 +38,8 @@ extension AlertSharing {
             missing += 1
             for register in entry.registers.all where register.stamp >= recent { via.insert(register.origin) }
         }
-        // With many alerts, a load balancer may by chance keep a few of them away for long.
+        // Ignore them if they are less than 1 % of the alerts: a load balancer may by chance send a few only
+        // to other nodes.
         missingSenders = 100 * missing >= firing ? missing : 0
         via.remove(OriginTable.own)
         missingSendersVia = missingSenders == 0 ? [] : via.map { origins.name($0) }.sorted()
@@ -92,8 +93,8 @@ extension AlertSharing {
         }
     }
 
-    /// Clocks that differ. If most clocks agree, the others are wrong; otherwise it is unknown which are
-    /// wrong.
+    /// Reports clocks that differ. If most clocks agree, the remaining ones are reported as wrong. Otherwise
+    /// each is compared with this node's clock.
     private func clockProblems() -> [ClusterHealth.ClusterProblem] {
         var clocks = otherClocks.filter { peers.contains($0.name) }.sorted { $0.name < $1.name }
         clocks.append((own, .zero))

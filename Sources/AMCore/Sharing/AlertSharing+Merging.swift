@@ -8,7 +8,7 @@ struct SharedAlertChange {
     var details: ArraySlice<UInt8>?
 }
 
-/// Merges what other AMServer nodes know of alerts.
+/// Merges what other AMServer nodes know of alerts. `AlertSharing` defines the terms.
 extension AlertSharing {
     /// Handles a message of another AMServer node.
     mutating func mergeAndAnswer(_ message: PeerMessage, _ reader: AlertReader, isLate: Bool) {
@@ -26,8 +26,8 @@ extension AlertSharing {
         }
     }
 
-    /// Maps node names to origin numbers. If the table is full, names that no register uses are evicted. A
-    /// number is nil if its name still does not fit.
+    /// Maps node names to their numbers in `OriginTable`. If the table is full, names that no register uses
+    /// are evicted. A number is nil if its name still does not fit.
     private mutating func numbers(of names: [NodeName]) -> [UInt16?] {
         let numbers = names.map { origins.number(of: $0) }
         guard numbers.contains(nil) else { return numbers }
@@ -76,9 +76,9 @@ extension AlertSharing {
         return counted.map { ($0.name, $0.ahead) }
     }
 
-    /// Determines the time of the cluster and adjusts this node's stamps to it. Otherwise the changes of a
-    /// node with a wrong clock would always win, or never. Of the known clocks the median counts, of two the
-    /// slower one.
+    /// Determines the time of the cluster, and shifts the timestamps of this node's updates to it. Otherwise
+    /// the updates of a node with a wrong clock would always win, or never. The cluster's time is the median
+    /// of the known clocks, or the slower one if there are two.
     private mutating func alignClock() {
         let differences = otherClocks.map(\.ahead)
         time.consider(differences)
@@ -98,7 +98,8 @@ extension AlertSharing {
     private mutating func restampUnsent(by shift: GoDuration) {
         for slot in entries.indices {
             guard var entry = entries[slot].take() else { continue }
-            // Restored registers must not become older than what happened while this node was down.
+            // Never move a restored register forward: it must stay older than the updates that peers got
+            // while this node was down.
             if !entry.isOwnSent, !entry.isRestored || shift < .zero {
                 entry.registers.restamp(OriginTable.own, by: shift.nanoseconds, origins)
                 if let wall = entry.pending?.stamp.wall {
@@ -123,7 +124,8 @@ extension AlertSharing {
             followsEnd: register.followsEnd)
     }
 
-    /// The entry for an alert that only other nodes knew, and its times, or nil if it is resolved.
+    /// Creates the entry for an alert that only other nodes knew. Returns it with the alert's times, or nil
+    /// if the alert is resolved.
     mutating func admit(
         _ record: PeerMessage.Record, _ body: AlertBody, origins numbers: [UInt16?]
     ) -> (entry: SharedAlert, times: AlertTimes)? {
@@ -150,7 +152,8 @@ extension AlertSharing {
             var entry = entries[slot].take()
         else { return nil }
         if entry.isWithheld {
-            // Ignore the resolution of an earlier incident: it says nothing about the current one.
+            // This node's copy may be outdated and waits for a peer's. Ignore a record that is resolved and
+            // older than the last update here: it is about an earlier incident.
             let lastPost = entry.detailsAt
             guard record.registers.contains(where: { $0.times.endsAt > now.wall || $0.stamp >= lastPost })
             else {
@@ -173,7 +176,8 @@ extension AlertSharing {
                 entry.refreshes = entry.refreshes &+ (entry.refreshes == .max ? 0 : 1)
             }
         }
-        // A register that this node sent before a crash, and lost, counts if it is newer.
+        // A peer may return a register that this node sent before a crash and then lost. If the unsent update
+        // is not newer than that, drop it.
         if let own = entry.registers[OriginTable.own], let pending = entry.pending, pending.stamp <= own.stamp
         {
             entry.pending = nil
@@ -182,7 +186,9 @@ extension AlertSharing {
         let effective = entry.registers.effective(pending: entry.pending, origins)
         let isAdopted = effective.map { mergeDetails(of: record, newest: $0.details, into: &entry) } ?? false
         entry.settle(origins, makesOffers: makesOffers)
-        // In a storm, a new alert stays queued for longer than its announcement is checked.
+        // The first node has announced the alert if this node was waiting for that, or if the peers did not
+        // know the alert. The latter covers a storm, in which a new alert is still queued here after the wait
+        // has ended.
         let isAnnouncement = isFromFirstNode && (announcements.confirm(slot) || wasUnknown)
         let isAnnounced = makesOffers && isAnnouncement && entry.isQueued && peersKnowState(of: entry)
         if isAnnounced { (entry.isQueued, entry.isChanged) = (false, false) }
@@ -190,7 +196,8 @@ extension AlertSharing {
         if isAnnounced, let effective {
             sendSoon(slot, until: effective.times.endsAt, isNews: false, hasNewDetails: true)
         } else if isNew, let effective, entry.pending != nil {
-            // This record can turn the unsent local update into a change that the peers must learn of.
+            // Merged with this record, the unsent update may now change whether the alert fires or when it
+            // began. If so, send it at once.
             let isNews =
                 (effective.times.endsAt > now.wall) != (entry.sharedEndsAt > now.wall)
                 || hasUnsharedStart(effective.times, entry)
@@ -234,7 +241,8 @@ extension AlertSharing {
             entry.confirmDetails(at: stamp)
             return false
         }
-        // Between equal stamps, and without offers, the order of the registers decides.
+        // The details that were posted last win. If the stamps are equal, or the cluster does not use offers,
+        // those of the newest register win.
         let isDecidedByStamp = makesOffers && stamp != entry.detailsAt
         guard isDecidedByStamp ? stamp > entry.detailsAt : details == newest else { return false }
         entry.adopt(details, postedAt: stamp)

@@ -1,20 +1,23 @@
 import AMGossip
 import AMText
 
-/// Offers new details to the peers, and sends them only if one asks.
+/// Offers an alert's new details (annotations and generator URL) to the peers, and sends them only if a peer
+/// asks.
 ///
 /// Most alerts have a value in their description, so nearly every update changes their details, and usually
-/// the sender posts to every node. So a node only sends its peers the hash and the time of the details, after
-/// a short delay. A peer that the sender has reached by then needs nothing; otherwise the newest update wins.
-/// No node has to know how senders are set up, which may change with any update.
+/// the sender posts to every node. So after a short delay a node sends only an *offer*: the hash of the
+/// details and the time of the update. A peer requests the details unless it has the same or newer ones by
+/// then. This way no node has to know which nodes a sender posts to.
 extension AlertSharing {
-    /// Offers the details of an alert with one of the next rounds.
+    /// Queues an offer of an alert's details. Offers are sent together in rounds, every
+    /// `SharingLimits.offerRound`.
     mutating func offerSoon(_ slot: AlertSlot) {
         offers.add(slot)
         scheduleOffers()
     }
 
-    /// Offers new peers all details that were never sent, when they have had time to compare alerts.
+    /// Offers new peers all details that were never sent. It waits `SharingLimits.offerRepeat` first, so that
+    /// they have time to fetch the alerts.
     mutating func offerAll(to names: [NodeName]) {
         var slots: [AlertSlot] = []
         entries.forEach { slot, entry in
@@ -88,7 +91,8 @@ extension AlertSharing {
         return entries[taken: slot].detailsAt.wall <= stamp.wall
     }
 
-    /// Sends the details that a peer asks for. All peers get them, so that their registers stay the same.
+    /// Queues the details that a peer requested in response to an offer. All peers get them, so that all have
+    /// the same version of the alert.
     mutating func queueAcceptedDetails(_ message: PeerMessage, _ reader: AlertReader) {
         offers.removeUnanswered(message.answeredNumber, of: message.from)
         queueDetails(of: message.accepted.compactMap { reader.alerts.find($0) })
@@ -102,7 +106,8 @@ extension AlertSharing {
         scheduleBatch()
     }
 
-    /// The stamp of the current time. Later stamps are clamped to this unless they are in a register: other
-    /// nodes do not know such a stamp, so their updates would look older.
+    /// The stamp of the current time. It is the upper limit for the time of received details, unless a
+    /// register has a later stamp. Other nodes would not know of a stamp in the future, so their next updates
+    /// would look older than it.
     var presentStamp: HybridStamp { HybridStamp(now.wall + clock.shift) }
 }

@@ -1,6 +1,7 @@
 import AMText
 
-/// Alerts that are posted to this node.
+/// Records the alerts that are posted to this node, and decides when to send them to the peers.
+/// `AlertSharing` defines the terms.
 extension AlertSharing {
     /// Adds a posted alert that is new in the table.
     mutating func add(_ alert: Alert, in slot: AlertSlot) {
@@ -8,15 +9,16 @@ extension AlertSharing {
         let hash = AlertRegister.hash(details: alert.details)
         add(SharedAlert(alert.fingerprint, details: hash, at: now.steady), in: slot)
         _ = post(slot, alert.times, receivedAt: alert.times.updatedAt, details: nil)
-        // Send a resolved alert too: it may be firing at a peer from which this node has not heard.
+        // Send it even if it is resolved: a peer may have it as firing, without this node knowing.
         sendSoon(slot, until: alert.times.endsAt, isNews: true)
     }
 
-    /// Puts a posted alert into the register of this node. Returns the resulting times.
+    /// Stores a posted update as this node's register (its version of the alert).
     /// - Parameters:
-    ///   - merged: the posted times merged with the times before.
-    ///   - receivedAt: when it was posted.
-    ///   - details: the details, if they changed.
+    ///   - merged: The posted times, merged with the alert's previous times.
+    ///   - receivedAt: When the update was posted.
+    ///   - details: The annotations and generator URL, or nil if they did not change.
+    /// - Returns: The alert's times after merging the registers of all nodes.
     mutating func post(
         _ slot: AlertSlot, _ merged: AlertTimes, receivedAt: Timestamp, details: ArraySlice<UInt8>?
     ) -> AlertTimes {
@@ -28,12 +30,13 @@ extension AlertSharing {
         let hadNewest = entry.hasNewestDetails
         if entry.isWithheld { entry.confirm() }
         entry.updateDetails(details.map { AlertRegister.hash(details: $0) }, postedAt: stamp)
-        // A peer may have received other details in between, so a firing alert's details are offered even if
-        // unchanged.
+        // Offer a firing alert's details even if they are unchanged here, because different ones may have
+        // been posted to a peer since the last update.
         if makesOffers, !merged.isResolved(at: now.wall) { entry.needsBody = true }
         if makesOffers, !hadNewest { entry.settle(origins, makesOffers: true) }
-        // Record an earlier resolution, so that it also applies to registers that this node lacks, as after a
-        // restart.
+        // If the alert was resolved before this update began, say so in the new register. Otherwise an old
+        // firing register that this node lacks, as after a restart, would give the new incident its earlier
+        // `startsAt`.
         let followsEnd =
             entry.pending?.showsEnd(before: merged.startsAt) == true
             || entry.registers.all.contains { $0.showsEnd(before: merged.startsAt) }
@@ -49,8 +52,8 @@ extension AlertSharing {
         return effective
     }
 
-    /// Schedules sending an update to the peers. A change of the alert's state is announced at once.
-    /// Otherwise it is sent when the peers need the details or the refresh.
+    /// Schedules sending an update to the peers. If the alert began or was resolved (`isNews`), it is sent at
+    /// once. Otherwise it is sent when a peer requests the new details or needs the new `endsAt`.
     mutating func sendSoon(_ slot: AlertSlot, until end: Timestamp, isNews: Bool, hasNewDetails: Bool = false)
     {
         guard !peers.isEmpty else { return }
@@ -58,16 +61,18 @@ extension AlertSharing {
         sendRefresh(slot, until: end, isNews: isNews || hasNewDetails && !makesOffers)
     }
 
-    /// Sends this node's register: as an announcement if `isNews`, otherwise when the peers need it.
+    /// Sends this node's version of an alert: at once if `isNews`, otherwise before the `endsAt` that the
+    /// peers know.
     mutating func sendRefresh(_ slot: AlertSlot, until end: Timestamp, isNews: Bool) {
         guard isNews else { return refresh(slot, until: end, hasWaited: false) }
-        // A peer may have dropped an alert that fires again.
+        // If the alert fires again, include its labels and details, because a peer may have deleted it while
+        // it was resolved.
         if end > now.wall { entries[slot]?.needsBody = true }
         announce(slot)
     }
 
-    /// Adds an alert to the next batch. Without peers its last update is marked as sent, so that the next
-    /// peer gets it through a comparison.
+    /// Adds an alert to the next batch. If there are no peers, marks its last update as sent instead, so that
+    /// a peer that joins later gets it when the two nodes compare their alerts.
     mutating func queue(_ slot: AlertSlot, asNews isNews: Bool) {
         guard entries[slot] != nil else { return }
         if peers.isEmpty { return entries[taken: slot].sendPending(origins, makesOffers: makesOffers) }
@@ -79,27 +84,28 @@ extension AlertSharing {
 
     // MARK: Refreshes that can wait
 
-    /// Sends a refresh when less than half of the time to the known `endsAt` is left, and in any case shortly
-    /// before it. If all nodes receive the same updates, the first node sends the refresh and the others wait
-    /// for it.
+    /// Sends or schedules a refresh, which tells the peers the alert's new `endsAt` (`end`). It is due when
+    /// the `endsAt` that they know is half as far away as the new one, and at the latest shortly before that
+    /// `endsAt`. Each node waits longer than the one before it, so if all nodes get the same updates, only
+    /// the first sends it.
     private mutating func refresh(_ slot: AlertSlot, until end: Timestamp, hasWaited: Bool) {
         guard let shared = entries[slot]?.sharedEndsAt, end != shared,
             end > decisionTime || shared > decisionTime
         else { return }
         let left = shared - decisionTime
-        // No wait if the alert ends earlier than the others know.
+        // Do not wait if the alert now ends earlier than the peers think.
         let maxWait = end < shared ? .zero : left - limits.minRefreshLead
         let untilHalf = left - (end - shared)
-        // With new details even the first node waits: a peer that the sender has not reached yet would fetch
-        // them with its next comparison.
+        // If the details are new, the first node waits too, so that the sender has time to post them to the
+        // peers. A peer that got the refresh first would fetch the details needlessly.
         let waitsForSender = makesOffers && entries[taken: slot].hasUnsharedDetails
         let stagger = limits.delayPerRank * (waitsForSender ? rank + 1 : rank)
-        // If the update itself makes the refresh due, it does so on all nodes, so the stagger counts from the
-        // update.
+        // If the refresh is already overdue when the update arrives, count the stagger from now. Otherwise
+        // all nodes that got the update would send at once.
         let waitTime = min((hasWaited ? untilHalf : max(untilHalf, .zero)) + stagger, maxWait)
         if waitTime > limits.sweepSpacing {
-            // An earlier update, which extended `endsAt` by less, may have scheduled the refresh for too
-            // late.
+            // If only the stagger is left to wait, schedule a check even if there is one already. That one
+            // may be too late, because it was for an earlier update that extended `endsAt` by less.
             let isOvertaken = untilHalf <= limits.sweepSpacing
             if isOvertaken || !entries[taken: slot].isDelayed { delay(slot, by: waitTime) }
             return
@@ -137,9 +143,9 @@ extension AlertSharing {
         for slot in takeDelayed(until: SteadyTime(nanoseconds: .max)) { queue(slot, asNews: false) }
     }
 
-    /// Removes the refreshes that could wait until `moment`, and returns the slots of those that the others
-    /// do not know yet. The slot may belong to another alert by now, or the refresh may have been sent with
-    /// another change.
+    /// Removes the refreshes that were delayed until `moment` or earlier, and returns the slots that still
+    /// have an unsent update. A slot may have none, because it now belongs to another alert or the refresh
+    /// was sent with another change.
     private mutating func takeDelayed(until moment: SteadyTime) -> [AlertSlot] {
         let second = moment.nanoseconds / 1_000_000_000
         var slots: [AlertSlot] = []

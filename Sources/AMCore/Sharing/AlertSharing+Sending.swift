@@ -3,7 +3,8 @@ import AMText
 
 /// Sends alerts to the other AMServer nodes.
 extension AlertSharing {
-    /// Schedules the next batch. While the disk is behind, batches that are not full are further apart.
+    /// Schedules the next batch. It follows sooner after a full batch, and otherwise later if too many
+    /// batches wait for the disk.
     mutating func scheduleBatch(afterFull: Bool = false) {
         guard sendAt == nil, !outbox.isEmpty else { return }
         let usual = isBlocked ? limits.sweepSpacing : limits.batchInterval
@@ -15,22 +16,24 @@ extension AlertSharing {
     mutating func sendBatch(_ reader: AlertReader) {
         sendAt = nil
         sentAt = now.steady
-        // Changes are only sent once they are on disk. A refresh may be written late anyway, because the
-        // grace period after a crash covers its loss. So it is sent at once, and a slow disk does not make
-        // other nodes believe that an alert ended. But a refresh never overtakes a change of the same alert.
+        // A change is sent only once it is on disk. A refresh, which only extends `endsAt`, is sent at once,
+        // so that a slow disk does not make the peers believe that an alert ended. That is safe because the
+        // grace period after a crash covers a lost refresh. But a refresh waits if an earlier change of the
+        // same alert is still waiting for the disk.
         var changes = RecordPacker(header: plainHeader, size: limits.messageBytes)
         var refreshes = RecordPacker(header: plainHeader, size: limits.messageBytes)
         let maxBatchBytes = limits.batchMessages * limits.messageBytes
         let isBlocked = isBlocked
         var remaining: ArraySlice<AlertSlot> = []
         while changes.bytes + refreshes.bytes < maxBatchBytes, let slot = outbox.popFirst() {
-            // It may have been dropped or withheld meanwhile.
+            // Skip an alert that was removed, or withheld as possibly outdated, since it was queued.
             guard entries[slot]?.isWithheld == false, var entry = entries[slot].take() else {
                 continue
             }
             let hasBody = entry.needsBody && (entry.isChanged || !makesOffers)
             let isBehindDisk = entry.isChanged || hasBody || entry.batch > lastSentBatch
-            // A refresh may already have sent the register, but not the details.
+            // Send it if this node's update is unsent, or if a refresh has sent the update without its
+            // details.
             let isWanted = entry.isQueued && (entry.pending != nil || hasBody)
             if isWanted, isBehindDisk, isBlocked {
                 remaining.append(slot)
@@ -40,8 +43,8 @@ extension AlertSharing {
             }
             if isWanted, !entry.isQueued {
                 entry.sendPending(origins, makesOffers: makesOffers)
-                // A peer that lacks the alert creates it from a record with a body, so include later
-                // registers, which may resolve it.
+                // With labels and details, a peer that lacks the alert will create it. So also include the
+                // registers that are newer than this node's, because they may resolve the alert.
                 let sinceOwn = entry.registers.all.drop { $0.origin != OriginTable.own }
                 let registers = sinceOwn.prefix(hasBody ? sinceOwn.count : 1)
                 let body = hasBody ? reader.body(of: slot) : nil
@@ -71,8 +74,8 @@ extension AlertSharing {
         scheduleBatch(afterFull: isFull)
     }
 
-    /// Sends all details that peers may still ask for and all delayed refreshes before the node leaves,
-    /// because the others continue without it, and then the goodbye.
+    /// Before a shutdown, sends everything that was postponed, because the peers cannot ask for it later.
+    /// Then tells them that this node is leaving.
     mutating func sendAllAndLeave(_ reader: AlertReader) {
         guard !peers.isEmpty else { return }
         releaseAllAnnouncements()
@@ -88,7 +91,8 @@ extension AlertSharing {
         send(goodbye, to: peers)
     }
 
-    /// Sends the registers, labels and details of some alerts, as many as one step allows.
+    /// Sends one peer the registers, labels and details of alerts, up to `SharingLimits.recordsPerStep`
+    /// bytes.
     /// - Returns: Whether some alerts were left out.
     mutating func sendRecords(of slots: [AlertSlot], to name: NodeName, _ reader: AlertReader) -> Bool {
         var packer = RecordPacker(header: plainHeader, size: limits.messageBytes)

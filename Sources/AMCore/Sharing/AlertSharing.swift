@@ -5,11 +5,15 @@ import AMText
 /// Shares alerts with the other AMServer nodes. It is a state machine that handles inputs and returns
 /// actions. For each alert it keeps what is known from which node, and what still has to be sent.
 ///
-/// Alerts posted to this node go into its own register (`AlertRegister`). New and resolved alerts are
-/// announced when they are on disk. New details (annotations and generator URL) are sent when a peer requests
-/// them. A refresh, which only extends `endsAt`, is sent when the `endsAt` that the peers know comes near.
-/// Comparing digests finds lost messages. The times of an alert result from all registers, so nodes with the
-/// same registers show the same alert, and it is resolved when the freshest copy is.
+/// - A *register* (`AlertRegister`) is one node's version of an alert, and its *stamp* is the time of its
+///   last update. An alert's times result from merging all registers, so nodes with the same registers show
+///   the same alert, and it is resolved when the freshest copy is.
+/// - An *announcement* sends a new or resolved alert to the peers as soon as it is on disk.
+/// - A *refresh* only extends `endsAt`. It is sent when the `endsAt` that the peers know comes near.
+/// - *Details* are annotations and generator URL. When they change, a node sends an *offer* with their hash,
+///   and a peer that lacks them requests them.
+/// - A *comparison* repairs lost messages: two nodes exchange hashes of their alerts (a *digest*), and then
+///   the alerts that differ.
 struct AlertSharing: Sendable {
     let own: NodeName
     let limits: SharingLimits
@@ -20,9 +24,10 @@ struct AlertSharing: Sendable {
     var clock: HybridClock
     var time: ClusterTime
     var origins: OriginTable
-    /// By slot of the alert.
+    /// The sharing state of each alert, by its slot.
     var entries: Chunked<AlertSlot, SharedAlert?> = Chunked()
-    /// Whether some alerts have no entry yet, and which of those were not posted since startup.
+    /// Whether some alerts have no entry yet, because entries are created only when there is a peer.
+    /// `restored` has those of them that came from the journal and were not posted since.
     var lacksEntries = false
     var restored = SlotSet()
     /// Nil if alerts are shared with every node.
@@ -55,14 +60,16 @@ struct AlertSharing: Sendable {
     /// between them wait for the disk.
     var lastBatch: UInt64 = 0
     private(set) var lastSentBatch: UInt64 = 0
-    /// The bucket at which the next comparison begins, if differences do not fit into one step.
+    /// The bucket of the digest at which the next comparison continues, if the last one had too many
+    /// differences.
     var nextBucket = 0
     /// Whether the clock of any other node is known.
     var isAligned = false
     var health = ClusterHealth()
     /// Why the last unreadable message could not be read.
     var lastDecodingError: PeerMessageError?
-    /// The number of alerts whose senders reach other nodes but not this one, and the nodes that they reach.
+    /// The number of alerts that are posted to other nodes but never to this one, and the nodes that get
+    /// them.
     var missingSenders = 0
     var missingSendersVia: [NodeName] = []
 
@@ -165,17 +172,17 @@ struct AlertSharing: Sendable {
 
     /// When an alert counts as resolved in a notification. It changes with `begin` and `handle`.
     ///
-    /// A client may post to any node, and the others receive the refresh from that node. So the `endsAt` that
-    /// this node knows may pass while a refresh is in flight. Refreshes are sent when half of the time is
-    /// left, so this happens only when a node that may know more cannot be reached. In that case an expired
-    /// alert is given a little more time.
+    /// A sender may post to any node, and this node then depends on that node's refresh. Refreshes are sent
+    /// when half of the time to `endsAt` is left, so one is late only if a peer cannot be reached. In that
+    /// case an alert whose `endsAt` has passed counts as firing a little longer.
     var endRule: EndRule {
         EndRule(behind: time.behind, relayWait: hasUnreachablePeer ? limits.lapseGrace : .zero)
     }
 
     // MARK: Peers
 
-    /// Whether a node that may know more has sent nothing for a while.
+    /// Whether a peer was lost recently or has sent nothing for a while. It may have updates that this node
+    /// lacks.
     private var hasUnreachablePeer: Bool {
         known.values.contains { peer in
             if let lostAt = peer.lostAt { return now.steady - lostAt < limits.lostFor }
@@ -203,7 +210,7 @@ struct AlertSharing: Sendable {
         rank = Int64(live.count { $0 < own })
         for name in before where !live.contains(name) {
             markPeerMissing()
-            // If it said goodbye, it was removed already.
+            // This marks only a peer that vanished. One that announced its shutdown is no longer in `known`.
             known[name]?.lostAt = now.steady
             known[name]?.steps = nil
         }
@@ -224,7 +231,9 @@ struct AlertSharing: Sendable {
         }
     }
 
-    /// A node without support for offers expects all details at once, and compares them exactly.
+    /// Switches offers on or off. When they are off, all unsent details are queued, because a peer without
+    /// support for offers expects them at once. The hashes for comparisons depend on the mode, so they are
+    /// recomputed.
     private mutating func setMakesOffers(_ makesOffers: Bool) {
         if makesOffers != self.makesOffers {
             self.makesOffers = makesOffers

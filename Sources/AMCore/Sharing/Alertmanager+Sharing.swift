@@ -20,7 +20,8 @@ extension Alertmanager {
         case .send(let message, let names):
             let withDifferences = cluster?.knowOffers(names) == true
             let data = message.encoded(withDifferences: withDifferences)
-            // With few alerts a digest is mostly zeros, and compressing it pays.
+            // Hashes and deltas do not compress. The exception is a digest (the hash sums by which nodes
+            // compare alerts) that is mostly zeros, because there are few alerts.
             let isCompact = withDifferences && 2 * message.digest.count { $0 == 0 } <= message.digest.count
             pass(.share(data, alerts: message.records.count, to: names, isCompact: isCompact))
         case .sendWhenWritten(let messages, let name): pending.add(.share(messages, to: name))
@@ -46,7 +47,8 @@ extension Alertmanager {
         do throws(PeerMessageError) {
             let message = try PeerMessage(parsing: data)
             cluster?.counters.sharedReceived.alerts += UInt64(message.records.count)
-            // The first messages read after a standstill may be as old as the standstill.
+            // While catching up after a pause of this process, a message may have waited in the socket for
+            // the whole pause.
             share(.message(message, isLate: cluster?.catchUp != nil))
             if !hasClusterState, message.steps > 0 { pass(.comparedAlerts) }
         } catch {
@@ -96,8 +98,8 @@ extension Alertmanager {
             setDetails(slot, details, patch)
             writeTimes(slot, old: old, joins: joins)
         } else if joins || times.startsAt != old.startsAt || times.endsAt != old.endsAt {
-            // Otherwise only `updatedAt` changed, as when a peer got the same update a moment later. That
-            // needs no write.
+            // If only `updatedAt` changed, as when a peer got the same update a moment later, nothing is
+            // written.
             writeTimes(slot, old: old, joins: joins)
         }
     }

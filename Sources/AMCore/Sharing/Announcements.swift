@@ -1,6 +1,7 @@
 import AMText
 
-/// Finds out whether a node can leave the announcement of new and resolved alerts to the first node.
+/// Finds out whether a node can leave it to the cluster's first node to send (announce) new and resolved
+/// alerts to the peers.
 ///
 /// Senders usually post to every node, and then one announcement is enough. So for each POST request with new
 /// or resolved alerts, a node checks whether the first node announces them too, and keeps a score. It waits
@@ -8,11 +9,12 @@ import AMText
 struct Announcements: Sendable {
     private static let maxScore = 16
     /// Subtracted from the score for each request that the first node did not announce in time; one that it
-    /// did adds 1. Behind a load balancer, two synchronized senders make up to half of the requests
-    /// duplicates, and the score must still fall.
+    /// did adds 1. The penalty is larger because, behind a load balancer, two senders of the same alerts can
+    /// make up to half of the requests look as if they were posted to every node. The score must still fall
+    /// then.
     private static let missPenalty = 2
 
-    /// The announcements that are being checked, oldest first.
+    /// The alerts that the first node is expected to announce, each with its deadline, oldest first.
     private var checks: ArraySlice<(slot: AlertSlot, deadline: SteadyTime)> = []
     /// The alerts among them that the first node has not announced yet.
     private var awaited = SlotSet()
@@ -36,7 +38,8 @@ struct Announcements: Sendable {
         return awaited.contains(slot)
     }
 
-    /// Ends the oldest checks that are confirmed, or all checks if a deadline has passed.
+    /// Ends the checks of the oldest alerts that the first node has announced. If one was not announced by
+    /// its deadline, lowers the score and ends all checks.
     /// - Returns: The alerts of the checks that have ended.
     mutating func takeEnded(at now: SteadyTime) -> [AlertSlot] {
         var ended: [AlertSlot] = []

@@ -1,7 +1,8 @@
-/// Writes the bodies in a message as differences from earlier ones. The alerts of a rule share most of their
-/// labels and nearly all of their details.
+/// Delta-encodes the alert bodies (labels, annotations and URL) in a message: a body is written as its
+/// difference from an earlier one. This pays because the alerts of a rule have most of these in common.
 struct BodyDifferences: Sendable {
-    /// Whole bodies, with their numbers in the message. The one that was used last comes first.
+    /// The bodies that were written in full, with their numbers in the message. The most recently used comes
+    /// first.
     private var bases: [(number: Int, base: DetailsBase)] = []
     private var wholeCount = 0
     private var remainingBytes = maxBytes
@@ -19,7 +20,8 @@ struct BodyDifferences: Sendable {
         var out = ByteBuilder(capacity: 256)
         for index in bases.indices where isShort {
             out.removeAll()
-            // An equal body has an empty difference.
+            // An identical body gives an empty difference, which the message cannot carry, so try the next
+            // base.
             guard body.withUnsafeBytes({ bases[index].base.appendDifference(of: $0, to: &out) }),
                 out.count > 0
             else { continue }

@@ -10,7 +10,7 @@ package import AMText
 package struct ClusterTime: Sendable {
     /// What is added to this node's wall clock.
     package private(set) var correction = GoDuration.zero
-    /// How far the other clock is behind the one in use, if there are two and they differ.
+    /// With two nodes whose clocks disagree: the slower clock minus the one in use. Zero or negative.
     package private(set) var behind = GoDuration.zero
     /// This node's wall clock, without the correction.
     package private(set) var ownWall = Timestamp.epoch
@@ -49,7 +49,8 @@ package struct ClusterTime: Sendable {
             // Different delays of messages must not move the time back and forth.
             if wanted == .zero || !Self.areNear(wanted, correction, .seconds(1)) { correction = wanted }
         } else {
-            // The correction may come from an earlier majority that was wrong or whose nodes are gone.
+            // With only two clocks, drop a correction that the peer's clock does not confirm. It may come
+            // from an earlier majority that was wrong or whose nodes are gone.
             if let other = others.first, !Self.areNear(other, correction, tolerance) { correction = .zero }
             let earliest = clocks.min() ?? .zero
             let span = earliest - correction
@@ -59,7 +60,8 @@ package struct ClusterTime: Sendable {
 
     /// The median of the clocks that agree, or nil if they are not a majority.
     static func majority(of clocks: [GoDuration], _ tolerance: GoDuration) -> GoDuration? {
-        // Two majorities may overlap, and the order of a dictionary must not choose between them.
+        // Sort, because two majorities may overlap, and the order of the input must not decide which one is
+        // used.
         for clock in clocks.sorted() {
             let agreeing = clocks.filter { areNear($0, clock, tolerance) }.sorted()
             if 2 * agreeing.count > clocks.count { return agreeing[agreeing.count / 2] }

@@ -2,7 +2,8 @@ import AMBytes
 import AMGossip
 import AMText
 
-/// Distinguishes the nodes of this installation from foreign nodes (strangers), in a cluster without a label.
+/// Distinguishes the nodes that an operator set up together (an *installation*) from foreign nodes
+/// (*strangers*), in a cluster without `--cluster.label`.
 ///
 /// Two clusters merge when a node of one gets a former address of the other. With shared alerts, each would
 /// then send the other's pages to its own receivers. So an installation has an ID, which its nodes keep on
@@ -13,8 +14,8 @@ struct Installation: Sendable {
     struct Node: Sendable {
         var name: NodeName
         var endpoint: Endpoint
-        /// The hash of the configuration that the node started with, or 0 if its version predates
-        /// installations.
+        /// The hash of the configuration that the node started with, or 0 if it runs an old version that
+        /// shares alerts with every node.
         var configuration: UInt64
     }
 
@@ -24,11 +25,12 @@ struct Installation: Sendable {
         /// The time of its first message, by its own clock.
         var firstSentAt: Timestamp
         var configuration: UInt64 = 0
-        /// The node's greeting, until this node has responded to it.
+        /// The node's handshake message, until this node has responded to it.
         var greeting: PeerMessage.Greeting?
     }
 
-    /// The time at which the installation's first node first started, in nanoseconds since 1970.
+    /// The installation's ID, which is the time at which its first node first started, in nanoseconds since
+    /// 1970.
     private(set) var id: UInt64
     /// Sorted by name.
     var nodes: [Node] = []
@@ -53,7 +55,8 @@ struct Installation: Sendable {
     /// The nodes that have sent a message and belong to another installation.
     var strangers: [Node] { nodes.filter { claims[$0.name].map { !isOwn($0.id) } ?? false } }
 
-    /// 0 is the ID of versions that share with every node.
+    /// Whether an ID belongs to this installation. 0 does, because old versions that share with every node
+    /// send it.
     func isOwn(_ other: UInt64) -> Bool { other == id || other == 0 || formerIDs.contains(other) }
 
     /// Returns the ID if it must be written to disk. A node that has always been alone stores none.
@@ -73,8 +76,8 @@ struct Installation: Sendable {
         return isNew || message.greeting != nil || !isOwn(message.installation)
     }
 
-    /// Forgets the nodes that are gone, and allows strangers to be greeted again, because a greeting may be
-    /// lost.
+    /// Call periodically. Forgets the nodes that are gone, and lets `review` repeat its handshakes
+    /// (greetings) with strangers, because one may have been lost.
     mutating func beginRound() {
         claims = claims.filter { claim in nodes.contains { $0.name == claim.key } }
         greeted = []
@@ -116,7 +119,8 @@ struct Installation: Sendable {
         return switch claim.greeting {
         case .accepts(let accepted): accepted != 0 && isOwn(accepted)
         case .running(let since): isListed && since <= startedAt
-        // Without its start time, a greeting during this node's first join shows that it was running.
+        // Version 0.4.0 sends no start time. If its first message came right after this node's startup,
+        // assume that it was already running.
         case .undated(let listsYou): isListed && (listsYou || claim.firstSentAt <= startedAt + .seconds(10))
         case nil: false
         }

@@ -1,10 +1,11 @@
 import AMGossip
 import AMText
 
-/// The alerts whose new details this node has yet to offer, and the offers that still await a response.
+/// The alerts whose new details this node has yet to offer, and the offers that still await a response. An
+/// *offer* tells the peers the hash of an alert's annotations and URL, so that they can request them.
 ///
-/// Offers are sent in rounds. Details wait for one whole round, so that their sender has time to reach the
-/// other nodes. If they change again meanwhile, they wait for one more.
+/// Offers are sent in periodic rounds. Details wait for one whole round, so that the alert's sender has time
+/// to post them to the other nodes. If they change again meanwhile, they wait for one more.
 struct OfferQueue: Sendable {
     /// The offers of one message.
     private struct Unanswered: Sendable {
@@ -17,12 +18,13 @@ struct OfferQueue: Sendable {
     /// Alerts whose details changed in this round, and in the one before.
     private var current = SlotSet()
     private var previous = SlotSet()
-    /// Alerts that have waited for the additional round.
+    /// Alerts whose details changed again while they waited. They are offered at the end of this round in any
+    /// case.
     private var overdue = SlotSet()
     private var unanswered: [Unanswered] = []
     private var lastNumber: UInt64 = 0
-    /// The numbers of peers' offers that this node responds to at the end of the round, because it needs none
-    /// of them.
+    /// By peer: the number of its offer message that this node has yet to respond to. The response requests
+    /// nothing, so it can wait until the end of the round.
     var owedAnswers: [NodeName: UInt64] = [:]
 
     var isEmpty: Bool { unanswered.isEmpty && current.isEmpty && previous.isEmpty && overdue.isEmpty }

@@ -1,7 +1,8 @@
 package import AMGossip
 internal import CXXHash
 
-/// Numbers the nodes that registers come from. This node is 0.
+/// Gives node names small numbers, so that each node's version of an alert (`AlertRegister`) need not store a
+/// name. This node is 0.
 package struct OriginTable: Sendable {
     private struct Origin: Sendable {
         var name: NodeName

@@ -7,15 +7,15 @@ struct PeerKnowledge: Sendable {
     var receivedAt: SteadyTime
     /// When this node learned of it.
     let knownSince: SteadyTime
-    /// When it left without a goodbye, or nil if it is in the cluster.
+    /// When it dropped out of the cluster without announcing a shutdown, or nil if it is in the cluster.
     var lostAt: SteadyTime?
     /// The hash of its configuration, or 0 if unknown.
     var configuration: UInt64 = 0
-    /// The number of alerts whose senders reach other nodes but not this peer.
+    /// The number of alerts that are posted to other nodes but never to this peer.
     var missingSenders = 0
-    /// The nodes that those senders reach, sorted.
+    /// The nodes that those alerts are posted to, sorted.
     var via: [NodeName] = []
-    /// The maximum number of steps of the scheduled comparison with this peer, or nil if none is scheduled.
+    /// If a comparison of alerts with this peer is scheduled, how many exchanges it may take. Otherwise nil.
     var steps: Int?
     /// The differences between its clock and this node's clock when a message arrived.
     /// The last few, oldest first.

@@ -47,14 +47,15 @@ extension PeerMessage {
             names.allSatisfy({ !$0.bytes.isEmpty && $0.bytes.count <= Self.maxNameLength })
         else { throw .tooMuch }
         if digest.count != Self.buckets { digest = [] }
-        // Origins are positions in `names`, which may come after the records.
+        // Drop registers whose origin is not an index into `names`. This is checked only now, because the
+        // names may come after the records.
         let known = names.count
         for index in records.indices where records[index].registers.contains(where: { $0.origin >= known }) {
             records[index].registers.removeAll { $0.origin >= known }
         }
         records.removeAll { $0.registers.isEmpty }
         missingSenders.via.removeAll { $0 >= names.count }
-        // Without such alerts the list of nodes means nothing.
+        // `via` lists the nodes that the counted alerts reach, so ignore it if the count is 0.
         if missingSenders.alerts == 0 { missingSenders.via = [] }
     }
 
@@ -188,7 +189,7 @@ extension PeerMessage {
             ? nil : register
     }
 
-    /// The wall clock of a stamp.
+    /// Converts a received number to a `HybridStamp.wall`, clamped to the valid range.
     private static func wall(_ number: UInt64) -> Int64 { Int64(min(number, UInt64(HybridStamp.latest))) }
 
     /// Little-endian numbers of eight bytes each; an incomplete one at the end is ignored.

@@ -9,7 +9,8 @@ extension PeerMessage {
     /// The encoded message, in the form that every AMServer node reads.
     package var encoded: [UInt8] { encoded(withDifferences: false) }
 
-    /// The encoded message. Only nodes that support offers can read `BodyDifferences`.
+    /// Encodes the message. With `withDifferences`, alerts are delta-encoded, which only nodes with
+    /// `PeerMetadata.knowsOffers` can read.
     /// Source: docs/internals/cluster-protocol.md, "Between AMServer nodes".
     package func encoded(withDifferences: Bool) -> [UInt8] {
         var out = ProtobufWriter()

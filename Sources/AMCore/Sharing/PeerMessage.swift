@@ -1,9 +1,9 @@
 package import AMGossip
 package import AMText
 
-/// A message between AMServer nodes, besides those that all nodes of a cluster exchange: the sender's
-/// status, what it knows of alerts, and where two nodes differ. It is sent on streams of the gossip protocol
-/// under its own key, and only to nodes whose metadata says that they are AMServer nodes.
+/// A message by which AMServer nodes share alerts. It has the sending node's status, what it knows of alerts,
+/// and where two nodes differ. It is sent on streams of the gossip protocol under its own key, and only to
+/// nodes whose metadata says that they are AMServer nodes. `AlertSharing` defines the terms.
 package struct PeerMessage: Sendable, Hashable {
     /// The key of these messages.
     package static let key = "amserver"
@@ -14,7 +14,7 @@ package struct PeerMessage: Sendable, Hashable {
         package var body: AlertBody?
         /// When the details in `body` were last posted, or nil if the time must be taken from the registers.
         package var detailsAt: HybridStamp?
-        /// At most `AlertRegisters.limit`.
+        /// Each node's version of the alert. There are at most `AlertRegisters.limit`.
         package var registers: [Register]
 
         package init(fingerprint: Fingerprint, body: AlertBody?, registers: [Register]) {
@@ -24,9 +24,9 @@ package struct PeerMessage: Sendable, Hashable {
         }
     }
 
-    /// A register in encoded form.
+    /// An `AlertRegister` (one node's version of an alert) as it is sent.
     package struct Register: Sendable, Hashable {
-        /// Position in `PeerMessage.names`.
+        /// The node whose version this is, as an index into `PeerMessage.names`.
         package var origin: Int
         package var stamp: HybridStamp
         package var details: UInt64
@@ -55,11 +55,12 @@ package struct PeerMessage: Sendable, Hashable {
         }
     }
 
-    /// Details that were posted to the sending node, and that it sends if a peer requests them.
+    /// Says that new annotations or a new URL (the details) were posted to the sending node. It has only
+    /// their hash; a peer that lacks them requests them.
     package struct Offer: Sendable, Hashable {
         package var fingerprint: Fingerprint
         package var details: UInt64
-        /// The wall clock part of the update's stamp.
+        /// When the details were posted, as a `HybridStamp.wall`.
         package var postedAt: Int64
 
         /// The encoded size of an offer in bytes.
@@ -72,10 +73,10 @@ package struct PeerMessage: Sendable, Hashable {
         }
     }
 
-    /// Alerts whose senders reach other nodes but not the sender of this message.
+    /// Counts the alerts that are posted to other nodes, but never to the node that sent this message.
     package struct MissingSenders: Sendable, Hashable {
         package var alerts: Int
-        /// The nodes that they reach, as positions in `PeerMessage.names`.
+        /// The nodes that these alerts are posted to, as indices into `PeerMessage.names`.
         package var via: [Int]
 
         package init(alerts: Int = 0, via: [Int] = []) {
@@ -94,12 +95,13 @@ package struct PeerMessage: Sendable, Hashable {
         case accepts(UInt64)
     }
 
-    /// The number of buckets of a digest. The mixed fingerprint of an alert determines its bucket.
+    /// The number of buckets into which alerts are divided for a comparison. A hash of an alert's fingerprint
+    /// determines its bucket.
     package static let buckets = 1024
 
     /// The sender.
     package var from: NodeName
-    /// `Settings.contentHash`.
+    /// The hash of the sender's configuration file.
     package var configuration: UInt64 = 0
     /// The ID of the sender's `Installation`, or 0 if it shares with every node.
     package var installation: UInt64 = 0
@@ -112,15 +114,16 @@ package struct PeerMessage: Sendable, Hashable {
     /// Nodes that other fields refer to, so that each name is written once.
     package var names: [NodeName] = []
     package var records: [Record] = []
-    /// For each bucket the sum of the marks of its firing alerts. Empty, or `buckets` numbers.
+    /// Begins a comparison of alerts: for each bucket, the sum of the `Mark` hashes of its firing alerts.
+    /// Empty, or `buckets` numbers.
     package var digest: [UInt64] = []
-    /// Buckets that differ. `marks` lists their firing alerts.
-    /// In ascending order, without duplicates.
+    /// The response to a digest: the buckets that differ, in ascending order and without duplicates. `marks`
+    /// lists their firing alerts.
     package var markedBuckets: [Int] = []
     package var marks: [Mark] = []
     /// Alerts whose records the sender asks for.
     package var wanted: [Fingerprint] = []
-    /// How many more steps a comparison may take if its differences do not fit into one.
+    /// How many more times the comparison may be repeated if the differences do not fit into one exchange.
     package var steps = 0
     /// Offers, and the number that the response to them must quote.
     package var offers: [Offer] = []

@@ -1,15 +1,16 @@
 import AMText
 
-/// The state of a shared alert, besides the alert itself.
+/// What `AlertSharing` keeps for each alert: the version of each node (its *register*), and what still has to
+/// be sent. An alert's *details* are its annotations and generator URL.
 struct SharedAlert: Sendable {
     // The fields are ordered to avoid padding.
 
     let fingerprint: Fingerprint
-    /// What all AMServer nodes know, with the register that this node sent last.
+    /// The registers that the peers know too. This node's own is the one that it sent last.
     var registers = AlertRegisters()
     /// The hash of the details that this node has.
     private(set) var details: UInt64
-    /// The alert's hash in a digest, or 0 if the other nodes do not know the alert.
+    /// The hash by which nodes compare the alert, or 0 if the other nodes do not know the alert.
     var mark: UInt64 = 0
     /// The number of the last batch that contained a change of this alert.
     var batch: UInt64 = 0
@@ -24,23 +25,25 @@ struct SharedAlert: Sendable {
     /// for their copy.
     var sharedEndsAt = Timestamp.zero
     var postedAt: Int32
-    /// Whether the alert is withheld: it has no registers, so peers learn nothing about it.
+    /// Whether the alert is withheld from the peers, because this node's copy may be outdated after a restart
+    /// or a pause. A withheld alert has no registers, so it is never sent.
     private(set) var isWithheld = false
-    /// Whether this node's register was restored from the journal, so that its stamp is as old as possible.
+    /// Whether this node's register was restored from the journal. Its stamp is then never moved forward, so
+    /// that it loses against updates that peers got while this node was down.
     var isRestored = false
     /// Whether other nodes may not have its labels and details.
     var needsBody = true
     /// Whether a sender posted the details to this node.
     private(set) var wasPosted = false
-    /// Whether the alert is in the next batch or its announcement is waiting, and whether it has a change
-    /// rather than only a refresh.
+    /// Whether the alert is waiting to be sent, and whether it has a real change rather than only a later
+    /// `endsAt`.
     var isQueued = false
     var isChanged = false
-    /// Whether it has a refresh that can wait.
+    /// Whether sending its later `endsAt` is postponed (see `AlertSharing.delayed`).
     var isDelayed = false
     /// Whether this node's register was sent to another node.
     var isOwnSent = false
-    /// How often other nodes received the alert since `postedAt`. Saturates at `UInt8.max`.
+    /// How many updates of the alert have come from other nodes since `postedAt`. Saturates at `UInt8.max`.
     var refreshes: UInt8 = 0
 
     init(_ fingerprint: Fingerprint, details: UInt64, at now: SteadyTime) {
@@ -57,10 +60,11 @@ struct SharedAlert: Sendable {
         max(detailsAt, max(registers.newest ?? detailsAt, pending?.stamp ?? detailsAt))
     }
 
-    /// Whether it is part of a digest at this time. Resolved alerts are not compared.
+    /// Whether nodes include the alert when they compare their alerts. Resolved alerts are left out.
     func isCompared(at moment: Timestamp) -> Bool { mark != 0 && sharedEndsAt > moment }
 
-    /// Marks a new entry as withheld. All nodes that withhold an alert compute the same mark for it.
+    /// Marks a new entry as withheld. Its `mark` depends only on the fingerprint, so two nodes that both
+    /// withhold the alert see no difference, and a node that has registers for it does.
     mutating func withhold(lastPost: HybridStamp, askingUntil end: Timestamp) {
         (isWithheld, isRestored) = (true, true)
         (detailsAt, sharedEndsAt) = (lastPost, end)
@@ -71,9 +75,10 @@ struct SharedAlert: Sendable {
     mutating func confirm() { (isWithheld, mark, sharedEndsAt) = (false, 0, .zero) }
 
     /// Updates `mark` and `sharedEndsAt` after `registers` changed.
-    /// - Parameter makesOffers: Whether details are spread by offers. If so, nodes have different details
-    ///   most of the time, so the mark only reflects this node's details if they are older than the newest
-    ///   register.
+    /// - Parameter makesOffers: Whether new details are sent only on request. If so, nodes usually have
+    ///   different details, which must not make their marks differ. So the mark then uses the newest
+    /// register's
+    ///   hash of the details, unless this node's details are older than that register.
     mutating func settle(_ origins: borrowing OriginTable, makesOffers: Bool) {
         guard !isWithheld else { return }
         let shared = registers.effective(pending: nil, origins)
@@ -90,9 +95,9 @@ struct SharedAlert: Sendable {
         settle(origins, makesOffers: makesOffers)
     }
 
-    /// Applies a resolution that a sender posted to a peer to this node's older, unsent update. The peers do
-    /// not know that update, so they could not prevent its `startsAt` from carrying over to the next
-    /// incident.
+    /// If a peer got the alert as resolved after this node's unsent update, ends that update at the same
+    /// time. Otherwise the update would still fire when the next incident begins, and pass its old `startsAt`
+    /// on to it. The peers cannot prevent that, because they do not know the update.
     mutating func endSupersededPost() {
         guard let own = pending, let last = registers.all.last, own.stamp < last.stamp,
             last.times.isEndedBySender, own.times.startsAt < last.times.endsAt
@@ -107,7 +112,7 @@ struct SharedAlert: Sendable {
 
     var hasDetailsToOffer: Bool { wasPosted && needsBody }
 
-    /// Whether a sender has posted other details than those of the newest register that peers know.
+    /// Whether the details posted to this node differ from those in the newest register that the peers know.
     var hasUnsharedDetails: Bool { hasDetailsToOffer && registers.all.last?.details != details }
 
     var offer: PeerMessage.Offer {

@@ -5,18 +5,18 @@ import AMGossip
 enum SharingInput: Sendable {
     /// The other live AMServer nodes that share alerts.
     /// - nodes: sorted by name.
-    /// - makesOffers: this node and all of them support offers.
+    /// - makesOffers: whether this node and all of them have `PeerMetadata.knowsOffers`.
     case peers([Installation.Node], makesOffers: Bool)
     /// The current addresses of the configured peers, without this node's address.
     case listed([Endpoint])
     /// A message of another AMServer node.
-    /// - isLate: it may have waited for long, because this node stood still.
+    /// - isLate: whether it may have waited for long, because this process was paused.
     case message(PeerMessage, isLate: Bool)
     /// This node may have missed changes: compare its alerts with those of a peer.
     case compare
     /// `wakeAt` has come.
     case wake
-    /// Send everything that can wait, and then the goodbye.
+    /// Send everything that was postponed, and then tell the peers that this node is shutting down.
     case leave
 }
 
@@ -27,8 +27,9 @@ enum SharingAction: Sendable {
     /// Send a batch as soon as all changes so far are on disk, and call `batchLeaves` then. A nil recipient
     /// means all peers.
     case sendWhenWritten([PeerMessage], to: NodeName?)
-    /// Merge what another node knows of alerts: find each and call `merge`. A message may name an alert
-    /// twice. `origins` are the numbers of the message's names.
+    /// Merge what another node knows of alerts: look up each record's alert and call `AlertSharing.merge`. An
+    /// alert may occur twice. `origins` maps the indices of the message's node names to their numbers in
+    /// `OriginTable`.
     case merge([PeerMessage.Record], origins: [UInt16?])
     case log(LogLine)
 }

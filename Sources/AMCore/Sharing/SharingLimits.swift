@@ -1,6 +1,6 @@
 package import AMText
 
-/// Every limit of sharing alerts between AMServer nodes.
+/// Every limit of sharing alerts between AMServer nodes. `AlertSharing` defines the terms.
 package struct SharingLimits: Sendable {
     /// The minimum time between two batches.
     package var batchInterval: GoDuration = .milliseconds(100)
@@ -13,16 +13,19 @@ package struct SharingLimits: Sendable {
     /// The maximum number of batches that wait for the disk. Further changes wait until one of them is
     /// written.
     package var waitingBatches: UInt64 = 256
-    /// How long a node may wait for the first one to announce an alert. It exceeds `batchInterval`, for which the
-    /// first node may have to wait.
+    /// How long a node waits for the cluster's first node to send a new or resolved alert, before it sends
+    /// the alert itself. It exceeds `batchInterval`, for which the first node may have to wait.
     package var announcementWait: GoDuration = .milliseconds(150)
-    /// A refresh is sent at least this long before the `endsAt` that the others know.
+    /// A refresh (an alert's later `endsAt`) is sent at least this long before the `endsAt` that the peers
+    /// know.
     package var minRefreshLead: GoDuration = .seconds(2)
-    /// If all nodes have the same refresh, how long each waits for the one before it to send it.
+    /// How much longer each node delays a refresh than the node before it, so that usually only the first
+    /// sends it.
     package var delayPerRank: GoDuration = .seconds(2)
     /// The minimum time between two checks of delayed refreshes.
     package var sweepSpacing: GoDuration = .seconds(1)
-    /// The time between two rounds of offers. New details are offered after one to three of them.
+    /// How often a node sends offers (the hashes of changed annotations and URLs). A change is offered after
+    /// one to three of these intervals.
     package var offerRound: GoDuration = .seconds(2)
     /// An offer that gets no response is repeated after this time.
     package var offerRepeat: GoDuration = .seconds(10)
@@ -35,13 +38,15 @@ package struct SharingLimits: Sendable {
     /// The maximum number of steps of one comparison, and the time between them.
     package var steps = 200
     package var stepDelay: GoDuration = .milliseconds(250)
-    /// Received stamps move this node's stamps no further than this past its own clock.
+    /// Timestamps from peers move this node's `HybridClock` at most this far past its wall clock.
     package var clockReach: GoDuration = .minutes(1)
     /// A peer that sent nothing for this long may know alerts that this node does not know.
     package var unreachableAfter: GoDuration = .seconds(25)
-    /// How long a peer that left without a goodbye is assumed to be running behind a network partition.
+    /// How long a peer that vanished without announcing a shutdown is assumed to be running behind a network
+    /// partition.
     package var lostFor: GoDuration = .minutes(2)
-    /// While there is such a peer, an expired alert counts as firing for this long.
+    /// While a peer is unreachable, an alert whose `endsAt` has passed counts as firing for this much longer,
+    /// because that peer may have received an update.
     package var lapseGrace: GoDuration = .seconds(30)
     /// How long a resolved alert is kept for a peer that is missing. If that peer's copy would still fire
     /// after this time, the alert is kept for the whole retention period.
@@ -51,8 +56,8 @@ package struct SharingLimits: Sendable {
     /// How long configurations may differ before operators are warned, because reloads reach one node after
     /// the other.
     package var configurationGrace: GoDuration = .minutes(1)
-    /// Operators are warned if a sender has not reached this node for this long, while other nodes received
-    /// this many refreshes from it.
+    /// Operators are warned if an alert has not been posted to this node for `missingFor`, while at least
+    /// `missingRefreshes` updates of it came through other nodes.
     package var missingFor: GoDuration = .minutes(30)
     package var missingRefreshes: UInt8 = 8
     /// The maximum number of peers that are remembered, including those that left.

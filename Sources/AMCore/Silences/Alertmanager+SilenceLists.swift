@@ -16,9 +16,9 @@ extension Alertmanager {
         return tables.silences.matching(probe.run, fingerprint, times, since: .zero, tables.labels).list
     }
 
-    /// Rebuilds an alert's list of silences after a second sender gave it an earlier start. The list kept
-    /// only one of the ended acknowledgements that predate the alert. With the earlier start, another of them
-    /// may have applied to the alert, and its expiry must page.
+    /// Rebuilds an alert's list of silences after a second sender gave it an earlier `startsAt`. Of the ended
+    /// acknowledgements from before the old start, the list kept only one. With the earlier start, another of
+    /// them may have covered the alert, and its expiry must then cause a page.
     mutating func listSilencesAfterEarlierStart(of slot: AlertSlot) {
         guard tables.silences.hasAcknowledgement(among: tables.alerts[slot].silences) else { return }
         let alert = tables.alerts[slot]
@@ -70,7 +70,8 @@ extension Alertmanager {
                 }
             }
         }
-        // A flush that waits for the cluster asks for the silences of the time at which it began.
+        // Keep ended silences in the lists while notifications wait for the cluster, because a waiting flush
+        // needs those that were active when it began.
         guard tables.silences.hasUnmarkedEnd(before: now.wall - options.limits.reviewDelay),
             cluster?.isDelayingNotifications != true
         else { return }

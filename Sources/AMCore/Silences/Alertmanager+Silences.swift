@@ -16,7 +16,8 @@ extension Alertmanager {
         for part in [draft] + draft.furtherParts {
             let decision = decide(part, count: count)
             switch decision {
-            // The alerts of this part have resolved since the acknowledgement link looked them up.
+            // A large acknowledgement has several parts. Skip one whose alerts have all resolved since the
+            // request looked them up.
             case .refused(.invalid(Self.nothingToAcknowledge)): continue
             case .refused(.invalid(let text)): return answer(request, .refused(text))
             case .refused(.notFound): return answer(request, .notFound)
@@ -106,11 +107,13 @@ extension Alertmanager {
         log(LogLine(.warn, "Silence without effect", component: "silences", fields))
     }
 
-    /// If the clock stepped back, a change must still count as later than the previous one.
+    /// Makes a changed silence's `updatedAt` later than that of the stored version, even if the clock stepped
+    /// back.
     func ensureUpdatedAtIncreases(_ silence: inout Silence) {
         guard let known = tables.silences[silence.id], known.updatedAt >= silence.updatedAt else { return }
-        // Alertmanager peers with different versions of the same `updatedAt` would each keep their own. So
-        // the step differs from node to node, and is longer than the steps of `OnCallAction.amend`.
+        // In a cluster the step is pseudo-random: if two nodes chose the same `updatedAt`, Alertmanager peers
+        // would each keep the version that they got first. It is also longer than the steps of
+        // `OnCallAction.amend`, so that a user's change wins over an automatic one.
         let step = cluster == nil ? 1 : 1000 + Int64(now.wall.nanoseconds) % 499_979
         silence.updatedAt = known.updatedAt + GoDuration(nanoseconds: step)
     }

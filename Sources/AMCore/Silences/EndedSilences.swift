@@ -6,14 +6,14 @@ internal import AMText
 struct EndedSilences {
     private struct Meaning: Equatable {
         var effect: Silence.Effect
-        /// Whether the alert was escalated despite this acknowledgement. If so, its end does not release the
-        /// alert.
+        /// Whether the alert was escalated despite this acknowledgement. If so, it stopped being acknowledged
+        /// at that time, and not when the acknowledgement ended.
         var isEscalated: Bool
     }
 
     private let alert: Fingerprint
     private let beganAt: Timestamp
-    /// Each meaning at most once.
+    /// For each `Meaning`, the silence that ended last.
     private var latest: [(meaning: Meaning, number: SilenceNumber, endsAt: Timestamp)] = []
 
     init(of alert: Fingerprint, _ times: AlertTimes) { (self.alert, beganAt) = (alert, times.beganAt) }
@@ -34,7 +34,7 @@ struct EndedSilences {
         latest.append((meaning, number, silence.endsAt))
     }
 
-    /// - Returns: Nil for an ordinary silence that was expired before it began.
+    /// What a silence meant for the alert, or nil for a muting silence that was expired before it began.
     private func meaning(of silence: Silence) -> Meaning? {
         let effect = silence.effect(onAlertSince: beganAt)
         guard effect != .mutes || silence.startsAt < silence.endsAt else { return nil }

@@ -1,14 +1,14 @@
 internal import AMText
 
-/// Tombstones: the id and last change of silences that were changed after their start and whose retention is
-/// over. A cluster node keeps them because a peer that was down all that time may have a version that is
-/// still active.
+/// Tombstones: the id and the time of the last change of deleted silences that had been edited or expired
+/// early. A cluster node keeps them because a peer that was down for the whole retention period may return
+/// with an older version that is still active.
 struct ExpiredSilenceIDs: Sendable {
     private var times: [String: (endsAt: Timestamp, updatedAt: Timestamp)] = [:]
 
     var count: Int { times.count }
 
-    /// As the journal stores them. Sorted by id.
+    /// The tombstones as the journal stores them: silences with only an id and times. Sorted by id.
     var rows: [Silence] {
         // any order, it is sorted right here
         times.map { Silence(idOnly: $0.key, endsAt: $0.value.endsAt, updatedAt: $0.value.updatedAt) }
@@ -18,7 +18,8 @@ struct ExpiredSilenceIDs: Sendable {
     func lastChange(_ id: String) -> Timestamp? { times[id]?.updatedAt }
 
     /// Adds a silence whose retention is over.
-    /// - Returns: Its journal row, or nil if no version of it can be active, so that it needs no tombstone.
+    /// - Returns: The tombstone to store in the journal, or nil if none is needed because no peer can have an
+    ///   active version of the silence.
     mutating func add(_ silence: Silence) -> Silence? {
         guard silence.updatedAt >= silence.endsAt || silence.updatedAt > silence.startsAt || silence.isIDOnly
         else { return nil }
@@ -49,6 +50,6 @@ extension Silence {
         )
     }
 
-    /// Whether it is the journal's row of a silence of which only the id is kept.
+    /// Whether this is a tombstone from the journal rather than a real silence.
     package var isIDOnly: Bool { matcherSets.isEmpty && expiresAt == endsAt }
 }

@@ -41,7 +41,8 @@ package enum SilenceMatcher: Sendable, Hashable {
 package struct Silence: Sendable, Hashable {
     /// A UUID v4 as text.
     package var id: String
-    /// OR of ANDs. The API makes exactly one set, in posted order.
+    /// The silence applies if all matchers of any one set match. The API makes exactly one set, in posted
+    /// order.
     package var matcherSets: [[SilenceMatcher]]
     package var startsAt: Timestamp
     package var endsAt: Timestamp

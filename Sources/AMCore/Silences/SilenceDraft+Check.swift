@@ -5,7 +5,7 @@ extension SilenceDraft {
     /// pass.
     /// Source: api/v2/api.go postSilencesHandler.
     package func requestError(now: Timestamp) -> String? {
-        // An acknowledgement begins at once.
+        // An acknowledgement always begins now, so its `startsAt` is not checked.
         if startsAt >= endsAt, !isAcknowledgement {
             return "Failed to create silence: start time must be before end time"
         }
@@ -51,7 +51,8 @@ extension SilenceDraft {
 }
 
 extension SilenceDraft.DraftMatcher {
-    /// The pattern must also be valid without its anchors, and an error shows it as the user wrote it.
+    /// Compiles the matcher. A regular expression must also be valid without the anchors that are added
+    /// around it, and an error shows it as the user wrote it.
     fileprivate func compiled() throws(RegexpError) -> Matcher {
         // Only a pattern with ")", such as `a)(b`, can be invalid alone but valid inside the anchoring group.
         let mayCloseGroup = (op == .regexp || op == .notRegexp) && value.utf8.contains(UInt8(ascii: ")"))

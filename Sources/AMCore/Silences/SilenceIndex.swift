@@ -16,7 +16,8 @@ struct SilenceIndex {
     /// The regular expressions of one label name.
     private struct Patterns {
         var byText = PatternTable<(anchored: Anchored, matcher: Matcher)>()
-        /// `skippedEnd` is the latest `endsAt` among the silences that were skipped.
+        /// By label: the sets whose regular expression accepts it. Ended silences may have been left out, and
+        /// `skippedEnd` is the latest `endsAt` among those.
         var cached: [LabelID: (accepted: [Anchored], skippedEnd: Timestamp)] = [:]
         var generation = 0
 
@@ -55,8 +56,8 @@ struct SilenceIndex {
                 skipped.latestEnd = max(skipped.latestEnd, known.skippedEnd)
                 return found += known.accepted
             }
-            // If the cached result skipped silences that this older alert needs, skip none now, so that the
-            // new result suits every alert.
+            // If the cached result left out ended silences that this alert needs, because it began earlier,
+            // leave out none this time. The new result then suits every alert.
             var leftOut = SkippedSilences(endedUpTo: known == nil ? skipped.endedUpTo : .zero)
             var accepted: [Anchored] = []
             texts.withValue(label) { value in
@@ -245,9 +246,9 @@ struct SilenceIndex {
         return matcher.requiredTexts.map { [IndexKey(name: matcher.name, .pattern($0))] }
     }
 
-    /// The anchor of a set that the fewest other sets share, or nil if it has none. Often many silences share
-    /// one label, which many alerts have too, and differ in another. Also counts the set in `setCounts` under
-    /// all its possible keys.
+    /// Chooses the matcher by which to index a set: the one that the fewest other sets share, or nil if none
+    /// is suitable. Often many silences share one common label, such as the cluster, and differ in another.
+    /// Also counts the set in `setCounts` under all its possible keys.
     private mutating func bestAnchor(of set: [SilenceMatcher], counted: inout [UInt64])
         -> (matcher: Matcher, places: [IndexKey])?
     {
@@ -280,7 +281,7 @@ extension [SilenceMatcher] {
         return matchers
     }
 
-    /// Whether a run satisfies the whole set. Regular expressions come last, because they cost most.
+    /// Whether an alert's labels satisfy all matchers. Regular expressions come last, because they cost most.
     func matches(_ run: LabelRun, _ texts: LabelTexts) -> Bool {
         defer { extendLifetime(run) }
         let labels = run.unretained

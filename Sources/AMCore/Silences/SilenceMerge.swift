@@ -23,9 +23,9 @@ package enum SilenceMerge {
         return knownSince < record.updatedAt ? .newer : .known
     }
 
-    /// Whether a record replaces a version with the same `updatedAt`. Alertmanager keeps the one that it got
-    /// first, so its nodes may differ permanently. A version that has lost annotations on its way does not
-    /// win.
+    /// Whether a record replaces a version with the same `updatedAt`. All AMServer nodes choose the same
+    /// version, whereas Alertmanager nodes keep the one that they got first and may differ permanently.
+    /// Annotations are compared first, so that a copy from which a peer has dropped them does not win.
     static func winsTie(_ record: SilenceRecord, against known: Silence) -> Bool {
         guard record.updatedAt == known.updatedAt else { return false }
         if record.annotations != known.annotations { return record.annotations > known.annotations }

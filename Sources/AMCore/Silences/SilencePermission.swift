@@ -2,14 +2,14 @@ internal import AMText
 
 /// Which silences a client may create, change and expire.
 package struct SilencePermission: Sendable, Equatable {
-    /// A silence lies within a scope if, for each of the scope's matchers, it restricts that label to values
-    /// that the matcher accepts (see `Silence.pins`), or has the identical matcher. Every silence lies within
-    /// an empty scope.
+    /// Limits a client to some alerts, such as `team="db"`. A silence lies within a scope if, for each of the
+    /// scope's matchers, it restricts that label to values that the matcher accepts (see `Silence.pins`), or
+    /// has the identical matcher. Every silence lies within an empty scope.
     package typealias Scope = [Matcher]
 
     /// A silence must lie within one of these.
     package var scopes: [Scope]
-    /// The policy does not apply to a silence within one of these.
+    /// The configured `silence_policy` does not apply to a silence within one of these.
     package var bypassScopes: [Scope]
 
     /// All silences that the policy allows.
@@ -68,7 +68,8 @@ extension [SilenceMatcher] {
         }
     }
 
-    /// Whether it has this matcher and requires its label: an alert without the label belongs to no team.
+    /// Whether the set contains the scope's matcher itself, and also requires the label to be present.
+    /// Otherwise a matcher such as `team!="db"` would let the silence mute alerts that have no team.
     private func repeats(_ limit: Matcher) -> Bool {
         contains(.matcher(limit))
             && contains { one in

@@ -12,12 +12,13 @@ package struct SilenceTable: Sendable {
     private var index = SilenceIndex()
     var expiredIDs = ExpiredSilenceIDs()
 
-    /// Silences that end no later than this are treated as ended in `Alert.silences`.
+    /// Silences that end no later than this count as ended, so an alert's list of matching silences
+    /// (`Alert.silences`) may omit them.
     private(set) var endedUpTo = Timestamp.zero
-    /// The earliest `endsAt` that `Alert.silences` does not reflect yet.
+    /// The earliest `endsAt` of the silences that do not count as ended yet.
     private var nextEnd: Timestamp?
 
-    /// How many silences were matched with alerts so far.
+    /// How many times the matchers of a silence were evaluated for an alert.
     private(set) var tried = 0
 
     package init() {}
@@ -123,11 +124,12 @@ package struct SilenceTable: Sendable {
     }
 }
 
-/// The silences that an alert lists: `Alert.silences`.
+/// Computes `Alert.silences`: the silences that match an alert and have not ended, and the few ended ones
+/// that still matter.
 extension SilenceTable {
     /// Returns `Alert.silences` for a new alert, and the latest `endsAt` among the silences that were
     /// skipped.
-    /// - Parameter since: Ordinary silences that were over by then are skipped.
+    /// - Parameter since: Silences that were over by then are skipped, unless they are acknowledgements.
     mutating func matching(
         _ run: LabelRun, _ fingerprint: Fingerprint, _ times: AlertTimes, since: Timestamp,
         _ labels: borrowing LabelTable
@@ -194,7 +196,8 @@ extension SilenceTable {
         list.contains { slots[taken: $0].isAcknowledgement }
     }
 
-    /// Whether a silence has ended before this time, and lists may have to be shortened for it.
+    /// Whether a silence has ended before this time but does not count as ended yet, so that `markEnded` is
+    /// due.
     func hasUnmarkedEnd(before moment: Timestamp) -> Bool { nextEnd.map { $0 < moment } ?? false }
 
     /// Counts exactly those silences as ended that end before this time.

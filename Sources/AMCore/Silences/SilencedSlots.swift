@@ -40,14 +40,15 @@ enum SilencedSlots {
         }
     }
 
-    /// The slots of all alerts with a label that one matcher accepts. It uses the matcher with the fewest
-    /// such alerts.
+    /// The slots of the alerts that may match all matchers: those accepted by the most selective `=` or `=~`
+    /// matcher, or all alerts if no matcher requires a label.
     private static func candidates(
         _ matchers: [Matcher], _ labels: borrowing LabelTable, _ alerts: borrowing AlertTable
     ) -> [AlertSlot] {
         var best: [LabelID]?
         var bestSize = Int.max
-        // Try equalities first: one with few alerts avoids scanning all values of a name.
+        // Try `=` matchers first. If one selects few alerts, no regular expression has to scan all values of
+        // its label.
         let positive = matchers.filter { $0.op == .equal } + matchers.filter { $0.op == .regexp }
         for matcher in positive where !matcher.matches("") {
             guard let name = labels.nameID(matcher.name) else { return [] }

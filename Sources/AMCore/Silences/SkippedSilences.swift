@@ -1,7 +1,8 @@
 internal import AMText
 
-/// The ordinary silences that ended before a new alert began, and whose patterns are not evaluated for it.
-/// Acknowledgements are never skipped, because an ended one shows that its alert has come back.
+/// Saves matching a new alert against the silences that ended before it began, and remembers the latest end
+/// among them. Acknowledgements are never skipped, because an ended one that matches shows that the alert was
+/// acknowledged before and is firing again.
 struct SkippedSilences {
     /// Silences that ended up to this time are skipped.
     let endedUpTo: Timestamp

@@ -1,8 +1,8 @@
-/// An array in chunks of 64 that is cheap to copy. After a view has kept a copy, a write copies the list of
-/// chunks once, and each chunk that it changes. Indices are slots and do not change.
+/// An array in chunks of 64 that is cheap to copy, so that views can keep a copy. The next write then copies
+/// only the list of chunks and the chunk that it changes. An element's index (its *slot*) never changes.
 @usableFromInline
 package struct Chunked<Index: TableIndex, Element: Sendable>: Sendable {
-    /// Elements of one chunk. A power of two.
+    /// The number of elements in a chunk, which is a power of two.
     @inlinable
     package static var chunk: Int { 64 }
 

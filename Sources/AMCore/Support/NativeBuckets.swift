@@ -21,7 +21,8 @@ package struct NativeBuckets: Sendable, Equatable {
 
     /// A power of two has `2^schema` buckets. The schema decreases when buckets are merged.
     package private(set) var schema = finestSchema
-    /// Observations that count as zero; durations are never below it.
+    /// The number of observations up to `zeroThreshold`. There are no negative buckets, because only
+    /// durations are observed.
     package private(set) var zeroCount: UInt64 = 0
     /// Sorted by index, ascending.
     package private(set) var buckets: [Bucket] = []

@@ -6,7 +6,7 @@
 struct PackedBytes: Sendable {
     private let block: [UInt8]
     fileprivate var start: UInt16 = 0
-    /// `.max` stands for the whole block, which may be longer than that.
+    /// The number of bytes. `.max` means the whole block, which may have more than 65,535 bytes.
     fileprivate var length: UInt16
 
     init(_ bytes: [UInt8] = []) {
@@ -60,8 +60,9 @@ extension Optional: Packable where Wrapped: Packable {
     }
 }
 
-/// Keeps the bytes of each chunk of a table in one block. It rebuilds the block after half as many changes as
-/// the chunk has elements. That drops the bytes of removed elements, at a constant amortized cost per change.
+/// Saves memory by keeping the bytes of all elements in a chunk of a `Chunked` table in one allocation. It
+/// rebuilds that allocation after half as many changes as the chunk has elements. That drops the bytes of
+/// removed elements, at a constant amortized cost per change.
 struct Packer<Index: TableIndex, Element: Packable>: Sendable {
     /// By chunk: changes since it was packed.
     private var changes: [Int] = []
@@ -76,7 +77,7 @@ struct Packer<Index: TableIndex, Element: Packable>: Sendable {
         let chunk = index.ordinal / size
         while changes.count <= chunk { changes.append(0) }
         changes[chunk] += 1
-        // The last chunk waits until it is complete.
+        // Do not pack the last chunk before it is full.
         guard changes[chunk] >= size / 2, (chunk + 1) * size <= table.count else { return }
         changes[chunk] = 0
         Self.pack(&table.chunks[chunk])

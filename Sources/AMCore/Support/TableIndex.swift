@@ -16,8 +16,8 @@ package struct GroupIndex: CompactIndex {
     @inlinable package init(rawValue: UInt32) { self.rawValue = rawValue }
 }
 
-/// The index of a silence in `SilenceTable`, in the order of arrival. It can change when silences are
-/// collected.
+/// The index of a silence in `SilenceTable`, in the order of arrival. It can change when expired silences are
+/// deleted.
 @usableFromInline
 package struct SilenceNumber: CompactIndex {
     @usableFromInline package let rawValue: UInt32

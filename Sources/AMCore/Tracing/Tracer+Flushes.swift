@@ -46,7 +46,8 @@ extension Tracer {
         return span(name, in: parent, [Self.alertCount: .int(alerts)], at: now)
     }
 
-    /// Describes a stage that suppresses alerts. `before` are the alerts that reached it.
+    /// Records the span of a stage that suppresses alerts. `before` has the alerts that entered the stage, as
+    /// indices into `flush.snapshot`.
     mutating func stageEnded(
         _ reason: Counters.Suppression, _ flush: Flush, before: [Int], _ tables: Tables, at now: Timestamp
     ) {
@@ -114,7 +115,7 @@ extension Tracer {
         ]
     }
 
-    /// Describes the comparison with the notification log.
+    /// Records the span of the stage that checks the notification log for whether to notify.
     mutating func deduplicated(_ flush: Flush, needsUpdate: Bool, at now: Timestamp) {
         guard var stage = stageSpan("notify.DedupStage.Exec", flush, alerts: flush.remaining.count, at: now)
         else { return }
@@ -147,7 +148,7 @@ extension Tracer {
         finish(attempts, at: now)
     }
 
-    /// Describes the entry of the notification log that a success writes.
+    /// Records the span of writing the notification log entry after delivery `i` has succeeded.
     mutating func entryWritten(_ entry: LogEntry, _ flush: Flush, _ i: Int, at now: Timestamp) {
         let name = "notify.SetNotifiesStage.Exec"
         guard var stage = stageSpan(name, flush, alerts: flush.remaining.count, at: now) else { return }

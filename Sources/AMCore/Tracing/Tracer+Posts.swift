@@ -2,8 +2,8 @@ internal import AMText
 
 /// The spans of posted alerts.
 extension Tracer {
-    /// Describes where the alerts of a batch went. Groups from the number `firstNewGroup` on were made for
-    /// them.
+    /// Records the spans of routing and grouping a batch of posted alerts.
+    /// - Parameter firstNewGroup: Groups with this `Group.number` or a higher one were created for the batch.
     mutating func alertsPosted(
         _ batch: AlertBatch, firstNewGroup: UInt64, _ tables: Tables, at now: Timestamp
     ) {

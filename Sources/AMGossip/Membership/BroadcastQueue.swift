@@ -172,18 +172,20 @@ struct BroadcastQueue: Sendable {
         multiplier * Logarithm.decimalCeiling(nodes + 1)
     }
 
-    /// How often an application message is sent. memberlist's limit is too low: with five nodes and three
-    /// copies from each, one in sixty messages misses a node until the next push/pull, and a node that has
-    /// not heard of a notification sends it again. With four nodes, one node is missed if a probe has carried
-    /// a copy to another. So two copies are sent per other node, up to `enoughCopies`, at which misses are
-    /// very rare.
+    /// How often an application message is sent: twice per other node, up to `enoughCopies`, at which misses
+    /// are very rare. It is never less than memberlist's limit.
+    ///
+    /// memberlist's limit alone is too low. With five nodes that each send three copies, one message in sixty
+    /// misses a node until the next push/pull, and a node that misses a log entry sends that notification
+    /// again. Even with four nodes, one is missed if a copy was piggybacked on a ping to another node.
     static func userTransmitLimit(_ multiplier: Int, nodes: Int) -> Int {
         max(transmitLimit(multiplier, nodes: nodes), min(2 * (nodes - 1), enoughCopies))
     }
 
     private static let enoughCopies = 16
 
-    /// Checks that each entry is in the tier of its count exactly once, and that the tiers hold nothing else.
+    /// Checks that each entry is listed exactly once, in the tier for its number of transmissions, and that
+    /// the tiers hold nothing else.
     func checkInvariants() {
         var listed = 0
         for (transmits, tier) in tiers.enumerated() {

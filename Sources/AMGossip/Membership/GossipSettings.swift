@@ -32,13 +32,15 @@ package struct GossipSettings: Sendable {
     package var indirectChecks = 3
     /// Whether a node that does not respond to packets is also pinged on a stream.
     package var pingsOnStreams = true
-    /// The first is the time that a suspected node has to refute, in probe intervals. The second multiplies
-    /// that time while no other node has confirmed the suspicion.
+    /// A suspected node has `suspicionMultiplier` probe intervals to show that it is alive, or more in a
+    /// large cluster. While no other node has confirmed the suspicion, it has `suspicionMaximumMultiplier`
+    /// times as long.
     package var suspicionMultiplier = 4
     package var suspicionMaximumMultiplier = 6
-    /// The health score stays below this.
+    /// The health score (see `Awareness`) stays below this.
     package var awarenessCeiling = 8
-    /// How often a node sends a message, in multiples of the decimal logarithm of the number of nodes.
+    /// How often a node sends each membership message and each application message, in multiples of the
+    /// decimal logarithm of the number of nodes.
     package var membershipMultiplier = 4
     package var userMultiplier = 3
     /// The maximum size of a packet before compression, in bytes.

@@ -5,9 +5,11 @@ package struct Member: Sendable, Hashable {
     package let name: NodeName
     package internal(set) var endpoint: Endpoint
     package internal(set) var metadata: [UInt8]
-    /// Six bytes.
+    /// Six bytes: the minimum, maximum and current version, first of the protocol and then of the
+    /// application.
     package internal(set) var versions: [UInt8]
-    /// Increases with each announcement of the node about itself.
+    /// Orders the messages about the node: a higher number is newer. The node raises it to refute a report
+    /// that it has failed.
     package internal(set) var incarnation: UInt32
     package internal(set) var state: MemberState
     /// When the node entered this state.

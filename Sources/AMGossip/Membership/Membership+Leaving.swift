@@ -5,7 +5,7 @@ extension Membership {
         guard !hasLeft, let own = member(settings.name) else { return }
         hasLeft = true
         handleDead(FailureReport(incarnation: own.incarnation, node: own.name, from: own.name), &step)
-        // There is no member to notify.
+        // Finish at once if there is no other member to notify.
         if liveCount == 0 { finishLeaving(inTime: true, &step) }
     }
 

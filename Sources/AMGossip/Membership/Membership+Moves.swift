@@ -1,7 +1,8 @@
 import AMBytes
 
-/// Nodes that moved to another address. memberlist accepts a name at another address only if the known node
-/// has left, and a dead node cannot leave. So a node that knows of the move sends the leave message for it.
+/// Tells Alertmanager peers about nodes that moved to another address. memberlist accepts a known name at a
+/// new address only if the old node has announced that it left, which a killed node cannot do. So a node that
+/// knows of the move sends that leave message in its place.
 extension Membership {
     /// Records that a node no longer responds at its former address, and starts a push/pull with the members
     /// that may still have that address.
@@ -20,14 +21,15 @@ extension Membership {
         }
     }
 
-    /// Whether a member needs a leave message for the old address. Members with metadata are AMServer nodes,
-    /// which check names themselves. Earlier AMServer versions do not, so the node that moved sends the
-    /// message to all members.
+    /// Whether a member must be told that `name` has left its old address. A member with metadata is an
+    /// AMServer node, which finds that out itself. Early AMServer versions do not, so if this node is the one
+    /// that moved, it tells all members.
     private func needsLeaveMessage(for name: NodeName, to member: Member) -> Bool {
         name == settings.name || member.metadata.isEmpty
     }
 
-    /// Checks the list of another node for former addresses.
+    /// Looks for outdated addresses of nodes in a peer's member list, and sends the peer leave messages for
+    /// them.
     /// - Parameter peer: The sender of the list, or nil if this node must not send its own list in return.
     mutating func checkFormerAddresses(_ nodes: [ListedNode], of peer: Endpoint?, _ step: inout Step) {
         guard !hasLeft, settings.checksNames else { return }
@@ -43,7 +45,8 @@ extension Membership {
                 guard let asker, needsLeaveMessage(for: listed.name, to: asker) else { continue }
                 departed += leaveEntries(for: listed, known)
             } else if listed.name == settings.name, listed.state != .alive {
-                // Live nodes are checked when the list is merged.
+                // The peer lists this node's name as suspected or dead at another address, so check that
+                // address. If it is listed as alive, merging the list starts the check.
                 let claim = Alive(
                     incarnation: listed.incarnation, node: known.name, address: address, port: endpoint.port,
                     metadata: listed.metadata, versions: known.versions)
@@ -54,10 +57,11 @@ extension Membership {
         beginPushPull(with: peer, isJoin: false, behind: departed, &step)
     }
 
-    /// Announces the old entry as alive and then as left. The new entry follows in this node's list, which
-    /// the peer reads in order.
+    /// Returns two list entries that make a peer give up a node's old address: one that says alive and one
+    /// that says left, both at that address. The entry with the new address follows in this node's list,
+    /// which the peer reads in order.
     private mutating func leaveEntries(for listed: ListedNode, _ known: Member) -> [ListedNode] {
-        // The incarnation is too close to its maximum for a newer entry to replace this one.
+        // Give up if the incarnation is too close to its maximum for newer entries to replace this one.
         guard listed.incarnation < .max - 2 else { return [] }
         var former = listed
         former.incarnation += 1

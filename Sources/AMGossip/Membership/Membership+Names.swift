@@ -11,15 +11,17 @@ extension Membership {
             check.claim.node == claim.node && check.claimed.endpoint == endpoint
         }
         if let running {
-            // Each message of a conflict counts, as in memberlist.
+            // This address is being checked already. Only count the message, because `GossipCounts.conflicts`
+            // counts every one, as in memberlist.
             nameChecks[running].count += 1
             return
         }
         guard nameChecks.count < GossipLimits.nameChecks else { return }
         let isOurs = claim.node == settings.name
         let interval = max(settings.probeInterval, settings.probeTimeout * 2)
-        // A live node gets as much time to respond as a suspected one. A former address of this node gets one
-        // more ping: by then the other nodes have finished their own checks and need no leave message.
+        // The number of pings: a node that is gone gets one, and a live node as much time to respond as a
+        // suspected one. If the name is this node's own, ping once more, so that the other nodes finish their
+        // checks first and need no leave message for the old address.
         let asks = Int64(settings.suspicionMultiplier)
         let count = isOurs ? asks + 1 : known.state.isGone ? 1 : asks
         let check = NameCheck(
@@ -87,8 +89,8 @@ extension Membership {
             if check.claimed.isAnswered { return conflict(known, claimed, messages: check.count, &step) }
             return handleMove(name, from: claimed, &step)
         }
-        // Either nothing responds at the claimed address, so the announcement was stale, or the node has
-        // moved again meanwhile.
+        // Change nothing if the claimed address did not respond, which means that the announcement was stale,
+        // or if the node has moved again meanwhile.
         guard check.claimed.isAnswered, known.endpoint == check.known?.endpoint else { return }
         if check.known?.isAnswered == true {
             return conflict(known, claimed, messages: check.count, &step)

@@ -16,7 +16,8 @@ extension Membership {
             }
             let asker = ping.source.endpoint ?? from
             send(.ack(Ack(sequence: ping.sequence, payload: [])), to: asker, &step)
-            // A node that this one considers dead may not know it yet.
+            // If the ping comes from a node that is considered dead here, tell it so, so that it can refute
+            // that.
             if let known = member(ping.source.node), known.state == .dead, known.endpoint == asker {
                 let message = FailureReport(
                     incarnation: known.incarnation, node: known.name, from: settings.name)
@@ -42,7 +43,7 @@ extension Membership {
     /// Whether a ping is for this node.
     func isForThisNode(_ name: NodeName) -> Bool { name.bytes.isEmpty || name == settings.name }
 
-    /// The source that this node's pings carry, so that responses reach it.
+    /// This node's name and address, which its pings carry so that responses reach it.
     var source: MessageSource {
         MessageSource(
             address: settings.advertised.address, port: settings.advertised.port, node: settings.name)
@@ -57,7 +58,8 @@ extension Membership {
     mutating func send(_ message: Message, to endpoint: Endpoint, _ step: inout Step) {
         let first = message.encoded(settings.form.dialect)
         let queued = pickQueued(behind: first.count).map(\.message)
-        // As only the address is given, the target can be looked up only if its name is that address.
+        // A checksum is added only for a member that is known to support it. Members are looked up by name,
+        // so the target is found only if its name is its IP address.
         let known = hasAddressNames ? member(NodeName(endpoint.address.description)) : nil
         sendPacket([first] + queued, to: endpoint, withChecksum: Self.wantsChecksum(known), &step)
     }
@@ -100,7 +102,8 @@ extension Membership {
         let first = membershipQueue.pick(capacity: capacity, overhead: 2, limit: limit, copies: targets)
         var all = zip(first.messages, first.copies).map { QueuedMessage($0, $1) }
         let rest = capacity - all.reduce(0) { $0 + $1.message.count + 2 }
-        // A part of a compound takes two bytes for its length, a user message one more for its type.
+        // Each message in a compound packet takes two bytes for its length, and an application message one
+        // more for its type.
         guard rest > 3, !userQueue.isEmpty else { return all }
         let userLimit = BroadcastQueue.userTransmitLimit(settings.userMultiplier, nodes: liveCount)
         let second = userQueue.pick(capacity: rest, overhead: 3, limit: userLimit, copies: targets)
@@ -111,8 +114,8 @@ extension Membership {
         return all
     }
 
-    /// Runs one round of gossip: sends queued messages to a few random nodes. memberlist picks the messages
-    /// separately for each node.
+    /// Runs one round of gossip: sends the same queued messages to a few random nodes. memberlist, in
+    /// contrast, picks the messages separately for each node.
     mutating func gossip(_ step: inout Step) {
         if membershipQueue.isEmpty && userQueue.isEmpty { return }
         let targets = nextGossipTargets(&step)

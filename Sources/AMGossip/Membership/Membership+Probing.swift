@@ -98,7 +98,9 @@ extension Membership {
                 .warn,
                 "was able to connect to \(name) over TCP but UDP probes failed, network may be misconfigured")
         }
-        // The score rises by the number of missing nacks, or by one if no nacks were expected.
+        // A member that was asked to ping responds with a nack if the target is silent. A missing nack
+        // suggests that this node has the problem, so each one worsens its health score. If none was
+        // expected, the score worsens by one.
         awareness.apply(running.expectedNacks > 0 ? max(0, running.expectedNacks - running.nacks) : 1)
         step.log(.info, "suspect \(name) has failed, no acks received")
         handleSuspect(

@@ -1,6 +1,6 @@
 import AMBytes
 
-/// Handling messages about nodes, from packets and from streams. Source: memberlist state.go.
+/// Handles the messages that say that a node is alive, suspected or dead. Source: memberlist state.go.
 extension Membership {
     // MARK: Alive
 
@@ -13,7 +13,8 @@ extension Membership {
         var alive = message
         if alive.port == 0 { alive.port = settings.bindPort }
         let isOurs = alive.node == settings.name
-        // A late message from before this node left would make it join again.
+        // After leaving, ignore a late alive message about this node, because it would make the node join
+        // again.
         if hasLeft && isOurs { return }
         guard let endpoint = acceptable(alive, &step) else { return }
         countAlive(alive.node)
@@ -164,10 +165,11 @@ extension Membership {
 
     // MARK: Refute
 
-    /// Announces this node as alive with an incarnation above that of the report. Its health score gets
-    /// worse, because it may have been too slow.
+    /// Refutes a wrong report about this node, such as that it has failed: announces it as alive with an
+    /// incarnation number above the report's. Its health score gets worse, because it may have been too slow
+    /// to respond.
     private mutating func refute(_ reported: UInt32, _ step: inout Step) {
-        // The incarnation stays at its maximum, because wrapping around to 0 would be worse.
+        // Do not wrap around at the maximum, because no node would accept a smaller incarnation.
         let next = max(incarnation, reported)
         incarnation = next == .max ? .max : next + 1
         awareness.apply(1)

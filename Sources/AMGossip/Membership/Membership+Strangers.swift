@@ -1,6 +1,7 @@
 package import AMBytes
 
-/// The known sources of messages, for a node with `avoidsStrangers`.
+/// The addresses from which a node with `avoidsStrangers` accepts messages, besides those that its members
+/// advertise.
 struct Acquaintances: Sendable {
     /// The addresses of the configured peers.
     var seeds: Set<Endpoint> = []
@@ -11,7 +12,8 @@ struct Acquaintances: Sendable {
 
 /// memberlist merges the clusters of any two nodes that meet, and a cluster keeps contacting the address of a
 /// lost member for hours, even if a node of another cluster (a stranger) now has it. A node with
-/// `avoidsStrangers` talks only to its seeds and to the nodes that it has learned of from them.
+/// `avoidsStrangers` talks only to its configured peers (seeds) and to the nodes that it has learned of from
+/// them.
 extension Membership {
     /// Call with the addresses of the configured peers before they are joined.
     package mutating func setSeeds(_ endpoints: [Endpoint]) { acquaintances.seeds = Set(endpoints) }

@@ -2,10 +2,10 @@ import AMBytes
 
 /// The purpose of a stream that this node opened or will open.
 enum OutgoingStream: Sendable {
-    /// A state exchange. `former` has the leave entries for nodes that moved, and is sent before this node's
-    /// list.
+    /// An exchange of member lists and application states. `former` has entries that tell the peer that nodes
+    /// have left their old addresses. They are sent before this node's list.
     case pushPull(with: Endpoint, isJoin: Bool, former: [ListedNode])
-    /// A ping of a name check.
+    /// A ping of a `NameCheck`, with its sequence number.
     case nameCheck(UInt32)
     /// A ping of the probe with this number.
     case probe(UInt32)
@@ -13,11 +13,11 @@ enum OutgoingStream: Sendable {
     case reliableSend(UInt64)
 }
 
-/// What the application state was requested for.
+/// A stream that waits until the application has provided its state.
 enum StateRequest: Sendable {
-    /// To open this stream.
+    /// This node will open the stream with this number.
     case dial(UInt64)
-    /// To respond to this push/pull on this stream.
+    /// This node will respond to the push/pull that arrived on this stream.
     case answer(StreamID, PushPull)
 }
 
@@ -63,7 +63,8 @@ extension Membership {
         where !mayCall(endpoint) && isOfStranger(theirs):
             end(endpoint, isJoin, "the node at this address is of another cluster", &step)
         case (.pushPull(let endpoint, let isJoin, let former), .pushPull(let theirs)):
-            // The peer wrote its response before it read this node's list.
+            // Skip the check if this exchange has just corrected former addresses. The peer wrote its
+            // response before it merged the corrections, so it still lists them.
             if former.isEmpty { checkFormerAddresses(theirs.nodes, of: endpoint, &step) }
             let failure = merge(theirs, isJoin: isJoin, &step)
             end(endpoint, isJoin, failure, &step)

@@ -3,6 +3,12 @@ import AMBytes
 /// The memberlist protocol as a state machine. It detects which nodes are alive, and gossips this together
 /// with the messages of the application (the caller; memberlist calls them user messages). It has no socket
 /// and no clock: `handle` takes an event with its time and returns the actions to perform.
+///
+/// Nodes exchange *packets* (UDP) and *streams* (TCP). A *probe* pings a member to see whether it is alive. A
+/// member that does not respond is *suspected*, and is declared dead unless it *refutes* that in time, by
+/// announcing itself with a higher *incarnation* number. In a *push/pull*, two nodes exchange their member
+/// lists and application states on a stream.
+///
 /// Source: Das, Gupta, Motivala, "SWIM"; hashicorp/memberlist.
 package struct Membership: Sendable {
     package let settings: GossipSettings
@@ -12,9 +18,10 @@ package struct Membership: Sendable {
     package internal(set) var members: [Member] = []
     /// Positions in `members` by name.
     var indexes: [NodeName: Int] = [:]
-    /// Whether a member has, or had, a name that may be an IP address.
+    /// Whether a member has, or had, a name that may be an IP address. If not, `send` need not look up a
+    /// member by its address.
     var hasAddressNames = false
-    /// How many members are not gone.
+    /// How many members are alive or suspected.
     package internal(set) var liveCount = 0
 
     /// The incarnation of this node's last announcement.
@@ -50,12 +57,13 @@ package struct Membership: Sendable {
     var nextStream: UInt64 = 1
     /// The streams that wait for the application state, in order.
     var stateRequests: [StateRequest] = []
-    /// Messages that go to each member on streams, by tag.
+    /// The progress of each `sendToMembers` event, by its tag.
     var sends: [UInt64: ReliableSend] = [:]
 
     var isStarted = false
     var hasLeft = false
-    /// The leave message that is still being sent, and its deadline.
+    /// While this node is leaving: the ID of its leave message in `membershipQueue`, and the deadline for
+    /// sending it.
     var leaveMessage: (message: UInt64, deadline: Nanoseconds)?
 
     var gossipTicker: Ticker
@@ -86,12 +94,13 @@ package struct Membership: Sendable {
     }
 
     /// Handles an event, and then everything that is due at this time.
-    /// The same value, event, time and next random number give the same actions. Each call takes one number
-    /// from the generator.
+    /// It is deterministic: the same state, event, time and random number give the same actions. Each call
+    /// takes one number from the generator.
     package mutating func handle(
         _ event: GossipEvent, at now: Nanoseconds, using random: inout some RandomNumberGenerator
     ) -> [GossipAction] {
-        // Threads that read the clock at the same time may pass their times in the wrong order.
+        // Never let time go backwards. Threads that read the clock at the same time may pass their times in
+        // the wrong order.
         latest = max(latest, now)
         var step = Step(now: latest, randomSource: GossipRandom(seed: random.next()))
         if case .start = event {

@@ -1,6 +1,6 @@
 import AMBytes
 
-/// The probe of a node, from the ping to the decision.
+/// One check of whether a node is alive: a direct ping, then pings through other members, then the decision.
 /// Source: memberlist state.go probeNode.
 struct Probe: Sendable {
     let sequence: UInt32

@@ -1,4 +1,5 @@
-/// The time in which a suspected node can refute. It is long at first, and shorter with each node that
+/// The timer for a node that is suspected of having failed. The node is declared dead unless it announces
+/// itself as alive before the deadline. The timeout is long at first, and shorter with each node that
 /// confirms the suspicion.
 /// Source: Lifeguard, §IV-B; memberlist suspicion.go, util.go suspicionTimeout.
 struct Suspicion: Sendable {
@@ -17,7 +18,8 @@ struct Suspicion: Sendable {
     /// A suspicion in a cluster of `nodes` known nodes.
     init(by reporter: NodeName, at now: Nanoseconds, nodes: Int, _ settings: GossipSettings) {
         let enough = settings.suspicionMultiplier - 2
-        // Neither the first reporter nor the suspected node confirms.
+        // Expect no confirmations if there are too few nodes besides the first reporter and the suspected
+        // node.
         expected = nodes - 2 < enough ? 0 : max(0, enough)
         let scale = max(1000, Logarithm.thousandthsOfDecimal(nodes))
         let product = settings.probeInterval * (Int64(settings.suspicionMultiplier) * scale)

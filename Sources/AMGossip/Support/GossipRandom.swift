@@ -1,5 +1,5 @@
-/// The random numbers of one step: SplitMix64, seeded with one number of the caller's generator, so that each
-/// step takes exactly one number from it.
+/// The random generator for one call of `Membership.handle`: SplitMix64, seeded from the caller's generator,
+/// so that each call consumes exactly one of the caller's numbers.
 /// Source: Steele, Lea, Flood, "Fast splittable pseudorandom number generators".
 struct GossipRandom: RandomNumberGenerator {
     private var state: UInt64

@@ -78,7 +78,7 @@ package struct IndirectPing: Sendable, Hashable {
 /// The response to a ping.
 package struct Ack: Sendable, Hashable {
     package var sequence: UInt32
-    /// nil on streams and in responses to indirect pings.
+    /// Unused data. It is nil on streams and in responses to indirect pings.
     package var payload: [UInt8]?
 
     package init(sequence: UInt32, payload: [UInt8]?) {
@@ -111,7 +111,7 @@ package struct Alive: Sendable, Hashable {
     package var port: UInt16
     /// nil and empty mean the same: old nodes forward one as the other.
     package var metadata: [UInt8]?
-    /// Six bytes, or fewer from incompatible nodes.
+    /// The supported protocol versions (see `Member.versions`): six bytes, or fewer from incompatible nodes.
     package var versions: [UInt8]
 
     package init(

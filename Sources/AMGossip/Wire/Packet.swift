@@ -1,6 +1,7 @@
 package import AMBytes
 
-/// Reads and writes packets. Their layers from the outside: label, checksum, compression, compound.
+/// Reads and writes packets. Their layers, from the outside, are the cluster label, a checksum, compression,
+/// and a *compound*, which joins several messages.
 /// Source: memberlist net.go, util.go, label.go.
 package enum Packet {
     /// The content of a packet.

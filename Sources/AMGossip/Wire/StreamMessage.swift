@@ -1,6 +1,6 @@
 package import AMBytes
 
-/// A message on a stream, the only one in its direction.
+/// A message on a stream. A stream carries at most one in each direction.
 package enum StreamMessage: Sendable, Hashable {
     case ping(Ping)
     case ack(Ack)
@@ -11,7 +11,7 @@ package enum StreamMessage: Sendable, Hashable {
     case error(String)
 }
 
-/// The state of a node: its list of nodes, and the application state.
+/// One side of a full state exchange: a node's member list and its application state.
 package struct PushPull: Sendable, Hashable {
     /// Whether it belongs to a join.
     package var isJoin: Bool
@@ -38,7 +38,7 @@ package struct ListedNode: Sendable, Hashable {
     package var incarnation: UInt32
     /// Nil if the message has an unknown state number.
     package var state: MemberState?
-    /// Six bytes, or fewer from incompatible nodes.
+    /// The supported protocol versions (see `Member.versions`): six bytes, or fewer from incompatible nodes.
     package var versions: [UInt8]
 
     package init(

@@ -157,7 +157,8 @@ package struct StreamReader: Sendable {
         return .again
     }
 
-    /// An incomplete map is read again with the next piece.
+    /// Returns `.more` if the error only means that the bytes so far end within a MessagePack map, which is
+    /// then parsed again with the next piece. Throws any other error.
     private func moreOrThrow(_ error: WireError) throws(WireError) -> Step {
         if case .malformed(let inner) = error, inner.reason == .truncated, !isWhole { return .more }
         throw error
