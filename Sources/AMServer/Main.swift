@@ -160,7 +160,7 @@ enum Program {
                     "A thread cannot be started, so spare ones do its work. Raise the limit on processes"
                 sink.write(LogLine(.warn, words, [LogField("thread", thread), LogField("err", cause)]))
             }
-            // Loading libcurl takes as long as reading the configuration.
+            // Load libcurl in the background, because that takes as long as reading the configuration.
             SystemThread.detached { _ = HTTPClient.libraryFailure }
             let server = try Server(options, features: features, sink: sink, zones: zones)
             MemoryRelease.start()
@@ -197,8 +197,8 @@ enum Program {
         DescriptorLimit.raise()
         SystemThread.silenceDispatch()
         let code = Program.run(ProgramArguments.all)
-        // Everything is written and closed. `exit` would run the cleanup of C libraries while other threads
-        // still use them.
+        // Everything is written and closed. Use `_exit`, because `exit` would run the cleanup of C libraries
+        // while other threads still use them.
         _exit(code)
     }
 }

@@ -50,7 +50,7 @@ final class Server: Sendable {
             started: started)
         var listener = try HTTPServerConfiguration(services, accessControl)
 
-        // Then the engine, which notifies from here on.
+        // Then start the engine. Notifications can be sent from here on.
         let engine = RunningEngine(services, inbox, journal, cluster, file, configuration)
         let ackChannels = services.clients.map { AckChannels(engine, $0) }
         let reloader = Reloader { users in
@@ -59,7 +59,7 @@ final class Server: Sendable {
             return engine.reload(by: users, after: access.reload)
         }
 
-        // Requests come last.
+        // Start the web server last.
         var webOptions = WebOptions(services, externalPath: external.path)
         webOptions.interface = interface.options(connections: listener.limits.connections)
         let app = WebApp(webOptions, storage: engine.storage)

@@ -6,7 +6,7 @@ struct Defect {
         /// A write or an fsync failed, and all of the file's content is in memory. The file is deleted.
         case outdated
         /// The file was damaged or changed by another process after it was loaded into memory. It is set
-        /// aside.
+        /// aside, which means that it is renamed to `NAME.damaged-TIME` and kept for inspection.
         case changed
         /// The file was damaged at startup. It is set aside.
         case damaged

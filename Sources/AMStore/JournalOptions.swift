@@ -6,8 +6,9 @@ package struct JournalOptions: Sendable {
     package var deadline = GoDuration.seconds(5)
     /// A background checkpoint starts whenever the write-ahead log has grown by this many pages.
     package var checkpointFrames = 1000
-    /// A log with more pages is checkpointed completely between two commits, so that it restarts. Commits
-    /// then overwrite the log file, which is much cheaper than extending it.
+    /// Once the write-ahead log has this many pages, it is checkpointed completely between two commits, so
+    /// that SQLite starts it again from the beginning. Overwriting the log file is much cheaper than
+    /// extending it.
     package var maxLogPages = 1024
     /// When the log restarts, its file is truncated to at most this many pages.
     package var keptLog = 8192
@@ -15,19 +16,21 @@ package struct JournalOptions: Sendable {
     package var quickCheckBytes = 32 << 20
     /// The size of the page cache.
     package var cacheKiB = 640
-    /// The number of pages that hold the latest changes of alerts.
+    /// The number of pages in the table `recent`, which buffers the latest commits (see `RecentPages`).
     package var recentPages = 64
-    /// A partition is folded (compacted) when that saves more than this many bytes plus twice what it writes.
+    /// The stored changes of a range of alerts (a `Partition`) are compacted when that frees more than this
+    /// many bytes plus twice the bytes that it must write.
     package var foldBytes = 32 << 10
-    /// A partition is folded when it has more changes than this plus 16 for each alert.
+    /// A partition is also compacted when it has more stored changes than this, plus 16 for each alert.
     package var foldChanges = 2048
     /// The file is made smaller when it has more free pages than this and they are more than a quarter of it.
     package var sparePages = 2048
-    /// The number of changes and refreshes that may wait for the writer before `JournalWriter.submit` blocks.
+    /// The number of changes that may wait for the writer before `JournalWriter.submit` blocks. Each alert in
+    /// a `Change.refresh` counts as one.
     package var waitingChanges = 500_000
-    /// How long `GroupCommit` delays a commit: if nothing waits for it, and if one client waits and a second
-    /// is expected.
+    /// How long `GroupCommit` delays a commit that no response or notification waits for.
     package var unawaitedMilliseconds = 5
+    /// How long `GroupCommit` delays a commit that one client waits for, if it expects a second client.
     package var secondWaiterMilliseconds = 1
     /// The maximum size of the file in pages, or 0 for no limit.
     package var pageLimit = 0

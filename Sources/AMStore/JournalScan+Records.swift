@@ -1,19 +1,23 @@
 import AMCore
 import AMText
 
+/// Reads the alerts, groups and log entries. Their latest changes are in the recent pages, a small table that
+/// buffers commits (`RecentPages`), and are applied on top of the main tables. Alerts are read by partition,
+/// which is a range of consecutive alert slots.
 extension JournalScan {
-    /// What the recent pages hold.
+    /// The changes that are in the recent pages and not yet in the main tables.
     struct RecentEntries {
-        /// The entries of alerts, by partition.
+        /// The changes of alerts, by partition number.
         var records: [UInt32: AlertRecord] = [:]
-        /// The newest rows, by key. An empty row marks a deletion.
+        /// The newest encoded rows of groups and log entries, by key. An empty row marks a deletion.
         var groups: [Int64: [UInt8]] = [:]
         var logEntries: [[UInt8]: [UInt8]] = [:]
-        /// Whether some could not be read.
+        /// Whether a recent page was damaged or missing, so that changes may be lost.
         var hasGaps = false
     }
 
-    /// Reads the recent pages, and updates `aliveAt` if they have a newer time.
+    /// Reads the recent pages. Updates `aliveAt`, the time at which the node last ran, if they have a newer
+    /// one.
     mutating func readRecent(sequence: Int64, aliveAt: inout Timestamp?) throws(SQLiteFailure)
         -> RecentEntries
     {
@@ -102,7 +106,8 @@ extension JournalScan {
     mutating func runAlerts(_ recent: RecentEntries, _ each: (Change) -> Void) throws(SQLiteFailure) {
         var waiting = recent.records.keys.sorted()[...]
         var current: Partition?
-        // The count of losses after the last record. If it has risen, the partition's end may be missing.
+        // The value of `lost` after the last readable record. If `lost` is higher, the last records of the
+        // current partition may be missing.
         var lostBefore = lost
         func finish(_ scan: inout JournalScan, before next: UInt32) {
             let hasGaps = recent.hasGaps || scan.lost > lostBefore
@@ -136,7 +141,7 @@ extension JournalScan {
         finish(&self, before: .max)
     }
 
-    /// Applies the recent entries of a partition, and passes its alerts to `each`.
+    /// Applies a partition's changes from the recent pages, and passes the resulting alerts to `each`.
     private mutating func emitAlerts(
         _ partition: inout Partition, _ recent: AlertRecord?, hasGaps: Bool, _ each: (Change) -> Void
     ) {

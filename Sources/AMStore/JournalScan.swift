@@ -2,9 +2,9 @@ import AMCore
 import AMText
 import CSQLite
 
-/// Reads a whole file and returns its content as changes: the node, silences, log entries, groups, alerts by
-/// slot with their newest times, then the stamps of the snapshot files. What cannot be read is skipped and
-/// counted.
+/// Reads a whole journal file and returns its content as changes, in this order: when the node last ran, its
+/// downtimes, silences, log entries, groups, alerts, and the stamps that identify the files `silences` and
+/// `nflog`. What cannot be read is skipped and counted.
 struct JournalScan {
     private let database: Database
     /// The first read error, or nil if everything could be read.
@@ -16,7 +16,7 @@ struct JournalScan {
     var groups = 0
     private(set) var silences = 0
     var logEntries = 0
-    /// What folds would save.
+    /// The estimate of how much space compacting the records that were read would save.
     var ledger: FoldLedger
 
     /// The version of the file's tables.
@@ -78,8 +78,8 @@ struct JournalScan {
         guard version > 1 else { return }
         try walk("SELECT id, row FROM files WHERE id >= ?1 ORDER BY id") { scan, row in
             guard let files = SnapshotStampsRowCodec.read(row.bytes(1)) else { return false }
-            // The stamps assert that the journal contains everything in the snapshot files. After damage they
-            // are omitted, so that those files are merged again.
+            // The stamps say that the journal already contains everything in `silences` and `nflog`. If the
+            // journal is damaged, omit them, so that those files are imported again.
             if scan.damage == nil, !scan.isDamaged { each(.stateFiles(files)) }
             return true
         }
@@ -119,8 +119,8 @@ struct JournalScan {
         }
     }
 
-    /// The first key from which a table can be read again. It is searched in slowly growing steps, and then
-    /// by halving the last one.
+    /// Returns the first key after a damaged region from which the table can be read again, or nil if there
+    /// is none. It skips ahead in slowly growing steps until a read succeeds, and then bisects the last step.
     private func firstReadable(_ sql: String, after start: Int64) throws(SQLiteFailure) -> Int64? {
         guard start < .max - 1 << 48 else { return nil }
         var (bad, good) = (start, start + 1)

@@ -12,10 +12,10 @@ extension SQLiteJournal {
     /// Passes everything that was committed to `each`, as changes that rebuild the state from scratch.
     /// Startup uses this to build its tables without holding the state twice.
     ///
-    /// What cannot be read is left out. A damaged file is then set aside and replaced by a new one with the
-    /// content that could be read; `takeNotices` reports it. If that fails, or if reads have failed, so that
-    /// the file may be intact, it stays as it is: `failure` and `isUnread` report that. From a file that
-    /// cannot be written, everything that can be read is returned.
+    /// What cannot be read is left out. A damaged file is then renamed, and replaced by a new one with the
+    /// content that could be read; `takeNotices` reports it. The file is left as it is if that replacement
+    /// fails, or if a read fails with a system error, because the file may then be intact. `failure` and
+    /// `isUnread` report these cases. A file that cannot be written is still read.
     /// - Throws: `JournalFailure`; `failure` returns the same from then on.
     package func load(_ each: (Change) -> Void) throws(JournalFailure) {
         if outage != nil { return loadDuringOutage(each) }
@@ -24,7 +24,8 @@ extension SQLiteJournal {
         guard source.isOpen else { throw failure ?? JournalFailure(text: "the journal is closed") }
         var scan = JournalScan(source, options, version: version, isDamaged: defect?.kind == .damaged)
         do throws(SQLiteFailure) { try scan.run(each) } catch {
-            // Memory does not hold everything, so it must not replace the file.
+            // Only a part of the file was loaded. Begin an outage, so that the partial state in memory does
+            // not overwrite the file.
             let failure = error.withRemedy(path)
             beginOutage(failure)
             throw failure
@@ -45,9 +46,9 @@ extension SQLiteJournal {
         ledger = scan.ledger
         guard hasInheritedLog else { return }
         hasInheritedLog = false
-        // The previous process may have exited after a failed fsync. The end of its log is then only in the
-        // page cache, and losing it would also lose all later commits. An error is reported through
-        // `failure`.
+        // Checkpoint the log that the previous process left. That process may have exited after a failed
+        // fsync. The end of its log is then only in the page cache, and losing it would also lose all later
+        // commits. An error is reported through `failure`.
         try? checkpoint()
     }
 
@@ -67,7 +68,8 @@ extension SQLiteJournal {
             put(piece)
         }
         if copy.counts != scan.counts || copy.lost != scan.lost {
-            // Later commits build on what is in memory.
+            // The new file differs from what was loaded into memory. Later commits build on the state in
+            // memory, so the file must be rewritten.
             defect = Defect(outdatedBy: JournalFailure(text: "\(path): a second reading gave other rows"))
         }
     }

@@ -9,7 +9,8 @@ extension SQLiteJournal {
         notices.append(LogLine(level, words, component: "journal", all))
     }
 
-    /// Records that a file was set aside. `name` is its new name, or nil if the file was missing.
+    /// Logs that the journal's file was set aside (renamed and kept). `name` is its new name, or nil if the
+    /// file was missing.
     func logSetAside(_ name: String?, _ defect: Defect, kept scan: JournalScan? = nil) {
         let reason = [LogField("err", defect.reason)]
         guard let name else { return note(.error, "The journal was gone and has been made anew", reason) }
@@ -21,7 +22,8 @@ extension SQLiteJournal {
         note(.error, "The journal was damaged and has been set aside", file: name, fields)
     }
 
-    /// Records that a file was set aside whose replacement was complete when the previous process ended.
+    /// Logs that the old file was set aside now, because the previous process had written a complete
+    /// replacement but exited before renaming it.
     func logEarlierReplacement(_ name: String) {
         logSetAside(name, Defect(.damaged, "a new file was written before this start", path: path))
     }

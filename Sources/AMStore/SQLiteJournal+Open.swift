@@ -49,8 +49,8 @@ extension SQLiteJournal {
         }
     }
 
-    /// Rescues a file that could not be opened if it is damaged. Otherwise, or if that fails, an outage
-    /// begins.
+    /// Handles a file that could not be opened. If it is damaged, `rescue` deals with it. Otherwise, or if
+    /// that fails, the journal continues without a writable file (see `Outage`).
     /// - Throws: Only `OpeningFailure.refused`.
     private func recover(after failure: OpeningFailure) throws(OpeningFailure) {
         do throws(OpeningFailure) {
@@ -91,7 +91,8 @@ extension SQLiteJournal {
         return journal
     }
 
-    /// Opens and checks the file. Damage and failed reads count only if they occur each time.
+    /// Opens and checks the file. After damage or a failed read it retries, and reports the problem only if
+    /// every attempt has it.
     private static func openChecked(
         _ folder: StorageFolder, _ options: JournalOptions, _ clock: OpeningClock, _ mode: LockingMode
     ) throws(OpeningFailure) -> SQLiteJournal {
@@ -104,7 +105,8 @@ extension SQLiteJournal {
                 let file = try openFile(folder, options, mode)
                 let journal = SQLiteJournal(folder: folder, options: options, clock: clock, file)
                 journal.hasInheritedLog = wasLeftOpen
-                // `close` sets this option again.
+                // Keep the write-ahead log if the connection is closed after a failure. `close` sets this
+                // option again.
                 file.database.setKeepsLogOnClose(true)
                 var damage = try journal.readNode()
                 if wasLeftOpen, isSmall, damage == nil { damage = try journal.quickCheck() }
@@ -154,7 +156,7 @@ extension SQLiteJournal {
             database.watchLog()
             if isNew { try database.run(Schema.tables) }
             if version < Schema.version { try Upgrade.run(database, from: version, options) }
-            // A file that was in another mode until now gets its log at the next read.
+            // If the file was only just switched to WAL mode, this read creates its write-ahead log.
             _ = try database.integer("SELECT count(*) FROM sqlite_schema")
             statements = try Statements(database)
         } catch {
@@ -195,7 +197,8 @@ extension SQLiteJournal {
             ? .damaged(failure.text) : .failed(failure.asJournalFailure(path))
     }
 
-    /// Reads the row of the node and where the recent pages end, so that a commit needs no `load` before it.
+    /// Reads when the node last ran, and the position at which `RecentPages` continues, so that a commit
+    /// works without a previous `load`.
     /// - Returns: A description of the damage found, or nil if there is none.
     private func readNode() throws(OpeningFailure) -> String? {
         do throws(SQLiteFailure) {

@@ -3,7 +3,8 @@ import AMSystem
 import AMText
 import Glibc
 
-/// The state of a journal that has had no writable file since startup.
+/// The state of a journal that has had no writable file since startup, for example on a full or read-only
+/// volume. The server runs from memory meanwhile, and calls `SQLiteJournal.probe` regularly to test the disk.
 struct Outage {
     /// The file counts as damaged after this many consecutive probes in which writes to the volume succeed,
     /// but reading the file fails as on a bad sector. That takes about a minute.
@@ -13,8 +14,8 @@ struct Outage {
     let failure: JournalFailure
     /// The damage in the file, or nil if none is known.
     var damage: String?
-    /// The marks of the files at the time when all their readable content was loaded, or nil if some was not
-    /// loaded.
+    /// The `stat` results of the files when all their readable content was loaded, or nil if some was not
+    /// loaded. If they differ later, the directory may hold state that is not in memory.
     var readFiles: JournalFiles?
     /// The number of consecutive probes that count toward `maxBadReads`.
     var badReads = 0
@@ -37,7 +38,7 @@ extension SQLiteJournal {
         }
     }
 
-    /// Leaves the file as it is until a probe has read it and a new one can be written.
+    /// Stops using the file. It stays untouched until a probe has read it and a new file can be written.
     func beginOutage(_ failure: JournalFailure) {
         outage = Outage(failure: failure, damage: defect?.kind == .damaged ? defect?.reason : nil)
     }
@@ -113,7 +114,8 @@ extension SQLiteJournal {
         }
     }
 
-    /// Records how much was read of a file that stays as it is.
+    /// Logs how much was read from a file that cannot be written. `isLate` means that it was read after
+    /// startup.
     func logScanResult(_ scan: JournalScan, isLate: Bool) {
         var fields = [LogField("file", path)]
         if let damage = scan.damage { fields.append(LogField("err", damage)) }
@@ -125,8 +127,8 @@ extension SQLiteJournal {
         notices.append(LogLine(scan.damage == nil ? .warn : .error, words, component: "journal", fields))
     }
 
-    /// Loads what the directory holds now and was not read at startup: the directory may not have been
-    /// mounted then. It is called when a new file can be written.
+    /// Loads the stored state that could not be read at startup, for example because the volume was not
+    /// mounted yet, and keeps it for `takeMissed`. Call this once a new file can be written.
     /// - Throws: If the file cannot be read but may be intact. This prevents its replacement.
     func findMissed() throws(OpeningFailure) {
         guard let outage else { return }

@@ -1,16 +1,23 @@
 import AMCore
 import CSQLite
 
-/// Changes of alerts go into the recent pages, then into the records of their partitions, and are finally
-/// folded (compacted) into whole alerts. Changes of groups and log entries go from the recent pages to their
-/// tables.
+/// Writes changes in stages, so that a small commit writes only one page of the file:
+///
+/// 1. A commit appends its changes, as compressed records, to the recent pages: a small table that serves as
+///    a write buffer (`RecentPages`).
+/// 2. When that buffer is full, its content moves to the main tables. Changes of groups and log entries
+///    update their rows. Changes of alerts are appended to the table `record`, grouped by partition (a range
+///    of 1,024 alert slots).
+/// 3. A fold (compaction) later replaces the changes of one partition with the resulting alerts.
 extension SQLiteJournal {
-    /// The maximum unpacked size of the recent records, in bytes. Startup holds them all in memory.
+    /// The maximum uncompressed size of the records in the recent pages, in bytes. Startup holds them all in
+    /// memory.
     private static let maxUnpackedBytes = 2 << 20
     /// The maximum number of alert deletions in the recent pages.
     private static let maxDrops = Partition.slots / 2
 
-    /// Call after each change that was added to `pending`.
+    /// Compresses the pending record if it is full, and empties the recent pages if the commit no longer fits
+    /// into them. Call this after each change that was added to `pending`.
     func closeFullRecord() throws(SQLiteFailure) {
         if let failure = pending.filer?.failure { throw failure }
         guard pending.hasFullRecord else { return }
@@ -27,7 +34,8 @@ extension SQLiteJournal {
             && state.recent.drops + pending.drops < Self.maxDrops
     }
 
-    /// Writes what the commit held back. Must be the last step of a transaction.
+    /// Writes the changes that are still buffered in `pending`, and the time at which the node last ran. Must
+    /// be the last step of a transaction.
     func flush() throws(SQLiteFailure) {
         pending.close()
         if !pending.records.isEmpty, !fitsRecentPages { try drainRecentPages() }
@@ -50,7 +58,7 @@ extension SQLiteJournal {
         state.isNodeStale = false
     }
 
-    /// Moves the content of the recent pages to the other tables, followed by the changes of this commit.
+    /// Moves the content of the recent pages to the main tables, followed by the changes of this commit.
     private func drainRecentPages() throws(SQLiteFailure) {
         var filer = RecordFiler(statements)
         if !state.recent.isEmpty {
@@ -60,7 +68,8 @@ extension SQLiteJournal {
                     filer.add($0, packed: $1, sorted: sorted.popFirst() ?? nil)
                 }
             }
-            // A failed write may have ended the transaction, and with it the reading.
+            // Check for a write error first: it may have rolled back the transaction, and so made the read
+            // fail.
             if let failure = filer.failure { throw failure }
             guard try found.get().pages.sequence == state.recent.sequence else {
                 throw SQLiteFailure(code: SQLITE_CORRUPT, text: "the last recent page cannot be read")

@@ -2,12 +2,14 @@ package import AMCore
 import AMText
 
 extension SQLiteJournal {
-    /// Passes a whole state on in pieces.
+    /// A function that produces the server's whole state, by calling `put` with one batch of changes at a
+    /// time.
     typealias StateSource = (_ put: ([Change]) -> Void) throws(SQLiteFailure) -> Void
 
-    /// Replaces the file with a new one that holds a whole state. `write` passes it on in pieces, so that it
-    /// never has to exist as one list, and may be called twice. Until the new file is complete, the old one
-    /// remains.
+    /// Replaces the file with a new one that holds the server's whole state. Until the new file is complete,
+    /// the old one remains.
+    /// - Parameter write: Calls `put` with the state in batches, so that the state never has to exist as one
+    ///   list. It may be called twice.
     package func rewrite(_ write: (_ put: ([Change]) -> Void) -> Void) throws(JournalFailure) {
         if let outage { try end(outage) }
         if defect?.kind ?? .outdated == .outdated, database.isOpen, let name = files.movedName {
@@ -94,7 +96,7 @@ extension SQLiteJournal {
 
     /// Deletes the old file or sets it aside, and gives the new one its name.
     private func removeOldFile(kept scan: JournalScan?) throws(JournalFailure) {
-        // Some volumes neither rename an open file nor free its space.
+        // Close the old file first: some volumes neither rename an open file nor free its space.
         database.setKeepsLogOnClose(true)
         database.close()
         salvage?.database.close()
@@ -105,7 +107,8 @@ extension SQLiteJournal {
             self.defect?.kind = .outdated
         } else {
             for ending in Database.endings { try folder.delete(Self.fileName + ending) }
-            // The old log must never be found beside the new file.
+            // Make the deletions durable before the rename, so that a crash cannot leave the old write-ahead
+            // log beside the new file.
             try folder.synchronize()
         }
         try folder.rename(Self.newName, to: Self.fileName)

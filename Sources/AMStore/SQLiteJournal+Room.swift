@@ -3,11 +3,11 @@ import Glibc
 
 /// The journal's bookkeeping of disk space. Sizes are in bytes.
 struct Room {
-    /// The size that the reserve should have.
+    /// The size that the `Reserve` file should have.
     var reserve = 0
-    /// The size of the journal for which that was computed, or nil if it never was.
+    /// The size of the journal when `reserve` was last computed, or nil if it never was.
     var reservedFor: Int?
-    /// Whether the last probe found space for the alerts only once the old file is gone.
+    /// Whether the last check of free space found that the alerts fit only after the old file is deleted.
     var isCramped = false
     /// The safety factor for estimates of the state's size. It grows when a state unexpectedly did not fit.
     var safetyFactor = 1.0
@@ -19,7 +19,7 @@ struct Room {
 extension SQLiteJournal {
     var reserve: Reserve { Reserve(folder: folder) }
 
-    /// Resizes the reserve when the journal has grown or shrunk by an eighth. The reserve has space for a
+    /// Resizes the `Reserve` file when the journal has grown or shrunk by an eighth. It reserves space for a
     /// second copy of the silences and the notification log, plus an eighth of the journal. A small journal
     /// cannot fill a volume and has no reserve.
     func keepReserve() {

@@ -13,12 +13,13 @@ extension SQLiteJournal {
     private static let startsLength = 40
 
     /// Counts this startup. `close` resets the count. Call this before `load`, which may run out of memory.
-    /// - Parameter lasting: A run did not end early if it wrote to the journal this long after its startup.
+    /// - Parameter lasting: The minimum duration of a successful run. A run lasted that long if it still
+    ///   wrote to the journal this long after its startup.
     /// - Returns: The number of consecutive earlier runs that ended early.
     package func countStart(lasting: GoDuration) -> Int {
         if hangs { return 0 }
         let text = (try? SystemFile.read(startsPath, limit: Self.startsLength)) ?? []
-        // A file that is missing or damaged counts no start.
+        // If the file is missing or damaged, the count is zero.
         let numbers = String(decoding: text, as: UTF8.self).split { !$0.isNumber }.compactMap { Int64($0) }
         var short = 0
         if numbers.count == 2, numbers.allSatisfy({ $0 < 1 << 40 }) {

@@ -7,8 +7,8 @@ extension SQLiteJournal {
     /// Whether upkeep can no longer wait until the writer is idle.
     package var isUpkeepOverdue: Bool { failure == nil && ledger.hasOverdue }
 
-    /// Does one step of the work that keeps the file small, a transaction of a few milliseconds: folds the
-    /// records of one partition, or returns free pages to the file system.
+    /// Does one step of the work that keeps the file small, in a transaction of a few milliseconds. It
+    /// compacts the stored changes of one range of alerts (`fold`), or returns free pages to the file system.
     /// - Throws: `JournalFailure`, as a commit does.
     package func upkeep() throws(JournalFailure) {
         if let failure { throw failure }
@@ -20,7 +20,7 @@ extension SQLiteJournal {
         }
     }
 
-    /// Whether too much of the file is free pages. Some are left, because they are used again.
+    /// Whether the file has so many free pages that it should shrink. A few are kept for reuse.
     private var isWasteful: Bool {
         if mayHaveFreedPages { mayHaveFreedPages = hasManyFreePages }
         return mayHaveFreedPages
@@ -31,7 +31,8 @@ extension SQLiteJournal {
         guard let free = try? single(statements.freePages), free > Int64(options.sparePages),
             let all = try? single(statements.allPages)
         else { return false }
-        // A file that another program has rebuilt may be unable to shrink.
+        // Only a file in incremental auto-vacuum mode (2) can shrink. Another program may have changed the
+        // mode.
         return free * 4 > all && (try? database.integer("PRAGMA auto_vacuum")) == 2
     }
 

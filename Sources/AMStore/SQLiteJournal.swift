@@ -6,8 +6,8 @@ import CSQLite
 /// The journal on SQLite: one file in the storage directory, written in transactions that are on disk when
 /// `commit` returns. It is used by one thread at a time.
 ///
-/// Silences are rows that are replaced at once. Changes of alerts, groups and log entries are first appended
-/// as records (`SQLiteJournal+Records.swift`).
+/// Each silence is a row that a commit updates directly. Changes of alerts, groups and log entries are more
+/// frequent, so they are first appended to a write buffer (see `SQLiteJournal+Records.swift`).
 package final class SQLiteJournal {
     package static let fileName = "amserver.db"
     /// The name of a complete replacement file. Once a file has this name, it supersedes the current one.
@@ -17,15 +17,15 @@ package final class SQLiteJournal {
 
     package let options: JournalOptions
     let folder: StorageFolder
-    /// The wall clock for file names: the time of opening, continued by the steady clock.
+    /// The clock for the timestamps in the names of damaged files.
     let clock: OpeningClock
     var database: Database
     var statements: Statements
     var files: FilesInUse
     private(set) var lockingMode: LockingMode
-    /// The row that is being written.
+    /// A reusable buffer in which a row is encoded.
     var scratch = RowWriter()
-    /// Another column of the same row.
+    /// A second buffer, for rows that have two encoded columns.
     var secondColumn = RowWriter()
     var state = Progress()
     var pending = PendingRecords()
@@ -36,7 +36,8 @@ package final class SQLiteJournal {
     var defect: Defect?
     /// A connection to a file that is too damaged to be opened for writing, until `load` has read it.
     var salvage: (database: Database, version: Int64)?
-    /// Whether the log was left by a process that did not close the journal, and has not been copied since.
+    /// Whether the write-ahead log was left by a process that did not close the journal, and has not been
+    /// checkpointed since.
     var hasInheritedLog = false
     var room = Room()
     /// Whether `countStart` was called.
@@ -52,7 +53,7 @@ package final class SQLiteJournal {
     package internal(set) var damagedFiles = 0
     var notices: [LogLine] = []
 
-    /// A wall clock that was set once.
+    /// A wall clock that is set once, when the journal is opened, and then advances with the steady clock.
     struct OpeningClock {
         private let wall: Timestamp
         private let steady = SystemClock.steady()
@@ -66,7 +67,7 @@ package final class SQLiteJournal {
     struct Progress {
         var recent = RecentPages()
         var aliveAt: Timestamp?
-        /// Whether this commit must write the row of the node.
+        /// Whether this commit must write the table `node`, which says when the node last ran.
         var isNodeStale = false
     }
 
@@ -117,8 +118,8 @@ package final class SQLiteJournal {
     package var failure: JournalFailure? { outage?.failure ?? defect?.failure }
 
     /// Makes all changes durable, in order, all or none. Returns when they are on disk.
-    /// - Throws: `JournalFailure`. After that only a whole state is accepted, whose first change is
-    ///   `.startOver` and which replaces the file.
+    /// - Throws: `JournalFailure`. After a failure, only a commit of the server's whole state is accepted. It
+    ///   begins with `.startOver`, and replaces the file.
     package func commit(_ changes: [Change]) throws(JournalFailure) { try commit(batches: [changes]) }
 
     /// Makes all batches durable as one transaction.
@@ -146,7 +147,8 @@ package final class SQLiteJournal {
         do throws(OpeningFailure) {
             try folder.take()
             do throws(JournalFailure) { try findRoom(for: size) } catch {
-                // Reads that fail together with writes say nothing about the file.
+                // The volume cannot be written either, so the failed reads so far are no evidence of a
+                // damaged file.
                 outage?.badReads = 0
                 throw .failed(error)
             }
@@ -159,7 +161,7 @@ package final class SQLiteJournal {
     /// Copies the write-ahead log into the file, removes the log, and unlocks the directory. After a failure
     /// the log stays, for the next startup to copy. The journal cannot be used after it.
     package func close() {
-        // SQLite would make the copy when it closes the file, but would not report its failure.
+        // Checkpoint explicitly. SQLite would do so when it closes the file, but would not report a failure.
         if database.isOpen, failure == nil {
             do throws(JournalFailure) { try checkpoint() } catch {
                 note(.error, "The journal keeps its write-ahead log", [LogField("err", error.text)])
@@ -224,7 +226,8 @@ package final class SQLiteJournal {
         }
         if !isAfterCommit || folder.isLocked { return }
         do throws(OpeningFailure) { try folder.take() } catch {
-            // If the lock cannot be created here, no other process can create it either.
+            // Fail only if another process holds the lock. If this process cannot create the lock file, no
+            // other process can either.
             guard case .refused(let failure) = error else { return }
             throw SQLiteFailure(code: SQLITE_CORRUPT, text: failure.text)
         }

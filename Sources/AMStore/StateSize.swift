@@ -3,11 +3,12 @@ import AMText
 
 /// An estimate of the space that a state takes in a new journal, in bytes.
 package struct StateSize: Sendable {
-    /// The silences and the notification log, which no sender repeats, plus the empty tables.
+    /// The space for data that no sender would send again (silences and the notification log), plus the empty
+    /// tables.
     var lasting = 96 << 10
-    /// Alerts and their groups.
+    /// The space for the alerts and their groups.
     var alerts = 0
-    /// The number of partitions that the alerts may take.
+    /// The maximum number of `Partition`s that the alerts are spread over.
     var partitions = 0
 
     /// The maximum number of rows of a table that are measured.
@@ -25,7 +26,7 @@ package struct StateSize: Sendable {
                     view.labels.append(alert.labels, to: &body)
                     let offset = body.count
                     body.append(alert.details)
-                    // Each in a group of its own, at worst.
+                    // Assume the worst case, in which each alert has a group of its own.
                     return AlertRow(
                         body: AlertBody(bytes: body.array[...], detailsOffset: offset), times: alert.times,
                         groups: [UInt64(slot.rawValue)])
@@ -38,13 +39,14 @@ package struct StateSize: Sendable {
             SilenceRowCodec.write(silence, to: &row)
             return Self.room(ofRow: row.count + 48) + 64
         }
-        // A view has neither the rows of groups nor the log, whose entries list the hashes of alerts.
+        // A view does not have the encoded rows of groups and log entries, so assume typical sizes. Log
+        // entries also have an 8-byte hash for each alert.
         alerts += Self.size(of: view.groups) { _ in 192 }
         if view.logEntryCount > 0 { lasting += view.logEntryCount * 384 + view.alertCount * 8 }
     }
 
-    /// The extra space that later changes of alerts need: the write-ahead log, which even small changes fill,
-    /// the recent pages, and the records that wait for a fold.
+    /// Returns the extra space that later changes of alerts need: for the write-ahead log, which even small
+    /// changes fill, for the write buffer (`RecentPages`), and for changes that are not compacted yet.
     func growth(_ options: JournalOptions) -> Int {
         guard partitions > 0 else { return 0 }
         let pages = options.maxLogPages + options.recentPages

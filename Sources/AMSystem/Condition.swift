@@ -13,8 +13,8 @@ final class Condition {
         pthread_mutex_init(mutex, nil)
         var attributes = pthread_condattr_t()
         pthread_condattr_init(&attributes)
-        // A jump of the wall clock must not move a deadline. A condition variable cannot use
-        // `CLOCK_BOOTTIME`, which keeps running during suspend: see `pause`.
+        // Use the monotonic clock, so that a jump of the wall clock does not move a deadline. It stops during
+        // suspend, but a condition variable cannot use `CLOCK_BOOTTIME`; `waitSpan` compensates for that.
         pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC)
         pthread_cond_init(condition, &attributes)
         pthread_condattr_destroy(&attributes)

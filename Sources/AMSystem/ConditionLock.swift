@@ -17,8 +17,9 @@ package final class ConditionLock<State: Sendable>: @unchecked Sendable {
         try locked { try body(&state) }
     }
 
-    /// Holds the lock without accessing the state. An access must not span a `pause`: Swift assumes that it
-    /// is exclusive, so optimised code would miss what other threads write meanwhile.
+    /// Runs `body` with the lock held, without beginning an access to `state`. Such an access must not last
+    /// across `Condition.pause`: Swift assumes that it is exclusive, so optimised code would miss what other
+    /// threads write meanwhile.
     @inlinable
     func locked<Value>(_ body: () throws -> Value) rethrows -> Value {
         condition.lock()
@@ -40,7 +41,7 @@ package final class ConditionLock<State: Sendable>: @unchecked Sendable {
         return withLock(body)
     }
 
-    /// Waits until `body` returns a value. It runs at once and after each change.
+    /// Waits until `body` returns a value other than nil. `body` runs at once, and again after each change.
     @inlinable
     package func wait<Value>(_ body: (inout State) -> Value?) -> Value {
         locked {

@@ -9,7 +9,7 @@
     @inlinable package var count: Int { items.count - head }
     @inlinable package var isEmpty: Bool { head == items.count }
 
-    /// The first element. It must exist when it is changed.
+    /// The first element, or nil if the queue is empty. It must not be modified while the queue is empty.
     @inlinable package var first: Element? {
         get { isEmpty ? nil : items[head] }
         _modify { yield &items[head] }

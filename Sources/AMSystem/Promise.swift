@@ -4,7 +4,7 @@ package import AMText
 package final class Promise<Value: Sendable>: Sendable {
     private struct State {
         var value: Value?
-        /// The numbers of the sleeping tasks.
+        /// The `SleepingTasks` numbers of the tasks that wait for the value.
         var sleepers: Set<Int> = []
         var observers: [@Sendable (Value) -> Void] = []
     }

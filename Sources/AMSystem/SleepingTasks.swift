@@ -1,6 +1,6 @@
 import AMText
 
-/// Resumes tasks at their times.
+/// The timer behind `Tasks.sleep`: one thread that resumes each sleeping task at its deadline.
 final class SleepingTasks: Sendable {
     private struct State {
         var sleepers: [Int: (end: SteadyTime, task: CheckedContinuation<Void, Never>)] = [:]
@@ -15,13 +15,13 @@ final class SleepingTasks: Sendable {
 
     private let state = ConditionLock(State())
 
-    /// Starts the thread, unless it runs.
+    /// Starts the thread, unless it is already running.
     func prepare() {
         if state.withLock({ exchange(&$0.hasThread, with: true) }) { return }
         SystemThread.detached { self.run() }
     }
 
-    /// A number that no other sleeper has.
+    /// Returns a unique number, which identifies one sleep in `sleep(as:until:isOver:)` and `resume`.
     func newNumber() -> Int {
         state.withLock { state in
             state.lastNumber += 1
@@ -33,7 +33,8 @@ final class SleepingTasks: Sendable {
     func sleep(until end: SteadyTime) async { await sleep(as: newNumber(), until: end) { false } }
 
     /// Like `sleep(until:)`, but `resume` also ends the sleep.
-    /// - Parameter isOver: Returns true if `resume` may have been called before the sleep began.
+    /// - Parameter isOver: Checked once the sleep is registered. If it returns true, the sleep ends at once.
+    ///   This covers a call of `resume` that came too early.
     func sleep(as number: Int, until end: SteadyTime, isOver: () -> Bool) async {
         prepare()
         await withTaskCancellationHandler {

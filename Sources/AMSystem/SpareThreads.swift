@@ -7,9 +7,9 @@ import AMText
 package enum SpareThreads {
     private struct State {
         var waiting: [ThreadWork] = []
-        /// The number of spare threads whose work is not brief.
+        /// The number of spare threads that are busy with long-running work.
         var lasting = 0
-        /// Nil if there are no spare threads.
+        /// The callback that `start` received, or nil if the spare threads were never started.
         var report: Report?
         var reportedAt: SteadyTime?
     }

@@ -8,7 +8,8 @@ import Glibc
 package struct SystemThread: Sendable {
     private let work: ThreadWork
 
-    /// - Parameter isBrief: Whether the closure ends as soon as its work is done, and waits for no further work.
+    /// - Parameter isBrief: Whether the closure does one job and returns, instead of looping to wait for
+    ///   more. `SpareThreads` reserves threads for such closures.
     package init(name: String = #fileID, isBrief: Bool = false, _ body: sending @escaping () -> Void) {
         work = ThreadWork(name: name, isBrief: isBrief, body)
         let code = work.start()

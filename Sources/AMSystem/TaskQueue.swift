@@ -1,5 +1,5 @@
-/// A group of tasks that is scheduled fairly. Queues share the threads of `Tasks` round-robin, so thousands
-/// of tasks in one queue delay a task in another queue by only a few steps.
+/// An executor for a group of tasks. All queues take turns on the threads of `Tasks`, one job at a time. So
+/// thousands of tasks in one queue delay a task in another queue by only a few jobs.
 package final class TaskQueue: TaskExecutor {
     private struct State {
         var jobs = FIFOQueue<UnownedJob>()

@@ -24,7 +24,7 @@ package enum Tasks {
         Task.detached(executorPreference: threads, operation: body)
     }
 
-    /// Starts a task that shares the threads with those of other queues.
+    /// Starts a task in a queue, which takes turns on the threads with other queues.
     @discardableResult
     package static func start(
         in queue: TaskQueue, _ body: @escaping @Sendable () async -> Void

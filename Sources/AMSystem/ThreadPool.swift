@@ -35,7 +35,7 @@ package final class ThreadPool: Sendable {
         self.isBackground = isBackground
     }
 
-    /// Runs a job on one of the threads. Steps start in the order in which they came.
+    /// Runs a job on one of the threads. Jobs start in the order in which they were submitted.
     package func run(_ job: @escaping Job) {
         runInSteps {
             job()

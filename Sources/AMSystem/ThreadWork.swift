@@ -2,7 +2,7 @@ import Glibc
 
 /// A closure that waits for a thread or runs on one.
 final class ThreadWork: @unchecked Sendable {
-    // Safe: the closure was sent here, and only the one thread that runs it accesses `body`.
+    // Safe: the initializer takes ownership of the closure, and only the thread that runs it accesses `body`.
     private var body: (() -> Void)?
     private let thread = ConditionLock<pthread_t?>(nil)
     let name: String
@@ -13,7 +13,7 @@ final class ThreadWork: @unchecked Sendable {
     /// - Parameter name: A name, or the `#fileID` of the file to name it after.
     init(name: String, isBrief: Bool, _ body: sending @escaping () -> Void) {
         let file = name.utf8.split(separator: UInt8(ascii: "/")).last.map(Array.init) ?? []
-        // Linux keeps 15 bytes.
+        // Linux limits a thread name to 15 bytes.
         self.name = String(decoding: file.prefix { !".+".utf8.contains($0) }.prefix(15), as: UTF8.self)
         self.isBrief = isBrief
         self.body = body
@@ -21,8 +21,8 @@ final class ThreadWork: @unchecked Sendable {
 
     var isOnThisThread: Bool { thread.withLock { $0 == pthread_self() } }
 
-    /// Runs it on a new thread.
-    /// - Returns: 0, or the number of the error.
+    /// Runs the closure on a new thread.
+    /// - Returns: 0 on success, or the error number from `pthread_create`.
     func start() -> Int32 {
         let retained = Unmanaged.passRetained(self)
         var thread = pthread_t()
@@ -36,7 +36,7 @@ final class ThreadWork: @unchecked Sendable {
         return code
     }
 
-    /// Runs it on this thread.
+    /// Runs the closure on the calling thread.
     func run() {
         Self.nameThisThread(name)
         thread.withLock { $0 = pthread_self() }

@@ -7,7 +7,7 @@ package enum ZoneFiles {
         "/usr/share/zoneinfo/", "/usr/share/lib/zoneinfo/", "/usr/lib/locale/TZ/", "/etc/zoneinfo/",
     ]
 
-    /// All zones, also by their old names; `TZ` decides which one is local.
+    /// Returns the database of all zones, which also knows their old names. `TZ` selects the local zone.
     /// Each of `folders` must end with a slash.
     package static func database(folders: [String] = systemFolders) -> ZoneDatabase {
         let read: @Sendable (String) -> [UInt8]? = { name in

@@ -1,5 +1,6 @@
-/// Old names of time zones, such as `Asia/Calcutta` and `US/Eastern`. Debian 13 and Ubuntu 24.04 install no
-/// files for them, but their `tzdata.zi` lists them. It is read when the first name has no file.
+/// Resolves old names of time zones, such as `Asia/Calcutta` and `US/Eastern`. Debian 13 and Ubuntu 24.04
+/// install no files for them, but list them as links in `tzdata.zi`. That file is read the first time a zone
+/// has no file of its own.
 final class ZoneLinks: Sendable {
     /// Names that some releases of tzdata list as zones, and others as these links.
     /// Source: tzdata 2024b, file backward.
@@ -9,7 +10,7 @@ final class ZoneLinks: Sendable {
         "MET": "Europe/Brussels", "MST": "America/Phoenix", "MST7MDT": "America/Denver",
         "PST8PDT": "America/Los_Angeles", "WET": "Europe/Lisbon",
     ]
-    /// The maximum number of links that lead to links.
+    /// The maximum length of a chain of links that is followed.
     private static let maxChainLength = 8
 
     private let source: @Sendable () -> [UInt8]?

@@ -3,8 +3,8 @@ import AMCore
 import AMNotify
 import AMText
 
-/// The dependencies of the listener for one Slack app or Telegram bot. Redacts the connection's secrets in
-/// all errors that it reports.
+/// Everything that a listener needs to receive presses of acknowledge buttons from one Slack app or Telegram
+/// bot. Redacts the connection's secrets in all errors that it reports.
 struct AckChannelContext: Sendable {
     typealias Outcome = Result<IncomingResponse, TransportFailure>
 

@@ -4,10 +4,11 @@ import AMSystem
 import AMText
 import Synchronization
 
-/// Tracks the health of the channels through which this node receives button presses, for the log, the status
-/// and the metrics.
+/// Tracks the health of the channels through which this node receives presses of acknowledge buttons, for the
+/// log, the status and the metrics. A channel is the connection to one Slack app, Telegram bot or Pushover
+/// account.
 final class AckChannelMonitor: Sendable {
-    /// One app, bot or account.
+    /// Identifies a tracked channel.
     struct Handle: Sendable, Hashable {
         fileprivate let number: Int
     }
@@ -67,8 +68,9 @@ final class AckChannelMonitor: Sendable {
         return pause
     }
 
-    /// Returns the input that informs the peers about the health of a channel that only one node may use at a
-    /// time, or nil if there is nothing to report.
+    /// Returns the input that informs the peers that this node has given up on a channel, or can use it
+    /// again. Returns nil if there is nothing to report. Only one node at a time may poll Telegram or
+    /// Pushover, so a peer takes over when this node gives up.
     func news(about handle: Handle, for fetchers: PressFetchers) -> Input? {
         guard let entry = state.withLock({ $0.entries[handle] }), entry.channel != .slack,
             entry.health.hasSucceeded || !entry.health.isUp

@@ -10,6 +10,7 @@ import Synchronization
 final class AckChannels: Sendable {
     private struct Running {
         let handle: AckChannelMonitor.Handle
+        /// Why the channel's token is unavailable, or nil if it is available.
         let obstacle: String?
         /// Nil if `obstacle` prevents the listener from running.
         var task: Task<Void, Never>?

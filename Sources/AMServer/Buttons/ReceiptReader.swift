@@ -4,10 +4,11 @@ import AMSystem
 import AMText
 import Synchronization
 
-/// Polls Pushover's receipts, as scheduled by `ReceiptRounds`, for the integrations whose button presses this
-/// node fetches. The task starts with the first configuration in which Pushover has a button.
+/// Detects presses of Pushover's acknowledge button by polling the receipt that Pushover issues for each such
+/// message. `ReceiptRounds` schedules the requests, and `PressFetchers` decides which node of a cluster makes
+/// them. The task starts with the first configuration in which Pushover has a button.
 final class ReceiptReader: Sendable {
-    /// How often the notification log is compared with the receipts.
+    /// How often the notification log is checked for receipts to poll or to cancel.
     private static let reviewInterval = GoDuration.seconds(2)
 
     private let task = Mutex<Task<Void, Never>?>(nil)
@@ -36,14 +37,15 @@ private struct Rounds {
     private let engine: RunningEngine
     private let acknowledger: Acknowledger
     private var rounds = ReceiptRounds()
-    /// The integrations with a button, and those that a reload has removed while their messages still ring.
+    /// The integrations whose receipts this node polls. One that a reload has removed stays here while its
+    /// messages still sound an alarm.
     private var sources: [IntegrationID: Source] = [:]
 
     init(_ engine: RunningEngine) { (self.engine, acknowledger) = (engine, Acknowledger(engine)) }
 
     private var monitor: AckChannelMonitor { engine.services.ackChannels }
 
-    /// Reviews the receipts, and makes the requests that are due before the next review.
+    /// Updates the list of receipts to poll, and then makes the requests that are due before `end`.
     mutating func run(until end: SteadyTime) async {
         await review()
         while !Task.isCancelled, let (request, due) = rounds.next, due < end {

@@ -6,7 +6,8 @@ import AMSystem
 import AMText
 import Synchronization
 
-/// Drives a `SlackSocketMode` until its task is cancelled.
+/// Receives button presses from Slack over WebSockets until its task is cancelled. `SlackSocketMode`
+/// implements the protocol, and this type performs its I/O.
 final class SlackListener: Sendable {
     private struct Line {
         let opening: Task<Void, Never>
@@ -100,7 +101,8 @@ final class SlackListener: Sendable {
     }
 
     /// Handles presses one at a time, so that a second press sees the acknowledgement of the first. A press
-    /// whose receipt was confirmed to Slack is completed even if its socket closes in the meantime.
+    /// is handled even if its socket closes in the meantime, because Slack has already been told that it
+    /// arrived.
     private func acknowledge(_ press: SlackPress) {
         state.withLock { state in
             state.lastPress = Tasks.start { [self, earlier = state.lastPress] in

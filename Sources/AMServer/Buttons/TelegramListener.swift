@@ -4,7 +4,8 @@ import AMNotify
 import AMSystem
 import AMText
 
-/// Drives a `TelegramPoll` until its task is cancelled.
+/// Receives button presses from Telegram by long polling until its task is cancelled. `TelegramPoll`
+/// implements the protocol, and this type performs its I/O.
 struct TelegramListener {
     /// The minimum duration of a poll that brings no updates. Prevents a busy loop if the server responds at
     /// once instead of long polling.

@@ -7,8 +7,9 @@ import AMText
 import AMWeb
 import Synchronization
 
-/// Connects the engine to the cluster. Owns the sockets, the DNS lookups, and a thread that encodes and
-/// decodes full states, so that a large state does not delay pings. Incoming data goes to the inbox.
+/// Connects the engine to the cluster. Owns the sockets and the DNS lookups, and passes incoming data to the
+/// inbox. The full states (all silences and log entries) that nodes exchange are encoded and decoded on a
+/// separate thread, so that a large state does not delay pings.
 final class ClusterConnection: Sendable {
     /// The maximum total size of the peer states that wait to be decoded, in bytes. A state that is dropped
     /// is exchanged again a minute later.
@@ -51,7 +52,7 @@ final class ClusterConnection: Sendable {
         codecThread.stop()
     }
 
-    /// Sends, connects, replies or closes.
+    /// Performs a network operation that the engine has requested.
     func perform(_ action: GossipAction) { transport.perform(action) }
 
     /// Reports to the transport that the engine has handled `count` more packets.

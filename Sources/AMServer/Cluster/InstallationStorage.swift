@@ -3,8 +3,9 @@ import AMStore
 import AMSystem
 import AMText
 
-/// Persists the installation ID across restarts. A failure is only logged, because peers can also recognize a
-/// node by its configuration or its peer list.
+/// Persists the installation ID, by which nodes recognize that they belong to the same deployment and may
+/// share alerts. A failure is only logged, because peers can also recognize a node by its configuration or
+/// its peer list.
 final class InstallationStorage: Sendable {
     private let file: InstallationFile
     private let log: @Sendable (LogLine) -> Void

@@ -19,7 +19,7 @@ extension CheckConfigCommand.Environment {
                 var status = stat()
                 // Reading a terminal would block, and a closed input cannot be read.
                 guard fstat(0, &status) == 0, status.st_mode & S_IFMT != S_IFCHR else { return nil }
-                // The reason does not matter: there is nothing to check.
+                // The error is ignored: whatever its cause, there is no configuration to check.
                 return try? SystemFile.readStandardInput(limit: ConfigLimits.documentBytes)
             })
     }

@@ -46,8 +46,8 @@ struct ExportStateCommand {
         var entries: [LogEntry] = []
         var stamps = SnapshotFileStamps()
         do throws(JournalFailure) {
-            // This also opens a journal that cannot be written: a full or read-only disk is a reason to
-            // export.
+            // Use `start`, which also opens a journal that cannot be written: users may be exporting because
+            // the disk is full or read-only.
             let journal = try SQLiteJournal.start(directory: options.storagePath, at: now)
             defer { journal.close() }
             try journal.load { change in
@@ -105,7 +105,7 @@ struct ExportStateCommand {
         entries = Self.newest(entries + found.state.entries, \.key, \.timestamp)
     }
 
-    /// The newest record of each key, in the order in which the keys first occur.
+    /// Returns only the newest record of each key, in the order in which the keys first occur.
     private static func newest<Record, Key: Hashable>(
         _ all: [Record], _ key: (Record) -> Key, _ time: (Record) -> Timestamp
     ) -> [Record] {

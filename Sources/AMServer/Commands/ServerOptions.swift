@@ -4,7 +4,7 @@ import AMStore
 import AMText
 import AMWeb
 
-/// The options of the server.
+/// The values of the server's command line flags.
 struct ServerOptions {
     var configFile = ""
     var configAdditions = ConfigAdditions.ofProcess
@@ -57,7 +57,7 @@ struct ServerOptions {
     var journal = JournalOptions()
     /// How often a failed journal is retried. No flag sets it.
     var journalProbe = GoDuration.seconds(5)
-    /// The thresholds for a safe start. No flag sets them.
+    /// The parameters of overload protection, such as the detection of crash loops. No flag sets them.
     var overload = OverloadLimits()
 }
 
@@ -65,7 +65,7 @@ struct ClusterOptions {
     var listenAddress = ""
     var advertiseAddress = ""
     var peerName = ""
-    /// Put before the name of the node. No flag sets it.
+    /// A prefix for the node's name, which marks a shadow. No flag sets it.
     var namePrefix = ""
     var peers: [String] = []
     var peerTimeout = GoDuration.zero

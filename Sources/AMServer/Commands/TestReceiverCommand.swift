@@ -33,7 +33,7 @@ struct TestReceiverCommand {
         var files: FileAccess
         var zones: ZoneDatabase
         var now: () -> Now
-        /// The context of integrations, for the server's external URL.
+        /// Creates the context in which integrations run, given the server's external URL.
         var context: (_ externalURL: String) -> IntegrationContext
     }
 
@@ -187,7 +187,7 @@ extension TestReceiverCommand {
         }
     }
 
-    /// The integrations that the options choose.
+    /// Returns the receiver's integrations that `--integration` selects.
     private func integrations(of receiver: Receiver) throws(StartFailure) -> [IntegrationRef] {
         let all = receiver.integrations
         guard !all.isEmpty else {

@@ -2,6 +2,6 @@ import AMConfig
 import Glibc
 
 extension ConfigAdditions {
-    /// No additions yet, and the environment variables of this process.
+    /// The initial value, before flags are applied. It looks up variables in this process's environment.
     static let ofProcess = ConfigAdditions { name in getenv(name).map { String(cString: $0) } }
 }

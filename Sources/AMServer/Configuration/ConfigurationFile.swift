@@ -46,7 +46,8 @@ struct ConfigurationFile: Sendable {
         do throws(LoadFailure) {
             if isReload { logProgress("Loading configuration file") }
             let loaded = try load()
-            // The next load runs on another thread, which could not reuse the memory that this thread freed.
+            // Return freed memory to the system. The next load runs on another thread, which could not reuse
+            // it.
             if loaded.size > Self.largeSize { am_release_free_heap() }
             if isReload { logProgress("Completed loading of configuration file") }
             return loaded
@@ -56,7 +57,7 @@ struct ConfigurationFile: Sendable {
                 case .reading: "Loading configuration file failed"
                 case .applying: "one or more config change subscribers failed to apply new config"
                 }
-            // At startup, a read error is logged when the process exits.
+            // Skip read errors at startup: they are logged when the process exits.
             if isReload || error.step == .applying {
                 let fields = [LogField("file", options.configFile), LogField("err", error.text)]
                 log(LogLine(.error, words, component: "configuration", fields))
@@ -145,8 +146,8 @@ struct ConfigurationFile: Sendable {
         }
     }
 
-    /// Warns about files that exist but cannot be read. A shadow does not need the secret files, but after
-    /// its promotion the server would fail to read them.
+    /// Warns about files that exist but cannot be read. A shadow does not need the secret files, but the
+    /// server will need them once it is restarted without `--shadow`.
     private func warnOfUnreadable(_ paths: [String]) {
         for path in Set(paths).sorted() where !path.isEmpty {
             do throws(FileAccess.Failure) {
@@ -160,8 +161,8 @@ struct ConfigurationFile: Sendable {
         }
     }
 
-    /// Returns the keys that a shadow needs to render buttons. If the key file cannot be read, a random key
-    /// is used. An invalid key is rejected, as it would be after the promotion.
+    /// Returns the signing keys that a shadow needs to render buttons. If the key file cannot be read, a
+    /// random key is used. An invalid key is rejected, as it would be without `--shadow`.
     private func ackKeysOfShadow() throws(LoadFailure) -> AckKeys {
         let hasFile = (try? FileAccess.system.read(options.ackKeyFile)) != nil
         if hasFile, let keys = try readAckKeys() { return keys }

@@ -5,8 +5,9 @@ import AMText
 import AMWeb
 import Synchronization
 
-/// The loaded configurations, by generation. The engine decides which one is active: readers and decoders use
-/// the generation of their view, and each notification carries its own generation.
+/// The most recently loaded configurations. Each has a generation, a number that rises with every reload. The
+/// engine decides which one is active. An HTTP request uses the generation of its view, and each notification
+/// carries its own, so neither sees a mix of two configurations.
 final class ConfigurationStore: Sendable {
     private struct Entry {
         let generation: Int

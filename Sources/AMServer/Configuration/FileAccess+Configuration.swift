@@ -3,6 +3,6 @@ import AMSystem
 import AMText
 
 extension FileAccess {
-    /// The files of this machine, up to the size that a configuration may have.
+    /// Reads the real file system. Files are limited to the maximum size of a configuration.
     static let system = FileAccess.system(limit: ConfigLimits.documentBytes)
 }

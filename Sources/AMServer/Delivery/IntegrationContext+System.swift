@@ -8,8 +8,8 @@ import AMSystem
 import AMText
 
 extension IntegrationContext {
-    /// Creates the context in which integrations really run. If `clients` is nil, no HTTP request or email
-    /// can be sent.
+    /// Creates a context that uses the real network, files and clock. If `clients` is nil, no HTTP request or
+    /// email can be sent.
     init(
         _ clients: NetworkClients?, _ fallbacks: TemplateFallbacks, _ refusedRecipients: RefusedRecipients,
         externalURL: String, ackBaseURL: String? = nil, zone: Zone,
@@ -32,7 +32,8 @@ extension IntegrationContext {
             },
             externalURL: externalURL, userAgent: "Alertmanager/\(ProgramVersion.compatible)",
             millisecondsLeft: { notification in
-                // A little longer than the flush itself: the engine decides when a flush ends.
+                // Add 250 ms to the deadline, so that the engine cancels the attempt before the client times
+                // out.
                 let left = notification.deadline - SystemClock.now().steady
                 return max(1, Int(left.nanoseconds / 1_000_000)) + 250
             },

@@ -21,8 +21,8 @@ struct NetworkClients: Sendable {
         sockets = WebSocketClient(beside: mail, environment: environment)
     }
 
-    /// Waits until the HTTP and mail clients have opened the file descriptors that they need. Later, none may
-    /// be left.
+    /// Waits until the HTTP and mail clients have opened the file descriptors that they need. Call this at
+    /// startup, because the process may run out of descriptors later.
     func prepare() {
         mail.prepare()
         let ready = Latch()
@@ -49,7 +49,7 @@ struct NetworkClients: Sendable {
         mail.stop()
     }
 
-    /// The connection to mail servers for integrations.
+    /// Returns the object through which integrations connect to mail servers.
     func mailConnector(_ zone: Zone) -> MailConnector {
         let (mail, http) = (mail, http)
         var connector = MailConnector(hostname: ExternalURL.hostName(), zone: zone) { server in

@@ -4,8 +4,8 @@ import AMSystem
 import AMText
 import Synchronization
 
-/// Sends notifications: one task, one attempt and one outcome for each. The engine's `Backlog` limits how many
-/// there are at a time.
+/// Sends notifications. Each call of `deliver` starts a task that makes one attempt and reports its outcome.
+/// The engine's `Backlog` limits how many attempts run at a time.
 final class NotificationSender: Sendable {
     typealias Attempt =
         @Sendable (LoadedConfiguration, Notification, IntegrationContext) async -> DeliveryAttempt.Ending
@@ -13,11 +13,12 @@ final class NotificationSender: Sendable {
     private struct State {
         /// The attempts whose outcome is expected. A value is nil while its task is being started.
         var tasks: [DeliveryID: Task<Void, Never>?] = [:]
-        /// Integrations share the threads round-robin, so that slow templates delay only their own.
+        /// A task queue for each integration with attempts in flight. The queues take turns on the threads,
+        /// so slow templates delay only their own integration.
         var queues: [IntegrationID: (tasks: TaskQueue, attempts: Int)] = [:]
         /// The highest notification ID so far. IDs arrive in ascending order.
         var newest: DeliveryID?
-        /// Notifications that were cancelled before they arrived.
+        /// The IDs for which `cancel` was called before `deliver`.
         var cancelled: Set<DeliveryID> = []
     }
 

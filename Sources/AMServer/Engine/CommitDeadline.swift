@@ -1,10 +1,12 @@
 import AMCore
 import AMText
 
-/// Detects when the engine has waited too long for the disk. The time is measured from the last progress, so
-/// it covers anything that blocks the writer: a commit, a checkpoint, or the probe after a failure.
+/// Detects when the engine has waited too long for the disk. The time is measured from the last finished
+/// commit, so it covers anything that blocks the journal's writer: a commit, a checkpoint, or a test write
+/// after a failure.
 struct CommitDeadline {
-    /// A rewrite of the whole state gets one extra timeout period for each this many rows.
+    /// Rewriting the whole state takes longer than a normal commit. Its timeout grows by one normal timeout
+    /// for every this many rows.
     static let rowsOfWholeState = 100_000
     /// If the deadline is noticed later than this, the whole process was probably paused, including the
     /// writer. The deadline is then extended once.

@@ -2,24 +2,28 @@ import AMCore
 import AMSystem
 import AMText
 
-/// Limits how long a slow disk can delay a page. A notification waits for one second at most. Prometheus
-/// sends its batches sequentially, so the waits of its POST requests add up, and their sum is limited too.
+/// Limits how long a slow disk can delay a page, by deciding when effects stop waiting for their commit.
+///
+/// A notification waits for one second at most. The response to posted alerts also waits for the disk, and
+/// Prometheus sends its next batch only after that response. These waits add up, so their sum is limited to
+/// three seconds.
 struct DiskPatience {
     static let ofNotifications = GoDuration.seconds(1)
     static let ofPosts = GoDuration.seconds(3)
-    /// How long POST requests skip the wait for the disk after `ofPosts` is reached, so that senders catch
-    /// up.
+    /// Once senders have been delayed by `ofPosts`, their requests are answered without waiting for the disk
+    /// for this long, so that they can catch up.
     static let respite = GoDuration.seconds(10)
-    /// This part of each commit does not count as delay. A full Prometheus queue has at most 157 batches.
+    /// This much of each commit is normal, and does not count as delay. It adds up to little, because a full
+    /// Prometheus queue has at most 157 batches.
     private static let usualCommit = GoDuration.milliseconds(10)
     /// The disk is reported as slow when consecutive commits take at least `each`, and `together` in total.
     private static let slow = (each: GoDuration.milliseconds(250), together: GoDuration.seconds(2))
 
-    /// Sorted by turn.
+    /// The turns whose changes are not on disk yet, with the time of their submission. Oldest first.
     private var unwritten = FIFOQueue<(turn: UInt64, since: SteadyTime)>()
     private var writtenAt = SteadyTime(nanoseconds: 0)
     private var slowCommits = GoDuration.zero
-    /// The delay that the disk had caused the senders by `countedAt`.
+    /// How far the disk has put the senders behind, as of `countedAt`.
     private var arrears = GoDuration.zero
     private var countedAt = SteadyTime(nanoseconds: 0)
     private var hasWaitingSender = false
@@ -27,7 +31,7 @@ struct DiskPatience {
     private var wasSlow = false
     private(set) var lag = DiskLag.nothing
 
-    /// When `review` may find a greater lag.
+    /// When to call `review` next, because more effects may then have to stop waiting for the disk.
     var dueAt: SteadyTime? {
         let posts = hasWaitingSender ? countedAt + (Self.ofPosts - arrears) : nil
         guard lag == .nothing, let notifications = overdueAt else { return posts }
@@ -52,12 +56,13 @@ struct DiskPatience {
         slowCommits = commit < Self.slow.each ? .zero : slowCommits + commit
         if slowCommits >= Self.slow.together { wasSlow = true }
         count(until: time)
-        // Until the end of the next turn, a sender waits for the engine and not for the disk.
+        // The commit is done, so stop counting: until the next turn ends, senders wait for the engine and not
+        // for the disk.
         (arrears, hasWaitingSender) = (max(.zero, arrears - Self.usualCommit), false)
     }
 
-    /// Call before each turn.
-    /// - Returns: The new lag, or nil if it is the same.
+    /// Decides which effects stop waiting for the disk. Call this before each turn.
+    /// - Returns: The new value of `lag`, or nil if it is unchanged.
     mutating func review(at now: SteadyTime) -> DiskLag? {
         count(until: now)
         if arrears >= Self.ofPosts { (arrears, catchUpEnd, wasSlow) = (.zero, now + Self.respite, true) }
@@ -69,8 +74,8 @@ struct DiskPatience {
     /// Returns whether the disk has been slow since the last call.
     mutating func takeWasSlow() -> Bool { exchange(&wasSlow, with: false) }
 
-    /// Updates `arrears`. A sender may be busy between two requests, so only half of that time reduces its
-    /// delay.
+    /// Updates `arrears`, which grows while a sender waits for the disk and shrinks otherwise. It shrinks
+    /// only at half speed, because a sender may spend part of the time between two requests on other work.
     private mutating func count(until time: SteadyTime) {
         guard time > countedAt else { return }
         let span = time - exchange(&countedAt, with: time)

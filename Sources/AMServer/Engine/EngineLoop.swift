@@ -12,7 +12,8 @@ final class EngineLoop {
     private var durableUpTo: UInt64 = 0
     /// The last turn that had changes.
     private var lastSubmitted: UInt64 = 0
-    /// The turns that processed a part of a large request, and whose changes are not on disk yet.
+    /// The turns that processed one part of a request with many alerts (`LargePost`), and whose changes are
+    /// not on disk yet.
     private var unwrittenParts: [UInt64] = []
     private var deadline: CommitDeadline
     private var patience = DiskPatience()
@@ -104,11 +105,12 @@ final class EngineLoop {
     /// respond, the files are left as they would be after SIGKILL.
     private func finish() {
         var isResponsive = engine.journal.settle(until: shutdownDeadline)
-        // A disk that failed a moment ago may work again without anyone having noticed.
+        // If the journal has failed, try once more to write the whole state: the disk may have recovered.
         if isResponsive, engine.journal.needsWholeState(isFromMemory: value.journalFailure != nil) {
             turn([.journal(failure: nil)])
         }
-        // The effect that writes the files waits for the last commit.
+        // Run one more turn. It releases the export of `silences` and `nflog`, which waited for the last
+        // commit.
         if isResponsive { turn([]) }
         if isResponsive, engine.exporter.finish(until: shutdownDeadline),
             let files = engine.exporter.unreported
@@ -116,9 +118,9 @@ final class EngineLoop {
             turn([.stateFiles(files)])
         }
         isResponsive = engine.journal.close(until: isResponsive ? shutdownDeadline : SystemClock.steady())
-        // What is not on disk by now never will be.
+        // Report the journal as failed, so that no effect keeps waiting for a commit that will never come.
         turn([.journal(failure: "the journal is closed")])
-        // If the disk was slow, the last files are only written now.
+        // If the disk was slow, the export of `silences` and `nflog` has only now begun. Wait for it.
         engine.exporter.close(until: isResponsive ? shutdownDeadline : SystemClock.steady())
         engine.views.publish(value.view())
         engine.inbox.close()

@@ -102,8 +102,8 @@ final class Inbox: Sendable {
 
 /// For the engine loop.
 extension Inbox {
-    /// Waits until there is something to do, at most until a time, and returns the inputs of the next turn,
-    /// with or without a part of a large request.
+    /// Waits until there is something to do or `time` is reached, and returns the inputs of the next turn.
+    /// - Parameter canTakePart: Whether the inputs may include the next part of a `LargePost`.
     func next(until time: SteadyTime?, withPart canTakePart: Bool) -> [Input] {
         state.wait(until: time) { state in
             guard state.isWoken || state.queue.isReady(withPart: canTakePart) else { return nil }
@@ -112,7 +112,7 @@ extension Inbox {
         } ?? []
     }
 
-    /// Ends the turn that took the inputs of `next`.
+    /// Records that the inputs from `next` have been handled, so that `submitAndWait` can return.
     func finishTurn() { state.change { $0.finished = $0.queue.handedOut } }
 
     /// Rejects everything from now on.

@@ -17,7 +17,7 @@ struct InputQueue {
     /// Whether the last turn consumed other inputs while a large request was waiting. If so, the next turn
     /// processes a part of that request.
     private var owesPart = false
-    /// Whether the node stops after all other inputs.
+    /// Whether `.stop` was submitted. It is returned only after all other inputs.
     private var isClosing = false
     /// The total numbers of inputs that were added to and removed from `others`.
     private(set) var accepted: UInt64 = 0
@@ -25,7 +25,8 @@ struct InputQueue {
 
     var count: Int { ofCluster.count + others.count + posts.count + (isClosing ? 1 : 0) }
 
-    /// Whether the next turn has inputs, with or without a part of a large request.
+    /// Returns whether any input is ready for the next turn. Parts of large requests count only if `withPart`
+    /// is true.
     func isReady(withPart: Bool) -> Bool {
         if !ofCluster.isEmpty || !others.isEmpty { return true }
         return posts.isEmpty ? isClosing : withPart || posts.hasReadyLate
@@ -59,7 +60,8 @@ struct InputQueue {
         posts.put(post)
     }
 
-    /// Removes and returns the inputs of the next turn, with or without a part of a large request.
+    /// Removes and returns the inputs of the next turn. They may include a part of a large request only if
+    /// `withPart` is true.
     mutating func next(withPart: Bool) -> [Input] {
         var inputs = ofCluster
         ofCluster = []
@@ -92,7 +94,7 @@ struct InputQueue {
 }
 
 extension Input {
-    /// A rough measure of the work.
+    /// A rough measure of the engine's work for this input.
     fileprivate var weight: Int {
         if case .alerts(let intake, _) = self { 1 + intake.alerts.count } else { 1 }
     }

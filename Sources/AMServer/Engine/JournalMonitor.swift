@@ -4,13 +4,17 @@ import AMSystem
 import AMText
 
 /// Hands changes to the journal, reports which ones are on disk, and repairs the journal after a failure.
+///
+/// After a failure the journal's file is not used again. The engine continues from memory while this type
+/// probes the disk with test writes. Once a probe succeeds, the engine submits its whole state, which is
+/// written to a new file.
 final class JournalMonitor: Sendable {
     private struct State {
         /// A failure that `run` has not handled yet.
         var failure: (cause: JournalFailure, isOfWholeState: Bool)?
         /// Whether the journal rejects commits, as it does from a failure until the whole state is written.
         var isRefusing = false
-        /// The turn whose changes are the whole state, while they are being written.
+        /// The number of the turn that rewrites the whole state, or nil if no rewrite is in progress.
         var wholeState: UInt64?
         /// The last logged failure, or nil if the whole state has been rewritten since.
         var logged: String?
@@ -120,7 +124,7 @@ final class JournalMonitor: Sendable {
         let failure = JournalFailure.hanging(directory, after: time)
         report(failure)
         state.change { state in
-            // A whole state that arrives late lacks what has happened since.
+            // Forget a rewrite in progress: even if it succeeds later, it lacks the changes made from now on.
             (state.isOverdue, state.wholeState) = (true, nil)
             state.timeouts += 1
             state.failedWrite = (failure.text, SystemClock.steady() + .hours(1))
@@ -142,8 +146,8 @@ final class JournalMonitor: Sendable {
         return isSettled.wait(until: end) { $0 ? true : nil } ?? false
     }
 
-    /// Returns whether the whole state must be rewritten. Call this after `settle`. A directory with state
-    /// that was never read is not overwritten.
+    /// Returns whether the whole state must be rewritten. Call this after `settle`. The result is false if
+    /// the directory may hold state that was never read, because a rewrite would destroy that state.
     /// - Parameter isFromMemory: Whether the engine has stopped writing its changes.
     func needsWholeState(isFromMemory: Bool) -> Bool {
         (isFromMemory || !writer.stats.isHealthy) && !writer.isUnread
@@ -181,7 +185,7 @@ final class JournalMonitor: Sendable {
         state.change { state in
             let isOfWholeState = turn == state.wholeState
             if isOfWholeState { state.wholeState = nil }
-            // A rejected commit is not a new failure.
+            // After a failure the writer rejects all commits. Do not treat those rejections as new failures.
             if !state.isRefusing || isOfWholeState { state.failure = (failure, isOfWholeState) }
             if !state.isRefusing { state.failedWrite = (failure.text, SystemClock.steady() + .hours(1)) }
             state.isRefusing = true
@@ -198,11 +202,12 @@ final class JournalMonitor: Sendable {
             }
             var failure = cause
             if isOfWholeState {
-                // The effects have already waited for one rewrite. They must not wait for another.
+                // The rewrite itself has failed. Responses and notifications have already waited for it, so
+                // continue from memory and retry later.
                 nextTry = SystemClock.now().steady + retryInterval
             } else if failure.needsWholeState || SystemClock.isDue(nextTry) {
-                // The files were removed or replaced, or one write failed, but the disk may work. Then the
-                // whole state is written at once, and the effects wait for that.
+                // The files were removed or replaced, or a single write failed. If a probe shows that the
+                // disk works, rewrite the whole state at once, and let the effects wait for that.
                 if !failure.needsWholeState {
                     nextTry = SystemClock.now().steady + retryInterval
                     let words = "A write to the journal failed: its file will be replaced from memory"
@@ -264,13 +269,13 @@ final class JournalMonitor: Sendable {
             let size = stateSize
             let dueAt = SystemClock.steady() + deadline
             let result = test(size)
-            // A slow success means that the disk has just recovered, or that every commit is too slow, so
-            // probe again. This does not apply to a failed journal, whose probe writes much more than a
-            // commit.
+            // If the probe succeeded only after the deadline, probe again: either the disk has just
+            // recovered, or every commit is too slow. Skip this if a write has failed, because the probe then
+            // writes much more than a commit and may well be slow.
             if result == nil, SystemClock.isDue(dueAt), writer.stats.isHealthy { continue }
             nextTry = SystemClock.now().steady + retryInterval
             guard let failure = result else { break }
-            // The cause may have changed, and with it the remedy.
+            // Report the error if it has changed, because the operator may need a different remedy.
             if state.withLock({ $0.logged }) != failure.text { continueFromMemory(failure) }
         }
         if let missed = writer.takeMissed() { submit(missed: missed) }

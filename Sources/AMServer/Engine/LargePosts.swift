@@ -1,16 +1,18 @@
 import AMCore
 import AMSystem
 
-/// Queues the requests with so many alerts that they are processed in parts, and the small requests that must
-/// not overtake them because they update the same alerts.
+/// Queues the large requests, which have so many alerts that the engine processes them in parts over several
+/// turns. Also queues each small request that updates one of the same alerts, so that it cannot overtake the
+/// large one.
 struct LargePosts {
     /// A small request that waits for all large ones that came before it.
     private struct Late {
         var intake: AlertBatch
         var request: RequestID
-        /// The number of the last large request that it waits for.
+        /// It may proceed once this many large requests are finished.
         var after: UInt64
-        /// The number of other inputs that came before it. It does not overtake them.
+        /// The value of `InputQueue.accepted` when it arrived. It waits until the engine has received these
+        /// earlier inputs.
         var predecessors: UInt64
     }
 
@@ -35,7 +37,7 @@ struct LargePosts {
     }
 
     /// Queues a small request if it must wait for a large one.
-    /// - Parameter predecessors: The number of other inputs that came before the request.
+    /// - Parameter predecessors: The number of inputs that the `InputQueue` accepted before the request.
     /// - Returns: Whether the request was queued.
     mutating func hold(_ intake: AlertBatch, _ request: RequestID, predecessors: UInt64) -> Bool {
         guard !isEmpty, large.count > Self.searched || intake.alerts.contains(where: isAwaited) else {
@@ -55,7 +57,7 @@ struct LargePosts {
 
     /// Removes and returns the next small request that no longer waits for a large request or an earlier
     /// input.
-    /// - Parameter handedOut: The number of other inputs that the engine has received.
+    /// - Parameter handedOut: The number of inputs that the `InputQueue` has passed to the engine.
     mutating func nextLate(handedOut: UInt64) -> Input? {
         guard let first = waiting.first, first.after <= done, first.predecessors <= handedOut else {
             return nil
@@ -68,7 +70,7 @@ struct LargePosts {
         return .alerts(first.intake, first.request)
     }
 
-    /// The next part of a large request, if it need not wait.
+    /// Removes and returns the next part of the oldest large request, or nil if earlier inputs must go first.
     mutating func nextPart(handedOut: UInt64) -> Input? {
         guard !hasReadyLate, let predecessors = large.first?.predecessors, predecessors <= handedOut else {
             return nil
@@ -97,9 +99,10 @@ struct LargePost {
     private let request: RequestID
     /// Sorted by fingerprint, then by position.
     private var places: ContiguousArray<Place> = []
-    /// The number of alerts that were handed out.
+    /// The number of alerts that were already passed to the engine.
     private var handedOut = 0
-    /// The number of other inputs that came before it. It does not overtake them.
+    /// The value of `InputQueue.accepted` when the request arrived. It waits until the engine has received
+    /// these earlier inputs.
     var predecessors: UInt64 = 0
 
     /// Returns nil unless the input is a large request. Sorts the alerts, which takes some time.
@@ -118,7 +121,7 @@ struct LargePost {
 
     var isDone: Bool { handedOut == intake.alerts.count }
 
-    /// Whether an alert is among those that were not handed out yet.
+    /// Returns whether the request has this alert in a part that was not passed to the engine yet.
     func isAwaited(_ fingerprint: Fingerprint) -> Bool {
         var low = 0
         var high = places.count

@@ -36,7 +36,7 @@ extension Recovery {
 
     private static func fill(_ queue: ConditionLock<Queue>, from journal: SQLiteJournal) {
         var piece: [Change] = []
-        // The journal stores the error, and `JournalMonitor` later reports it to the engine.
+        // The error can be ignored here: the journal keeps it, and `JournalMonitor` reports it to the engine.
         try? journal.load { change in
             piece.append(change)
             guard piece.count == limits.changes else { return }

@@ -133,8 +133,9 @@ final class RunningEngine: Sendable {
         }
     }
 
-    /// Lets the engine match its alerts with the new routes, a part in each turn. The engine prepares nothing
-    /// for few alerts, so the remaining turns are skipped once a view shows that there are few.
+    /// Lets the engine match its alerts against the new routes in advance, spread over several turns, so that
+    /// the turn of the reload itself stays short. With few alerts this is unnecessary, so it stops as soon as
+    /// a view shows that there are few.
     private func prepareRoutes(of settings: Settings, generation: Int) {
         let hasFewAlerts = Atomic(false)
         views.read { hasFewAlerts.store($0.alertCount <= Limits().slice, ordering: .relaxed) }

@@ -4,8 +4,11 @@ import AMSystem
 import AMText
 import AMWeb
 
-/// Writes the state files of Alertmanager on a dedicated thread, and reads those that another Alertmanager
-/// left. It always writes the latest state; states that arrive during a write replace each other.
+/// Writes Alertmanager's state files, `silences` and `nflog`, on a dedicated thread, and imports those that
+/// another Alertmanager left. If several states arrive during a write, only the latest is written next.
+///
+/// A stamp is the size, modification time and digest of such a file. The journal stores the stamps, so that
+/// the server can distinguish its own files from those of another program.
 final class SnapshotExporter: Sendable {
     typealias Tallies = (silences: SnapshotTally, entries: SnapshotTally)
 
@@ -14,8 +17,7 @@ final class SnapshotExporter: Sendable {
         var isRunning = false
         /// The stamps of the files as last written or read.
         var files: SnapshotFileStamps
-        /// The stamps that the engine no longer accepted because it was shutting down, or nil if it has the
-        /// latest.
+        /// The latest stamps if the engine rejected them because it was shutting down, and otherwise nil.
         var unreported: SnapshotFileStamps?
         var tallies: Tallies = (SnapshotTally(), SnapshotTally())
         /// The files that could not be read. They are not written either.
@@ -62,7 +64,7 @@ final class SnapshotExporter: Sendable {
         if isFirst { SystemThread.detached { [self] in run() } }
     }
 
-    /// The stamps of the files, if the engine does not know them.
+    /// The latest stamps of the files, or nil if the engine already has them.
     var unreported: SnapshotFileStamps? { state.withLock { $0.unreported } }
 
     /// A warning for the status about each file that cannot be read.
@@ -174,7 +176,7 @@ final class SnapshotExporter: Sendable {
         }
     }
 
-    /// Sets a file aside that this server did not write or read, so that it is not overwritten.
+    /// Renames a file that this server has neither written nor imported, so that it is not overwritten.
     private func keepUnknown(_ name: String, _ known: SnapshotFileStamps.Mark?) throws(SnapshotFiles.Failure)
     {
         let now = SystemClock.now().wall

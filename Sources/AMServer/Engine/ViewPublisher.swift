@@ -10,7 +10,7 @@ final class ViewPublisher: Sendable {
         /// The view after the last turn, or nil if no reader has requested it yet.
         var current: AlertmanagerView?
         var readers: [Reader] = []
-        /// A view with the settings of a generation and empty tables.
+        /// A view with only the settings of the active configuration. Its tables are empty.
         var bareView: AlertmanagerView
         var generation: Int
     }
@@ -33,18 +33,18 @@ final class ViewPublisher: Sendable {
         if let ready { use(ready) } else { inbox.wake() }
     }
 
-    /// A view for decoding request bodies. It has the settings and no tables, because a whole view would have
-    /// to be made for each request.
+    /// A view with the settings but empty tables, which is enough to decode request bodies. Unlike a full
+    /// view, it need not be created again after each turn.
     var bareView: AlertmanagerView { state.withLock { $0.bareView } }
 }
 
 /// For the engine loop.
 extension ViewPublisher {
     /// Forgets the view from before a turn. Call this before any reply of the turn is sent.
-    /// - Returns: Whether the bare view is outdated, so that the caller must replace it.
+    /// - Returns: Whether `bareView` is outdated. The caller must then call `replaceBareView`.
     func turnEnded(generation: Int, hasClusterState: Bool) -> Bool {
         state.withLock { state in
-            // While an old view is kept, each table that is written exists in memory twice.
+            // Release the old view: as long as it exists, the engine must copy each table that it changes.
             state.current = nil
             return state.generation != generation || state.bareView.hasClusterState != hasClusterState
         }

@@ -8,7 +8,7 @@ struct EventMessage {
         case text(String)
         case bool(Bool)
         case uint32(UInt32)
-        /// A string in JSON.
+        /// JSON encodes it as a string.
         case uint64(UInt64)
         case enumeration(UInt64, String)
         case time(Timestamp)
@@ -17,7 +17,7 @@ struct EventMessage {
         case messages([EventMessage])
         case texts([String])
         case uint64s([UInt64])
-        /// An object in JSON. Sorted by name.
+        /// JSON encodes it as an object. The pairs are sorted by name.
         case map([(name: String, value: String)])
     }
 
@@ -53,7 +53,7 @@ struct EventMessage {
         return out
     }
 
-    /// The fraction of a second has 0, 3, 6 or 9 digits.
+    /// Returns how many digits protobuf's JSON form uses for this fraction of a second: 0, 3, 6 or 9.
     private static func digits(of nanoseconds: Int64) -> Int {
         nanoseconds == 0 ? 0 : nanoseconds % 1_000_000 == 0 ? 3 : nanoseconds % 1000 == 0 ? 6 : 9
     }

@@ -51,7 +51,8 @@ enum OutputSettings: Equatable, Sendable {
         }
     }
 
-    /// Alertmanager began to require names in the release that changed the schema.
+    /// The schema of this output's events: version two if the output has a name. Alertmanager began to
+    /// require names in the release that changed the schema.
     var schemaVersion: EventSchema.Version { identity.name.isEmpty ? .one : .two }
 
     /// The value of the metrics' label `output`.

@@ -2,8 +2,9 @@ import AMNotify
 import AMSystem
 import AMText
 
-/// The events that wait for one output. They are sent in order while the output keeps up. Otherwise rare
-/// events, such as notifications, overtake frequent events and evict them.
+/// The events that wait for one output. They are sent in order while the output keeps up. If it falls behind,
+/// rare events, such as notifications, are sent first, and frequent events, which occur for every alert, are
+/// dropped first.
 struct EventQueue: Sendable {
     /// Numbers of events, by kind.
     typealias Losses = [RecordedEvent.Kind: Int]
@@ -32,8 +33,8 @@ struct EventQueue: Sendable {
 
     /// The maximum memory of all events, in bytes.
     static let room = 64 << 20
-    /// The bytes of frequent events that are kept for longer than `maxBurstDuration`, as when an output is down.
-    /// During a burst, they may use the whole capacity.
+    /// The memory in bytes that frequent events may use for longer than `maxBurstDuration`, for example while
+    /// an output is down. During a shorter burst, they may use the whole capacity.
     static let sustainedCapacity = 8 << 20
     static let maxBurstDuration = GoDuration.seconds(30)
     /// How long a rare event waits for earlier frequent ones.

@@ -14,7 +14,7 @@ final class EventRecorder: Sendable {
         var current: [OutputWorker] = []
         /// The workers that a reload has replaced, and that may still have events to send.
         var retired: [OutputWorker] = []
-        /// By the name of the output.
+        /// The counters and rate-limited log of each output, by the output's name.
         var reports: [String: OutputReport] = [:]
         /// This node's position in the cluster at the latest event.
         var position = 0

@@ -80,7 +80,8 @@ struct EventSchema: Sendable {
         }
     }
 
-    /// In the order of their numbers, from 1. Other reasons are unspecified.
+    /// The reasons that the schema knows, in the order of their protobuf numbers, starting at 1. All others
+    /// are sent as `NOTIFY_REASON_UNSPECIFIED`.
     private static let reasons: [(reason: NotifyReason, name: String)] = [
         (.firstNotification, "FIRST_NOTIFICATION"), (.newAlertsAdded, "NEW_ALERTS_IN_GROUP"),
         (.someAlertsResolved, "NEW_RESOLVED_ALERTS"), (.allAlertsResolved, "ALL_ALERTS_RESOLVED"),

@@ -37,7 +37,7 @@ final class KafkaEventOutput: EventOutput {
     private var waitingBytes = 0
     private var batch: [[UInt8]] = []
     private var batchBegin: SteadyTime?
-    /// Whether the producer has the batch.
+    /// Whether `batch` has been handed to the current producer.
     private var isBatchSent = false
 
     init(_ settings: EventRecorderSettings.KafkaOutput, _ context: OutputContext, _ report: OutputReport)
@@ -142,7 +142,7 @@ final class KafkaEventOutput: EventOutput {
     private func renewProducer(at now: SteadyTime) {
         if let renewalDueAt, now < renewalDueAt { return }
         guard producer == nil || tls != nil else { return }
-        // A batch that is in flight would be delivered twice.
+        // Keep the producer while a recent batch is in flight, because a new one would send that batch again.
         if isBatchSent, let batchBegin, now < batchBegin + Self.renewalPause { return }
         renewalDueAt = now + Self.renewalPause
         guard producer?.hasOldCertificates ?? true else { return }
@@ -175,7 +175,8 @@ final class KafkaEventOutput: EventOutput {
         properties["message.timeout.ms"] = String(Self.deliveryTime.nanoseconds / 1_000_000)
         properties["message.max.bytes"] = String(Self.maxEventBytes)
         properties["batch.size"] = String(Self.maxEventBytes)
-        // No part of a batch leaves before `KafkaProducer.poll` sends all of it.
+        // Wait long enough that librdkafka sends nothing by itself. `KafkaProducer.poll` sends the whole
+        // batch.
         properties["linger.ms"] = "1000"
         properties["max.in.flight"] = "1"
         // The partition that Kafka's own clients choose for a key.

@@ -5,10 +5,11 @@ import AMText
 import AMWeb
 import Synchronization
 
-/// Counts and logs what happens to the outputs of one name. It outlives reloads.
+/// The counters and the log of one output of the event recorder. If a reload replaces the output with one of
+/// the same name, the report is kept.
 ///
-/// Each message is logged at most once a minute. The events that are lost meanwhile are added up for its next
-/// line.
+/// Each message is logged at most once a minute. The next line then reports the total of the events that were
+/// lost in between.
 final class OutputReport: Sendable {
     private struct Notice {
         var quietUntil: SteadyTime?
@@ -19,7 +20,7 @@ final class OutputReport: Sendable {
 
         func isDue(at now: SteadyTime) -> Bool { quietUntil.map { $0 <= now } ?? true }
 
-        /// The fields of a line that is written now.
+        /// Returns the fields for a log line, resets the totals, and suppresses this message for a minute.
         mutating func take(at now: SteadyTime) -> [LogField] {
             var fields = events > 0 ? [LogField("events", .int(events))] : []
             if !types.isEmpty { fields.append(LogField("types", types.sorted().joined(separator: ","))) }
@@ -32,7 +33,7 @@ final class OutputReport: Sendable {
     private static let dropMessage = "Events were dropped"
 
     let counts = Mutex(EventRecorderStats.Output())
-    /// By message.
+    /// The rate limit and the unlogged losses of each log message, keyed by its text.
     private let notices = Mutex<[String: Notice]>([:])
     private let name: String
     private let log: @Sendable (LogLine) -> Void
@@ -82,7 +83,7 @@ final class OutputReport: Sendable {
         warn(Self.dropMessage, cause, losing: total, types: lost.keys.map(\.names.label))
     }
 
-    /// Logs the losses whose lines are due by a time.
+    /// Logs the losses that the rate limit has held back, if it allows a new line at `time`.
     func logLosses(dueBy time: SteadyTime) {
         let lines = notices.withLock { notices in
             var lines: [(message: String, fields: [LogField])] = []

@@ -9,9 +9,9 @@ import Synchronization
 final class OutputWorker: Sendable {
     private struct State {
         var queue = EventQueue()
-        /// The event that follows all others.
+        /// The shutdown event, which is sent after all others.
         var last: QueuedEvent?
-        /// The kind of the event that the thread is handing over.
+        /// The kind of the event that is being passed to the output, or nil if there is none.
         var inFlight: RecordedEvent.Kind?
         /// The result of the latest attempt to create the output, or nil until the first attempt ends.
         var creation: Result<Void, TextFailure>?
@@ -27,7 +27,8 @@ final class OutputWorker: Sendable {
     /// The maximum time between two calls of `EventOutput.poll` while events keep coming.
     private static let pollInterval = GoDuration.milliseconds(100)
     private static let creationPause = GoDuration.seconds(5)
-    /// The last part of the time before the deadline, in which only rare events are sent.
+    /// When a closing output has only this much time left, frequent events are dropped, so that the rare ones
+    /// can still be sent.
     private static let reserve = GoDuration.seconds(1)
     private static let closed = "the output was closed"
 

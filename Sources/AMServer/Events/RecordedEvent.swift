@@ -47,7 +47,7 @@ struct RecordedEvent {
     let kind: Kind
     let message: EventMessage
 
-    /// One object, without a newline.
+    /// The event as a JSON object, without a trailing newline.
     var json: [UInt8] {
         var out: [UInt8] = []
         message.json.append(to: &out)

@@ -19,7 +19,7 @@ final class Downloads: Sendable {
     }
 
     private struct State {
-        /// In order of arrival. The first ones have the slots.
+        /// In order of arrival. The first `places` downloads have a slot, and the others wait for one.
         var downloads: [Download] = []
         var lastNumber = 0
         var isWatched = false
@@ -77,7 +77,7 @@ final class Downloads: Sendable {
     }
 
     private func remove(_ number: Int) {
-        // The permits are released after the lock.
+        // Return the permits, so that they are released outside the lock.
         _ = state.withLock { state -> [Permit?] in
             guard let index = state.downloads.firstIndex(where: { $0.number == number }) else { return [] }
             let ended = state.downloads.remove(at: index)
@@ -86,7 +86,8 @@ final class Downloads: Sendable {
         }
     }
 
-    /// Aborts as many stalled downloads as others wait for a slot, starting with those stalled the longest.
+    /// Aborts one stalled download for each download that waits for a slot, starting with those that have
+    /// been stalled the longest.
     func abortStalled() {
         let now = clock()
         let stalled = state.withLock { state -> [Download] in

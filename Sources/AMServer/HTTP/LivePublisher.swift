@@ -2,7 +2,8 @@ import AMSystem
 import AMText
 import AMWeb
 
-/// Calls `LiveUpdates.publish` regularly, on a thread that exists only while a stream is open.
+/// Pushes live updates to open browser tabs by calling `LiveUpdates.publish` regularly. Its thread exists
+/// only while a stream is open.
 final class LivePublisher: Sendable {
     /// Takes a view and passes its context to a closure, on any thread.
     typealias Read = @Sendable (@escaping @Sendable (ResponseContext) -> Void) -> Void
@@ -19,8 +20,9 @@ final class LivePublisher: Sendable {
 
     init(_ live: LiveUpdates) { self.live = live }
 
-    /// Call this after a stream was opened.
-    /// - Parameter check: Called before each update until the result is released; it may end the stream.
+    /// Registers a newly opened stream, and starts the thread if necessary.
+    /// - Parameter check: Called before each update until the returned permit is released. It may end the
+    ///   stream.
     func add(reading read: @escaping Read, check: @escaping @Sendable () -> Void) -> Permit {
         let (number, wasRunning) = state.withLock { state -> (Int, Bool) in
             state.lastNumber += 1

@@ -21,8 +21,8 @@ final class RequestHandler: @unchecked Sendable {
     private let lock = ConditionLock()
     private var metrics = HTTPMetrics()
     private var limit: ConcurrencyLimit
-    /// The warning about the latest cross-origin request that changed something, while all origins are
-    /// allowed.
+    /// The status warning about the latest cross-origin request that changed something. It is only set while
+    /// all origins are allowed.
     private var originWarnings: [String] = []
     private let queue: RequestQueue
     private let downloads = Downloads()
@@ -128,8 +128,8 @@ final class RequestHandler: @unchecked Sendable {
             }
             responder.respond(response)
         }
-        // Open endpoints bypass the limits: a delayed or rejected health check could restart a healthy
-        // server.
+        // Endpoints that need no permission bypass the limits: a delayed or rejected health check could get a
+        // healthy server restarted.
         if match.access == .open { return perform(activeRequest.route.action, request, finish) }
         if activeRequest.route.isQueued { return enqueue(activeRequest, request, finish) }
         if let refusal = lock.inside({ limit.enter(method: request.method) }) {

@@ -1,8 +1,9 @@
 import AMSystem
 import Synchronization
 
-/// Runs a few requests at a time and queues the others. After an event, all open browser pages send requests
-/// at once. The concurrency limit would reject most of them, along with health checks and scrapes.
+/// Runs a few requests at a time and queues the others. When something changes, all open browser tabs send
+/// requests at once. Without this queue, the concurrency limit would reject most of them, along with health
+/// checks and scrapes.
 final class RequestQueue: Sendable {
     /// A request counts as running until it releases its permit.
     typealias Job = @Sendable (Permit) -> Void

@@ -33,7 +33,7 @@ final class WebAccessControl: @unchecked Sendable {
     private var cache = BasicAuthCache()
     private var refusedOrigins = RefusedOrigins()
     private var bucket: TokenBucket?
-    /// The TLS settings that were returned last, and their source.
+    /// The cached TLS configuration, with the settings and file stamps from which it was built.
     private var ready: Ready?
 
     private struct Ready {
@@ -130,7 +130,7 @@ final class WebAccessControl: @unchecked Sendable {
     }
 
     private func server(_ settings: ServerTLSSettings) -> Result<ServerTLS, HTTPServerError> {
-        // Taken before the files are read: a file that changes meanwhile is read again.
+        // Get the stamps before reading the files, so that a file that changes in between is read again.
         let paths = [settings.certificateFile, settings.keyFile, settings.clientCAFile]
         guard let stamps = files.result(of: { paths.map(FileStamp.init) }) else { return lastServer }
         if let ready, ready.settings == settings, ready.stamps == stamps, stamps.allSatisfy(\.isSettled) {
@@ -246,7 +246,7 @@ final class WebAccessControl: @unchecked Sendable {
     }
 }
 
-/// Detects changes of a file.
+/// The result of `stat` for a file. Comparing two stamps shows whether the file has changed.
 struct FileStamp: Equatable {
     private var device: UInt64 = 0
     private var inode: UInt64 = 0
@@ -254,8 +254,8 @@ struct FileStamp: Equatable {
     /// In nanoseconds since 1970.
     private var modified: Int64 = 0
     private var changed: Int64 = 0
-    /// Whether the last change is old enough. A file that has just changed may change again within the same
-    /// tick of the file system's clock, and keep the same stamp.
+    /// Whether the last change is old enough for the stamp to be reliable. A file that has just changed may
+    /// change again within the same tick of the file system's clock, and keep the same stamp.
     private(set) var isSettled = true
 
     private static let settling: Int64 = 2_000_000_000

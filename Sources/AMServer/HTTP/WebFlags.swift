@@ -73,7 +73,8 @@ extension StartFailure {
             self.init("alertmanager/app: \(error.text)")
             return
         }
-        // The text names the address, or only its port if the address is invalid.
+        // Find the address that failed. The error text contains it, or only its port if the address is
+        // invalid.
         let given = options.listenAddresses
         let address =
             given.first { error.text.hasPrefix("listen tcp \($0): ") }

@@ -2,9 +2,9 @@ import AMCore
 import AMSystem
 import AMText
 
-/// Writes log lines to standard error as Go's slog does: logfmt or JSON, one line each, one write each.
+/// Writes log lines to standard error as logfmt or JSON, as Go's slog does. Each line takes a single write.
 struct LogSink: Sendable {
-    /// The forms of a line.
+    /// The values of `--log.format`.
     enum Form: Sendable { case logfmt, json }
 
     let form: Form
@@ -22,7 +22,7 @@ struct LogSink: Sendable {
         put(whole(line))
     }
 
-    /// The line with the current time and its newline.
+    /// Formats a line with the current time and a trailing newline.
     func whole(_ line: LogLine) -> [UInt8] {
         var bytes = rendered(line, at: SystemClock.now().wall)
         bytes.append(0x0A)

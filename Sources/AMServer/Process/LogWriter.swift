@@ -12,7 +12,7 @@ final class LogWriter: Sendable {
         /// Writes some of the bytes.
         /// - Returns: The number of bytes written, or the negated error number.
         var write: @Sendable (ArraySlice<UInt8>) -> Int
-        /// Waits after an error, for one second at most.
+        /// Pauses before a retry after a write has failed with this error number, for one second at most.
         var rest: @Sendable (Int32) -> Void
 
         /// Standard error. Its flags are not changed: other processes may write to the same place.
@@ -43,8 +43,8 @@ final class LogWriter: Sendable {
         var lines = FIFOQueue<[UInt8]>()
         /// The bytes of lines that are not completely written.
         var waitingBytes = 0
-        /// The number of lines that were dropped since the queue was full. New lines are accepted when it is
-        /// empty.
+        /// The number of lines that were dropped since the queue became full. No line is accepted until the
+        /// queue is empty again.
         var missing: UInt64 = 0
         var dropped: UInt64 = 0
         /// Incremented after each successful write.

@@ -6,14 +6,15 @@ import Glibc
 /// Returns free heap memory to the operating system after a burst of work, once the process is quiet for a
 /// second.
 struct MemoryRelease {
-    /// A second is quiet if the process uses less CPU time than this.
+    /// The process counts as quiet if it uses less CPU time than this in one second.
     private static let quiet = GoDuration.milliseconds(20)
-    /// The CPU time between two releases is at least this, and twenty times what the last one took.
+    /// The minimum CPU time that the process must use between two releases. After a slow release, the minimum
+    /// is twenty times the CPU time of that release.
     private static let minWork = GoDuration.milliseconds(100)
     private static let idleSeconds: UInt32 = 4
 
     private var lastUsed = GoDuration.zero
-    /// The CPU time from which the next release is due.
+    /// The next release is due when the process's total CPU time reaches this value.
     private var dueAt = GoDuration.zero
 
     /// Call this once a second with the CPU time that the process has used.
@@ -34,7 +35,7 @@ struct MemoryRelease {
             var release = MemoryRelease()
             release.lastUsed = SystemClock.processorTime()
             while true {
-                // An idle process is seldom woken.
+                // While no release is due, sleep longer, so that an idle process rarely wakes up.
                 if SystemClock.processorTime() < release.dueAt {
                     sleep(Self.idleSeconds)
                     release.lastUsed = SystemClock.processorTime()

@@ -55,7 +55,7 @@ enum ProcessReader {
         return snapshot
     }
 
-    /// Splitting by bytes takes a fraction of the time of splitting by characters.
+    /// Returns the lines of a file. It splits bytes, which is much faster than splitting characters.
     private static func lines(_ path: String) -> [Substring] {
         text(path).utf8.split(separator: UInt8(ascii: "\n")).map(Substring.init)
     }

@@ -3,7 +3,7 @@ import AMNet
 import Glibc
 
 extension ServiceManager {
-    /// Reports to the service manager that started this process, if it asked for that.
+    /// Reports a state to the service manager, such as systemd, if `NOTIFY_SOCKET` is set.
     static func report(_ state: State, logging sink: LogSink) {
         guard let path = getenv("NOTIFY_SOCKET").map({ String(cString: $0) }), !path.isEmpty else { return }
         do throws(Failure) {

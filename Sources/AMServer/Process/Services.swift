@@ -40,8 +40,8 @@ final class Services: Sendable {
         ackChannels = AckChannelMonitor(log: log)
     }
 
-    /// Opens the descriptors that sending needs. Call this before the web server starts: from then on, its
-    /// clients may use all descriptors that their budget allows.
+    /// Opens the file descriptors that are needed to send notifications. Call this before the web server
+    /// starts, because incoming connections may then use all descriptors that the budget allows them.
     func prepare() {
         guard let clients else { return }
         clients.prepare()

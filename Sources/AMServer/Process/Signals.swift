@@ -14,7 +14,7 @@ enum Signals {
     static func block() {
         var set = set()
         pthread_sigmask(SIG_BLOCK, &set, nil)
-        // Alertmanager ignores this signal, so scripts may send it.
+        // Ignore SIGUSR1 as Alertmanager does, so that a script that sends it does not kill the process.
         signal(SIGUSR1, SIG_IGN)
     }
 

@@ -26,7 +26,7 @@ extension ServerOptions {
         ]
     }
 
-    /// The options with all that `--shadow` implies.
+    /// Returns the options with the settings that `--shadow` implies, such as a read-only API.
     /// - Throws: If a shadow has no cluster or no peer to compare with.
     func resolvingShadow() throws(StartFailure) -> ServerOptions {
         guard isShadow else { return self }

@@ -3,8 +3,8 @@ import AMStore
 import AMSystem
 import AMText
 
-/// Keeps the result of a shadow in the storage directory. It is written on a dedicated thread, and results
-/// that arrive meanwhile replace each other.
+/// Stores the result of a shadow's comparison in the storage directory. It is written on a dedicated thread.
+/// If several results arrive during a write, only the latest is written next.
 final class ShadowStorage: Sendable {
     private struct State {
         var waiting: ShadowResult?

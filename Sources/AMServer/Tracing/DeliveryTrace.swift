@@ -19,8 +19,8 @@ struct DeliveryTrace: Sendable {
         ]
     }
 
-    /// A context whose requests get a span and the header `traceparent`. The span names the server and not
-    /// the URL, because the path of a webhook is often its secret.
+    /// Returns a context in which each HTTP request gets a span and the header `traceparent`. The span names
+    /// the server and not the URL, because the path of a webhook is often its secret.
     func traced(_ context: IntegrationContext) -> IntegrationContext {
         var traced = context
         traced.http = { request in

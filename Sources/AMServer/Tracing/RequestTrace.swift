@@ -86,7 +86,8 @@ struct RequestTrace: Sendable {
         }
     }
 
-    /// Begins the span of a change to a silence; it ends when the change is on disk.
+    /// Attaches the trace to posted alerts. For a change to a silence, begins a span in `change`, which the
+    /// caller ends when the change is on disk.
     private static func traced(_ input: Input, in parent: TraceContext, change: inout TraceSpan?) -> Input {
         switch input {
         case .alerts(var batch, let id):

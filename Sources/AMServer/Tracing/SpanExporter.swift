@@ -13,7 +13,7 @@ final class SpanExporter: Sendable {
     private struct State {
         var collector: TraceCollector?
         var waiting: [TraceSpan] = []
-        /// Spans that found the queue full and are not logged yet.
+        /// The number of spans that were dropped because the queue was full, and that are not logged yet.
         var dropped = 0
         /// All spans that were lost.
         var lost: UInt64 = 0
@@ -75,7 +75,7 @@ final class SpanExporter: Sendable {
         if needsThread { SystemThread.detached { [self] in run() } }
     }
 
-    /// Sends what waits, for at most five seconds.
+    /// Sends the queued spans, and waits at most five seconds for that.
     func stop() {
         state.change { $0.isStopping = true }
         _ = state.wait(until: SystemClock.steady() + Self.shutdownTimeout) { $0.isRunning ? nil : true }

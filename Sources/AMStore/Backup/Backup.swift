@@ -59,7 +59,7 @@ package struct Backup {
     ) throws(JournalFailure) {
         func name(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
         try copy.synchronize()
-        // It fails if a file or a directory with content has taken the name meanwhile.
+        // The rename fails if a file or a non-empty directory was created at the target in the meantime.
         try parent.rename(name(copy.path), to: name(target))
         do throws(JournalFailure) { try parent.synchronize() } catch {
             remove(StorageFolder(target))

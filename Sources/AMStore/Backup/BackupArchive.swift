@@ -12,7 +12,8 @@ struct BackupArchive: ~Copyable {
 
     init(on descriptor: CInt) { self.descriptor = descriptor }
 
-    /// - Parameter owner: The file whose user, group and permissions the member gets.
+    /// Appends a file to the archive.
+    /// - Parameter owner: The `stat` that supplies the user, group and permissions of the archived file.
     mutating func add(_ file: BackupFile, named name: String, like owner: stat) throws(FileFailure) {
         try write(Self.header(name, file.status, owner))
         let count = try file.readPieces { (piece) throws(FileFailure) in

@@ -35,7 +35,8 @@ struct BackupCheck {
         }
     }
 
-    /// Damage of the history must not prevent a backup of the journal.
+    /// Verifies the copy of the history. If it is damaged, repairs it and adds a warning, because a damaged
+    /// history must not prevent a backup of the journal.
     private func checkHistory(_ report: inout Backup.Report) throws(FileFailure) {
         let name = HistoryFile.name
         do throws(SQLiteFailure) {
@@ -54,7 +55,7 @@ struct BackupCheck {
         }
     }
 
-    /// Opens a copy and moves its log into it. Closing removes the empty log.
+    /// Opens a copied database and checkpoints its write-ahead log. Closing it removes the empty log.
     private func open(_ name: String) throws(SQLiteFailure) -> Database {
         let database = try Database(
             path: copy.path + "/" + name, vfs: HistorySchema.layerWithoutLocks, creates: false)

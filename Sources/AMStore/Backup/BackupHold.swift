@@ -34,7 +34,7 @@ struct BackupHold {
         if file < 0, errno == EACCES, unlink(path) == 0 { file = open(path, flags, 0o644) }
         guard file >= 0 else { return FileFailure("open", path) }
         defer { close(file) }
-        // The clock of a file server may differ from ours.
+        // Set the time explicitly, because the clock of a file server may differ from this machine's.
         let now = timespec(tv_sec: Int(SystemClock.wall().seconds), tv_nsec: 0)
         return futimens(file, [now, now]) == 0 ? nil : FileFailure("utimes", path)
     }

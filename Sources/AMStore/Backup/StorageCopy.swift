@@ -15,7 +15,8 @@ final class StorageCopy {
     /// Identifies a database file and its write-ahead log. It changes when the log restarts.
     private struct Generation {
         var file: FileMark?
-        /// Empty if there is no log. In that case any change of the file shows in its mark.
+        /// The header of the log, or empty if there is no log. Without a log, any change of the database is
+        /// detected through `file`.
         var logHeader: [UInt8]
 
         func lasts(until later: Generation) -> Bool {
@@ -41,7 +42,8 @@ final class StorageCopy {
     func run() throws(FileFailure) {
         holdFailure = hold.renew()
         defer { hold.release() }
-        // These are replaced as a whole. They come first, so that they are never newer than the journal.
+        // Copy `nflog` and `silences` first, so that they are never newer than the journal. A plain copy is
+        // safe, because the server replaces them atomically.
         for name in [SnapshotFiles.entriesName, SnapshotFiles.silencesName] {
             try copyFile(name, as: name) { true }?.synchronize()
         }
@@ -62,7 +64,8 @@ final class StorageCopy {
             }
             guard let file = try copyFile(name, as: copy, while: isUndisturbed) else { continue }
             let log = try copyFile(name + "-wal", as: copy + "-wal", while: isUndisturbed)
-            // A journal that is being replaced loses its log first.
+            // Check the name too. When the server replaces the journal, it removes the old log first, and the
+            // old file without its log is an outdated state.
             guard try isUndisturbed(), currentName() == name else { continue }
             try file.synchronize()
             try log?.synchronize()

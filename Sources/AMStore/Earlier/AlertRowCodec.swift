@@ -1,8 +1,9 @@
 import AMCore
 
-/// Reads a row of the table `alert`, which formats 1 to 4 had.
-/// A row holds: slot; sequence number; where the details begin; times; groups, with a checksum of their own;
-/// the checksum of all else; body.
+/// Reads a row of the table `alert`, which only versions 1 to 4 of the journal's format have.
+///
+/// The columns are the alert's slot, a sequence number, the offset of the annotations in the body, the times,
+/// the group numbers (with a checksum of their own), a checksum of the other columns, and the body.
 enum AlertRowCodec {
     static let query = """
         SELECT slot, sequence, cut, times, groups, sum, body FROM alert WHERE slot >= ?1 ORDER BY slot

@@ -1,7 +1,8 @@
 import AMCore
 
-/// Formats 1 to 4 had a row for each alert, and refresh records with newer times. Both have sequence numbers.
-/// The times with the higher number win, and the refresh record wins a tie.
+/// Reads the alerts of an old journal. Versions 1 to 4 of the format store each alert as a row, and later
+/// updates of its times as records in the table `refresh`. Both have sequence numbers: the times with the
+/// higher number apply, and those of the refresh record if the numbers are equal.
 extension JournalScan {
     mutating func runEarlierAlerts(_ each: (Change) -> Void) throws(SQLiteFailure) {
         var newest: NewestTimes?

@@ -1,6 +1,7 @@
 import AMCore
 
-/// The newest times of each slot of a partition, according to its refresh records.
+/// Collects the newest times of each alert in one partition (a range of alert slots) from the `refresh` table
+/// of an old journal.
 struct NewestTimes {
     let partition: UInt32
     private var entries: [RefreshRowCodec.Entry?]
@@ -10,7 +11,7 @@ struct NewestTimes {
         entries = Array(repeating: nil, count: RefreshRowCodec.partitionSlots)
     }
 
-    /// The newest entry of a slot of the partition.
+    /// The newest entry for an alert slot of this partition, or nil if no record has one.
     subscript(_ slot: UInt32) -> RefreshRowCodec.Entry? {
         entries[Int(slot) & (RefreshRowCodec.partitionSlots - 1)]
     }

@@ -1,8 +1,11 @@
 import AMCore
 
-/// Reads a record of the table `refresh`, which formats 1 to 4 had: new times of alerts of one partition.
-/// A record holds a kind, then entries up to the end of the record: slot (difference from the previous one),
-/// in a folded record the age of the entry (the record's sequence number minus the entry's), times.
+/// Reads a record of the table `refresh`, which only versions 1 to 4 of the journal's format have. It holds
+/// updated times for the alerts of one partition, which is a range of consecutive alert slots.
+///
+/// A record is a `Kind` followed by entries. An entry has its slot, as the difference from the previous slot,
+/// and the times. In a `folded` record, the entry's age comes between them: the record's sequence number
+/// minus the entry's.
 enum RefreshRowCodec {
     /// The number of slots of a partition, a power of two.
     static let partitionShift: UInt32 = 12
@@ -14,11 +17,10 @@ enum RefreshRowCodec {
     enum Kind: UInt8 {
         /// One batch: each entry has the sequence number of the record.
         case batch = 0
-        /// The newest times of each alert, folded from earlier records.
+        /// The result of compacting earlier records: the newest times of each alert.
         case folded = 1
     }
 
-    /// The partition of a slot.
     static func partition(of slot: UInt32) -> UInt32 { slot >> partitionShift }
 
     static func id(partition: UInt32, sequence: Int64) -> Int64 {

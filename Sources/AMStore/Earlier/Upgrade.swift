@@ -3,8 +3,9 @@ import CSQLite
 
 /// Brings a journal of an earlier format to the current one, in one transaction.
 ///
-/// Version 2 added the table for the stamps of Alertmanager's state files. Version 5 has alerts in records
-/// instead of rows. Version 6 added only a flag, and version 7 the table of gaps.
+/// Version 2 added the table `files`, which identifies Alertmanager's state files. Version 5 stores alerts in
+/// compressed records instead of one row each. Version 6 added only a flag, and version 7 the table `gaps`,
+/// with the periods in which the node could not receive alerts.
 /// Older rows of all other tables stay as they are.
 enum Upgrade {
     /// - Throws: On any failure, including a damaged alert. The file is then unchanged.

@@ -1,12 +1,13 @@
 import AMText
 
-/// Names for files that are set aside: `NAME.damaged-20261121T121428Z`.
+/// Names for files that are set aside: a damaged file is not deleted, but renamed to a name such as
+/// `NAME.damaged-20261121T121428Z`.
 enum AsideName {
     /// The maximum number of copies of one file that are kept.
     static let kept = 3
 
-    /// Returns the copies of a file, with their logs, to delete when `new` is added. The newest copies are
-    /// kept, and also the oldest, because it shows how the problem began.
+    /// Returns the old copies of a file, with their write-ahead logs, to delete when the copy `new` is added.
+    /// The newest copies are kept, and also the oldest, because it shows how the problem began.
     static func surplus(of name: String, new: String, among names: [String]) -> [String] {
         func copy(_ file: String) -> String {
             String(file.dropLast(Database.endings.first { file.hasSuffix($0) }?.count ?? 0))

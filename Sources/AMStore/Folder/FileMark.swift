@@ -1,7 +1,8 @@
 import CFileStatus
 import Glibc
 
-/// Identifies a file and its content, as far as `stat` shows them.
+/// The inode, size and modification time of a file. Comparing two marks shows whether the file was replaced
+/// or changed.
 struct FileMark: Equatable {
     private var device: UInt
     private var inode: UInt
@@ -50,23 +51,24 @@ struct FilesInUse {
     private struct File {
         let name: String
         let path: String
-        /// Nil if it has not been seen since it was opened.
+        /// The result of the last successful `stat`, or nil if there has been none.
         var mark: FileMark?
         /// Whether the last `stat` failed, so that the mark may be stale.
         var isUnknown: Bool
     }
 
-    /// The file, its log, and the index if there is one.
+    /// The database file, its write-ahead log, and the log's index (`-shm`) if there is one, in this order.
     private var all: [File] = []
     /// Whether a background checkpoint is running or has run since the last commit. If so, the size of the
     /// file may change.
     var isCopied = false
-    /// The checksum of the log after the last commit, or nil if unknown. A restarted log keeps its size, so
-    /// only the checksum reveals that it was overwritten with an older copy.
+    /// The checksum of the write-ahead log after the last commit, or nil if unknown. SQLite reuses the log
+    /// file without changing its size, so only the checksum reveals that it was overwritten with an older
+    /// copy.
     var logChecksum: UInt64?
-    /// The checksum of the file's first pages after the last checkpoint, or nil if unknown. It reveals an
-    /// older copy of the same size. The modification time is not enough: `touch` and network file systems
-    /// change it too.
+    /// The checksum of the file's first pages after the last checkpoint, or nil if unknown. It reveals that
+    /// the file was overwritten with an older copy of the same size. The modification time is not enough:
+    /// `touch` and network file systems change it too.
     private var firstPages: (checksum: UInt64, mark: FileMark?)?
 
     init() {}

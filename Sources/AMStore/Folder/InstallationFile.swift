@@ -2,8 +2,8 @@ import AMCore
 import AMSystem
 import AMText
 
-/// The file `amserver.installation`, by which peers recognize a node that restarts with another
-/// configuration.
+/// The file `amserver.installation`. It lets peers recognize a node as part of their deployment even if it
+/// restarts with another configuration.
 ///
 /// It holds the ID of the installation as a decimal number, and a line feed.
 package struct InstallationFile: Sendable {

@@ -2,7 +2,8 @@ import Glibc
 
 /// The owner of a journal, which is the user that the server runs as.
 package struct JournalOwner {
-    /// The files that opening a journal can create: a backup has no lock, and a damaged journal is replaced.
+    /// The files that opening a journal can create: the lock file, which a backup lacks, and the journal
+    /// itself, if a damaged one is replaced.
     package static let namesCreatedByOpening: [String] = [StorageFolder.lockName, SQLiteJournal.fileName]
 
     private let user: uid_t
@@ -18,8 +19,7 @@ package struct JournalOwner {
         self.init(status)
     }
 
-    /// Changes the owner of files that root has written to the journal's owner, so that the server can read
-    /// them.
+    /// Gives files that this process wrote as root to the journal's owner, so that the server can read them.
     /// Skips paths that are missing or not root's, and does nothing unless this process is root.
     /// - Returns: The first failure, or nil if there was none.
     package func adopt(_ paths: [String]) -> FileFailure? {

@@ -1,8 +1,8 @@
 import AMBytes
 import Glibc
 
-/// Finds the readable records in a damaged file of records, each prefixed with its length as a varint. After
-/// a damaged region, it searches for the next record.
+/// Finds the readable records in a damaged `silences` or `nflog` file. Each record is a protobuf message
+/// prefixed with its length as a varint. After a damaged region, it searches for the next record.
 struct RecordSearch {
     /// The records that were found, each preceded by its length.
     private(set) var records: [UInt8] = []
@@ -15,7 +15,8 @@ struct RecordSearch {
     /// How many more bytes may be decoded. This keeps the time linear in the file's size.
     private var budget: Int
 
-    /// Searches a file. `isRecord` gets bytes that begin with the length of a record.
+    /// Searches the content of a file.
+    /// - Parameter isRecord: Returns whether a candidate, including its length prefix, is a valid record.
     init(_ bytes: [UInt8], isRecord: ([UInt8]) -> Bool) {
         self.bytes = bytes
         budget = 16 * bytes.count
@@ -64,7 +65,8 @@ struct RecordSearch {
                 let tag = found - UnsafeMutableRawPointer(mutating: base)
                 if bytes[tag - 1] < 0x80 {
                     var place = tag - 1
-                    // Lengths of more than five bytes exceed every file that is read.
+                    // Go back at most five bytes: a longer varint would be a length larger than any file that
+                    // is read.
                     while place > start, tag - place < 5, bytes[place - 1] >= 0x80 { place -= 1 }
                     return place
                 }

@@ -2,8 +2,8 @@ package import AMCore
 import AMSystem
 package import AMText
 
-/// The file `shadow.json` in the storage directory, which holds the result of a shadow. If it exists when the
-/// server starts without `--shadow`, the shadow is being promoted.
+/// The file `shadow.json` in the storage directory, which holds the result of a shadow's comparison. If it
+/// exists at a startup without `--shadow`, the server knows that it was a shadow in its previous run.
 package struct ShadowFile: Sendable {
     package static let name = "shadow.json"
     /// The maximum file size in bytes. The largest result fits, even if all its strings are escaped.

@@ -13,10 +13,11 @@ package struct SnapshotFiles: Sendable {
     package static let silencesName = "silences"
     package static let entriesName = "nflog"
 
-    /// The content of files that are new.
+    /// The result of reading the files that are new: those that this server has neither written nor read
+    /// before.
     package struct Found: Sendable {
         package var state = PeerState()
-        /// The current stamps of both files.
+        /// The current stamps (size, modification time and digest) of both files.
         package var files: SnapshotFileStamps
         /// The names of the new files. In the order in which they were read.
         package var names: [String] = []
@@ -68,8 +69,8 @@ package struct SnapshotFiles: Sendable {
         self.limit = limit
     }
 
-    /// Reads the files whose stamps differ from the known ones, or returns nil if there are none. A damaged
-    /// file is set aside as `NAME.damaged-TIME`, and its readable records are kept.
+    /// Reads the files that have changed since `known` was recorded, or returns nil if there are none. A
+    /// damaged file is renamed to `NAME.damaged-TIME`, and its readable records are returned.
     package func read(known: SnapshotFileStamps, at now: Timestamp) -> Found? {
         var found = Found(files: known)
         if let part = read(Self.entriesName, known.entries, at: now, Self.entriesForm, into: &found) {
@@ -83,8 +84,7 @@ package struct SnapshotFiles: Sendable {
         return found.names.isEmpty && found.unread.isEmpty ? nil : found
     }
 
-    /// Sets a file aside before it is overwritten if its stamp differs from the known one, because its
-    /// content was never imported.
+    /// Renames a file that differs from `known`, so that content that was never imported is not overwritten.
     /// - Returns: The new name, or nil if nothing was set aside.
     /// - Throws: If the file cannot be read or moved. It must then not be overwritten.
     package func setAsideUnknown(
@@ -141,7 +141,7 @@ package struct SnapshotFiles: Sendable {
         }
         found.names.append(name)
         guard var damage else { return part }
-        // If it cannot be moved, it stays, and is not recorded as known.
+        // Do not record a damaged file as known: if the rename fails, the next read must find it again.
         part.mark = nil
         do throws(Failure) { damage.aside = try setAside(name, at: now) } catch {
             damage.text += "; " + error.text
@@ -160,7 +160,7 @@ package struct SnapshotFiles: Sendable {
             let search = RecordSearch(bytes) { record in
                 (try? form.decode(record))?.first.map(form.isSound) == true
             }
-            // Each of them was decoded before, so all can be decoded.
+            // This cannot fail, because the search has already decoded each of these records.
             let records = (try? form.decode(search.records)) ?? []
             let damage = Damage(name: name, text: error.description, kept: search.kept, lost: search.lost)
             return (records, search.records, damage)

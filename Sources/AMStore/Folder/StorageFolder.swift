@@ -74,7 +74,7 @@ final class StorageFolder {
         if mkdir(path, 0o777) == 0 {
             let parent = StorageFolder(above.isEmpty ? "." : String(above), calls: calls)
             do throws(JournalFailure) { return try parent.synchronize() } catch {
-                // The next attempt creates and synchronizes it again.
+                // Remove the directory, so that the next attempt creates it and fsyncs its parent again.
                 rmdir(path)
                 throw .failed(error)
             }
@@ -85,7 +85,8 @@ final class StorageFolder {
         throw Self.creationFailure(path, reason)
     }
 
-    /// A path that cannot be a directory is a mistake in the options; any other error may go away.
+    /// Classifies an error of `mkdir`. A path that cannot be a directory is a mistake in the flags, and
+    /// prevents startup. Any other error may be temporary.
     private static func creationFailure(_ path: String, _ reason: CInt) -> OpeningFailure {
         let failure = JournalFailure(call: "mkdir \(path)", reason)
         return [ENOTDIR, ELOOP, ENAMETOOLONG].contains(reason) ? .refused(failure) : .failed(failure)
@@ -129,7 +130,8 @@ final class StorageFolder {
         close(file)
     }
 
-    /// Locks an open file if the volume has locks. It is closed if that fails.
+    /// Locks an open file. A volume without locks only sets `lockFailure`. On any other error, closes the
+    /// file and throws.
     private func claim(_ file: CInt, _ name: String) throws(OpeningFailure) {
         lockFailure = nil
         guard flock(file, LOCK_EX | LOCK_NB) != 0 else { return }
@@ -178,7 +180,7 @@ extension StorageFolder {
     /// Whether the name is known to exist in the directory.
     func has(_ name: String) -> Bool { FileStatus.of(path + "/" + name, followsLink: false) != nil }
 
-    /// Whether the name certainly does not exist, not even as a file that may not be accessed.
+    /// Whether the name is known not to exist. False if `stat` fails for another reason, such as permissions.
     func lacks(_ name: String) -> Bool { !has(name) && FileStatus.isMissing }
 
     /// Whether the name exists in the directory.
@@ -228,7 +230,7 @@ extension StorageFolder {
         defer { closedir(folder) }
         var names: [String] = []
         while let entry = readdir(folder) {
-            // An entry ends with its name, and may be shorter than its type.
+            // Read the name through a pointer, because the entry may be allocated shorter than `dirent`.
             let name = UnsafeRawPointer(entry) + (MemoryLayout<dirent>.offset(of: \.d_name) ?? 0)
             names.append(String(cString: name.assumingMemoryBound(to: CChar.self)))
         }

@@ -83,6 +83,7 @@ package final class History: Sendable {
             state.stats.dropped += UInt64(state.work.queue.add(batch))
             return wasEmpty || state.work.isUrgent
         }
+        // The empty change wakes the thread.
         if wakes { state.change { _ in } }
     }
 
@@ -123,7 +124,8 @@ package final class History: Sendable {
         while true {
             let work = nextWork()
             storage.logDropped(work.queue.dropped)
-            // Without any work it is time to delete old records.
+            // An empty write deletes expired records. It runs when the thread wakes without events or
+            // queries.
             if !work.queue.batches.isEmpty || work.queries.isEmpty {
                 let isWritten = storage.write(work.queue.batches)
                 publish(storage, dropped: isWritten ? 0 : work.queue.count)

@@ -2,7 +2,8 @@ import AMCore
 import AMText
 import Glibc
 
-/// A block that `HistoryBlockWriter` wrote, decoded into its own buffer.
+/// A decoded block: one row of `history.db`, with many records of one kind. `HistoryBlockWriter` describes
+/// the format.
 final class HistoryBlock {
     let kind: HistoryBlockKind
     let id: Int64
@@ -42,7 +43,8 @@ final class HistoryBlock {
         }
     }
 
-    /// Whether the bytes of a fingerprint occur anywhere in the records.
+    /// Returns false if no record can contain this alert. It only searches for the fingerprint's bytes, so
+    /// true may be a false positive.
     func mayName(_ fingerprint: Fingerprint) -> Bool {
         let wanted = fingerprint.rawValue
         guard var at = records.baseAddress, records.count >= 8 else { return false }
@@ -54,7 +56,7 @@ final class HistoryBlock {
         return false
     }
 
-    /// The alerts of a `HistoryAlertList`.
+    /// A reader of the alerts, if this block was decoded from a `HistoryAlertList`.
     var listedAlerts: RowReader { RowReader(records) }
 
     /// The id of the `HistoryAlertList` that a record refers to, or nil if it has none.
@@ -65,7 +67,8 @@ final class HistoryBlock {
         return Int64(bitPattern: fields.fixed())
     }
 
-    /// Reads a reference to a string or a label, and returns its offset, which is at most `texts.count`.
+    /// Reads a field that refers to a string or a label, and returns the offset in `texts`. An invalid offset
+    /// marks `fields` as damaged, and returns `texts.count`.
     func offset(_ fields: inout RowReader) -> Int {
         let offset = fields.number()
         if offset < texts.count { return Int(offset) }
@@ -75,7 +78,8 @@ final class HistoryBlock {
 
     func entry(at offset: Int) -> RowReader { RowReader(UnsafeRawBufferPointer(rebasing: texts[offset...])) }
 
-    /// Decodes a record, without the alerts of a list that it refers to. Returns nil if it is damaged.
+    /// Decodes a record, or returns nil if it is damaged. The alerts of a failed attempt are not included,
+    /// because they are stored separately in a `HistoryAlertList`.
     func record(_ fields: RowReader, at position: HistoryPosition, maxAlerts: Int) -> HistoryRecord? {
         var fields = fields
         guard let content = content(&fields, maxAlerts: maxAlerts), fields.isWhole else { return nil }

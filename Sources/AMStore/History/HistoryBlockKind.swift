@@ -1,9 +1,10 @@
 import AMCore
 import AMText
 
-/// What a block holds: the records of one kind, with failed attempts apart from other notifications.
+/// The kind of records that a block (a row of `history.db`) holds. Failed notification attempts have blocks
+/// of their own, so that they can be evicted separately.
 enum HistoryBlockKind: String, CaseIterable {
-    /// In format 1, these blocks also contain failed attempts.
+    /// Delivered notifications. In version 1 of the file format, these blocks also contain failed attempts.
     case notification
     case failure, alert, silence, config
     case node = "member"

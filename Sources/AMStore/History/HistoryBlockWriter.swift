@@ -8,7 +8,7 @@ import AMText
 /// record holds the deltas of time and sequence from the previous record, its length and its fields.
 /// `HistoryBlock` reads this format.
 final class HistoryBlockWriter {
-    /// The first byte of a notification.
+    /// The first byte of a notification's record.
     enum Outcome: UInt8 { case delivered, failed, deliveredByPeer, partial }
     /// The stored form of `SilenceEvent.Actor`.
     enum Actor: UInt8 { case user, server }
@@ -17,7 +17,7 @@ final class HistoryBlockWriter {
     enum Cause: UInt8 { case unmuted, silence, inhibition, timeIntervals }
 
     let kind: HistoryBlockKind
-    /// No record lies outside of these positions. The sequence of the lowest one identifies the block.
+    /// The bounds of the records' times and sequence numbers. `lowest.sequence` is the ID of the block.
     private(set) var lowest: HistoryPosition
     private(set) var highest: HistoryPosition
     /// Whether it has records that are not in the file.
@@ -26,7 +26,7 @@ final class HistoryBlockWriter {
     private var previous = HistoryPosition.first
     private var records = RowWriter()
     private var encoder = RecordEncoder()
-    /// The lists of alerts that its failed attempts refer to, and their size.
+    /// The IDs of the `HistoryAlertList`s that this block refers to, and their total size in bytes.
     private var lists: Set<Int64> = []
     private var listBytes = 0
 
@@ -44,15 +44,17 @@ final class HistoryBlockWriter {
         (lowest, highest) = (position, position)
     }
 
-    /// - Parameter room: The size limit of the file. A block and its lists may use only a small part of it.
+    /// Returns whether the block can accept a record at this position.
+    /// - Parameter room: The size limit of the file. A block's alert lists may use only a sixteenth of it.
     func hasRoom(at position: HistoryPosition, of room: Int) -> Bool {
         records.count + encoder.texts.bytes.count < Self.size && listBytes < room / 16
             && position.milliseconds - lowest.milliseconds < span
             && highest.milliseconds - position.milliseconds < span
     }
 
-    /// Call it in ascending order of sequence numbers.
-    /// - Returns: The list of alerts that the record refers to, if no other record of the block does.
+    /// Adds the record of an event. Call this in ascending order of sequence numbers.
+    /// - Returns: The alert list that the caller must store, if the record is the first in this block to
+    ///   refer to it.
     func append(_ event: Event, at position: HistoryPosition) -> HistoryAlertList? {
         let list = encoder.encode(event)
         records.signed(position.milliseconds - previous.milliseconds)
@@ -105,21 +107,24 @@ extension HistoryAlertList {
     }
 }
 
-/// Writes the fields of records. Those that queries ask about come first.
+/// Encodes the fields of records. The fields that queries filter on come first, so that `HistoryFilter` can
+/// skip the rest.
 private struct RecordEncoder {
     private(set) var texts = HistoryTexts()
     /// The fields of the latest record.
     private(set) var fields = RowWriter()
     private var scratch = RowWriter()
-    /// The offsets of an alert's annotations.
+    /// The offsets in `texts` of the current alert's stored annotations.
     private var kept: [UInt64] = []
 
-    /// The maximum number of a notification's further alerts for which only the fingerprint is stored.
+    /// A notification's record has the labels of only its first alerts. This is the maximum number of further
+    /// alerts, for which only the fingerprint is stored.
     private static let maxFingerprints = 10_000
     /// The maximum length, in bytes, of an error message, a list of unreached recipients, a user name or a
     /// comment.
     private static let maxTextLength = 500
-    /// Whether an annotation says what an alert is about and what to do, or is an `EndAnnotation`.
+    /// Returns whether the history stores an annotation. It stores those that say what an alert is about and
+    /// what to do, and those that say why or by whom it was ended (`EndAnnotation`).
     private static func isKept(_ name: UnsafeRawBufferPointer) -> Bool {
         @inline(always) func has(_ text: StaticString) -> Bool {
             name.sameBytes(as: UnsafeRawBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
@@ -294,7 +299,7 @@ private struct RecordEncoder {
         for alert in others { fields.fixed(alert.fingerprint.rawValue) }
     }
 
-    /// The beginning of an error text, without URLs.
+    /// Truncates an error text, and replaces the URLs in it with `<url>`.
     private static func kept(of failure: String) -> String {
         Truncate.bytes(failure, maxTextLength).text.split(separator: " ", omittingEmptySubsequences: false)
             .map { $0.contains("://") ? ($0.hasSuffix(":") ? "<url>:" : "<url>") : $0 }.joined(separator: " ")

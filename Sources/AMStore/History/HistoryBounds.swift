@@ -10,7 +10,8 @@ import AMText
 struct HistoryBounds {
     struct Deleted {
         var blocks: Set<Int64> = []
-        /// The bytes evicted for lack of space.
+        /// The bytes evicted for lack of space, by share. A share is a category of records with its own
+        /// quota.
         var evictedBytes: [HistoryShare: Int] = [:]
     }
 
@@ -21,7 +22,8 @@ struct HistoryBounds {
     private let options: HistoryOptions
     /// The size of the file without its write-ahead log.
     private(set) var bytes = 0
-    /// The size that the file may have now.
+    /// The current size limit of the file, in bytes. It is lower than configured if the volume is nearly
+    /// full.
     private(set) var room: Int
     /// The largest size that the file has had. It may keep this size on a full disk.
     private var largest = HistoryOptions.minBytes
@@ -35,14 +37,14 @@ struct HistoryBounds {
         try findOldestRecords()
     }
 
-    /// Call for each block that is written.
+    /// Updates `oldestRecords`. Call this for each block that is written.
     mutating func note(_ share: HistoryShare, from time: Timestamp) {
         oldestRecords[share] = min(oldestRecords[share] ?? time, time)
     }
 
     mutating func measureRoom() {
-        // Whole blocks are evicted, which leaves the file slightly below its limit. Use the largest size, so
-        // that the limit does not shrink each time.
+        // Never go below the largest size so far. Evicting whole blocks leaves the file slightly below its
+        // limit, so a limit based on the current size would shrink with each eviction.
         largest = max(largest, bytes)
         let onVolume = FileCalls.freeBytes(at: database.path).map { max(largest, bytes + $0 - Self.reserve) }
         room = min(options.maxBytes, onVolume ?? .max)
@@ -69,7 +71,8 @@ struct HistoryBounds {
         }
         while bytes > room {
             let share = Self.excessive(sizes)
-            // Lists are released in the order in which their blocks were written.
+            // Evict blocks of failed attempts in the order of their IDs, because `delete` frees their alert
+            // lists only in that order.
             let order = share == .failures ? "+id" : "newest, last"
             let first = """
                 SELECT id FROM blocks INDEXED BY blocks_by_time WHERE \(share?.condition ?? "kind != 'turn'")
@@ -94,7 +97,8 @@ struct HistoryBounds {
         return parts.filter { $0.size > max(0, sizes.values.reduce(0, +)) }.max { $0.size < $1.size }?.share
     }
 
-    /// Deletes blocks, and the lists that no other block refers to. Returns the freed bytes for each share.
+    /// Deletes blocks, and the alert lists that no remaining block refers to. Returns the freed bytes for
+    /// each share.
     private func delete(
         where condition: String, noting ids: inout Set<Int64>
     ) throws(SQLiteFailure) -> [HistoryShare: Int] {

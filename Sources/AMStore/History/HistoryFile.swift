@@ -15,16 +15,17 @@ final class HistoryFile {
     private let node: String
     private let mark: FileMark?
     private let replace: Statement
-    /// Nil while the file has an older format. Only the first write upgrades it, so that it stays readable on
-    /// a full disk.
+    /// The statement that stores an alert list. Nil while the file has an older format. Only the first write
+    /// upgrades the file, so that it stays readable on a full disk.
     private var putList: Statement?
     /// The blocks that accept new records. At most one of each kind.
     private var open: [HistoryBlockWriter] = []
     private var sequence: Int64
-    /// Whether the log has pages from before the file was opened. Their checkpoint may have failed.
+    /// Whether the write-ahead log has pages from before the file was opened. Their checkpoint may have
+    /// failed.
     private var hasOldLog: Bool
     private(set) var bounds: HistoryBounds
-    /// The ids of the damaged blocks and lists that searches have met.
+    /// The IDs of the damaged blocks and alert lists that searches have found.
     private(set) var damaged: Set<Int64> = []
 
     init(folder: String, node: String, _ options: HistoryOptions) throws(SQLiteFailure) {
@@ -60,11 +61,12 @@ final class HistoryFile {
 
     // MARK: Writing
 
-    /// Adds records and deletes those beyond the bounds, in one transaction.
-    /// - Returns: The evicted bytes for each share.
+    /// Adds records, and deletes those that exceed the retention or the size limit, in one transaction.
+    /// - Returns: The bytes that were evicted for lack of space, by category.
     @discardableResult
     func append(_ batches: [EventBatch], at now: Timestamp) throws(SQLiteFailure) -> [HistoryShare: Int] {
-        // A log that cannot be checkpointed must not grow into the space that the journal needs.
+        // Checkpoint an old log first, and give up if that fails. Otherwise the log would grow into the space
+        // that the journal needs.
         if hasOldLog { try checkpointIfDue() }
         bounds.measureRoom()
         try database.run("BEGIN")
@@ -83,7 +85,8 @@ final class HistoryFile {
                 }
             }
         }
-        // The state of a peer covers days, in any order.
+        // Sort the peers' events by time: they may span days and arrive in any order, but a block covers only
+        // a short period.
         for (event, kind, time) in ofPeers.sorted(by: { $0.time < $1.time }) {
             try append(event, kind, at: time)
         }

@@ -7,7 +7,7 @@ struct HistoryFilter {
     private struct Condition {
         var name: [UInt8]
         var matchers: [Matcher]
-        /// Whether an alert without the label fails.
+        /// Whether the matchers reject an alert that lacks the label.
         var isRequired: Bool
     }
 
@@ -17,7 +17,8 @@ struct HistoryFilter {
     private let groupKey: [UInt8]?
     private let conditions: [Condition]
     private let requiredCount: Int
-    /// By offset in the strings of the current block.
+    /// The match results for the current block's labels and receiver names, indexed by their offset in
+    /// `HistoryBlock.texts`.
     private var labels: [Verdict] = []
     private var receivers: [Verdict] = []
 
@@ -40,8 +41,8 @@ struct HistoryFilter {
         return (conditions.isEmpty || matchLabels(in: list.texts)) && matchesAnyAlert(&fields, list)
     }
 
-    /// Visits the records of a block that match the query. The alert lists that they refer to are not
-    /// checked.
+    /// Visits the records of a block that match the query. The alerts of failed attempts are stored
+    /// separately, so the caller must check them with `selects(list:)`.
     mutating func select(in block: HistoryBlock, _ visit: (HistoryPosition, RowReader) -> Void) {
         let hasAlerts = [.alert, .mute, .notification].contains(block.kind)
         if let wanted = query.fingerprint, hasAlerts, !block.mayName(wanted) { return }
@@ -109,8 +110,9 @@ struct HistoryFilter {
         return matches && missing == 0
     }
 
-    /// Applies each condition to every string that follows its label name. Those strings include all values
-    /// of that label.
+    /// Evaluates the matchers on a block's strings, and stores the results in `labels`. A label is stored as
+    /// its name followed by its value, so each string that follows the name of a condition is tested as a
+    /// value. This may test other strings too, but it misses no label.
     /// - Returns: Whether an alert of the block can match.
     private mutating func matchLabels(in texts: UnsafeRawBufferPointer) -> Bool {
         labels = Array(repeating: .passes, count: texts.count)

@@ -1,10 +1,10 @@
 import AMCore
 import AMText
 
-/// Events that wait to be written. Each share has its own capacity, so that a burst of alerts or of failed
-/// attempts cannot displace the other records.
+/// Events that wait to be written to the history. Alerts, failed attempts and all other events each have
+/// their own capacity, so that a burst of one category cannot displace the others.
 struct HistoryQueue: Sendable {
-    /// The maximum memory that the waiting events of one share hold, in bytes.
+    /// The maximum memory for the waiting events of one category, in bytes.
     static let room = 32 << 20
 
     private(set) var batches: [EventBatch] = []

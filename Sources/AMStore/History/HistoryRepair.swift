@@ -161,7 +161,8 @@ struct HistoryRepair {
         return (Array(rows.values), false)
     }
 
-    /// Reads an intact block. Returns its row, recomputed from its records, and the lists that they refer to.
+    /// Reads a block, or returns nil if it is damaged. Also returns the block's metadata, recomputed from its
+    /// records, and the IDs of the alert lists that they refer to.
     private static func block(
         _ row: HistoryBlockRow, of old: Database
     ) throws(SQLiteFailure) -> (row: HistoryBlockRow, data: [UInt8], lists: [Int64])? {

@@ -84,10 +84,10 @@ enum HistorySchema {
     }
 }
 
-/// What the table of blocks says about one of them.
+/// The metadata columns of a row in the table `blocks`.
 struct HistoryBlockRow {
     var kind: String
-    /// The sequence of the lowest position is the id.
+    /// The positions that bound the block's records. `lowest.sequence` is the row's ID.
     var lowest: HistoryPosition
     var highest: HistoryPosition
 
@@ -105,7 +105,8 @@ struct HistoryBlockRow {
 }
 
 extension HistoryAlertList {
-    /// The upsert sets the data again. That repairs a damaged list, and writes no pages for an intact one.
+    /// Inserts or updates a list. An update sets the data again, which repairs a damaged list and writes no
+    /// data pages for an intact one.
     static let put = """
         INSERT INTO lists VALUES (?1, ?2, ?3, ?4) ON CONFLICT (id) DO UPDATE SET block = ?2, data = ?4
         """
@@ -134,7 +135,7 @@ extension SQLiteFailure {
     var meansDamagedHistory: Bool { !isOfReading && (meansDamage || primary == SQLITE_ERROR) }
 
     fileprivate var concernsLocks: Bool {
-        // Unlocking, taking a lock for reading, asking for a lock, and taking one.
+        // SQLITE_IOERR_UNLOCK, _RDLOCK, _CHECKRESERVEDLOCK, _LOCK.
         let ofLocks = [8, 9, 14, 15].map { (detail: CInt) in SQLITE_IOERR | detail << 8 }
         return primary == SQLITE_BUSY || primary == SQLITE_PERM || ofLocks.contains(code)
     }

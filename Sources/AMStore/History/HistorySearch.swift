@@ -20,10 +20,11 @@ struct HistorySearch {
     /// Selected records that are not in the page yet. In ascending order.
     private var found: [Candidate] = []
     private var page = HistoryPage()
-    /// The ids of the damaged blocks and lists that it has met.
+    /// The IDs of the damaged blocks and alert lists that this search has found.
     private(set) var damaged: Set<Int64> = []
 
-    /// Prepared at its first use: a file of format 1 has no lists.
+    /// The statement that reads an alert list. It is prepared on first use, because version 1 of the file
+    /// format has no such table.
     private var listByID: Statement?
     private var listVerdicts: [Int64: ListVerdict] = [:]
     private var listAlerts: [Int64: [HistoryRecord.Alert]] = [:]
@@ -36,7 +37,8 @@ struct HistorySearch {
     }
 
     mutating func run() throws(SQLiteFailure) -> HistoryPage {
-        // Blocks of an unknown kind are read too, because they may replace lost records of any kind.
+        // Exclude the unwanted kinds instead of listing the wanted ones. A repair marks lost records of any
+        // kind with a block of the kind "unknown", which must be read too.
         let others = HistoryBlockKind.allCases.filter { !$0.isWanted(by: query) }.map { "'\($0.rawValue)'" }
         let blocks = try database.prepare(
             """
@@ -56,7 +58,7 @@ struct HistorySearch {
             {
                 try select(in: block)
             } else {
-                // An empty block stands for one that a repair has already reported.
+                // A repair leaves an empty block in place of a lost one. That damage was already reported.
                 if !data.isEmpty { damaged.insert(id) }
                 extendMissing(from: blocks.integer(5), to: blocks.integer(0))
             }
@@ -73,8 +75,8 @@ struct HistorySearch {
         found.sort { $0.position < $1.position }
     }
 
-    /// Moves records into the page.
-    /// - Returns: False if the page has ended.
+    /// Moves the selected records at or after `lowest` into the page, newest first.
+    /// - Returns: False if the page is full or the time is up.
     private mutating func take(downTo lowest: HistoryPosition) throws(SQLiteFailure) -> Bool {
         while let next = found.last, next.position >= lowest {
             if let record = try record(next) { page.records.append(record) }
@@ -118,7 +120,7 @@ struct HistorySearch {
         return listVerdicts[id] == .selected
     }
 
-    /// Returns nil if it is damaged or lost.
+    /// Reads an alert list, or returns nil if it is damaged or missing.
     private mutating func list(_ id: Int64) throws(SQLiteFailure) -> HistoryBlock? {
         let row = if let listByID { listByID } else { try database.prepare(HistorySchema.listByID) }
         listByID = row

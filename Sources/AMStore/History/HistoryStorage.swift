@@ -32,7 +32,7 @@ struct HistoryStorage {
         known.retention = options.retention
     }
 
-    /// Without the number of dropped records.
+    /// The current statistics. `dropped` is not set, because `History` counts it.
     var stats: HistoryStats {
         var stats = known
         stats.bytes = file?.bounds.bytes ?? folder.size(of: HistoryFile.name) ?? 0

@@ -4,7 +4,8 @@ import AMCore
 /// A string is stored as its length and its bytes. A label is two strings.
 struct HistoryTexts {
     private(set) var bytes = RowWriter()
-    /// By hash: the offset of the latest entry. After a collision an entry is merely stored twice.
+    /// A hash table with the offset of the latest entry for each hash. A collision only causes an entry to be
+    /// stored twice.
     private var offsets = [UInt32](repeating: .max, count: 1 << hashBits)
 
     private static var hashBits: Int { 12 }

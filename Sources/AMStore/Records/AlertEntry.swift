@@ -1,13 +1,14 @@
 import AMCore
 import AMText
 
-/// One change of one alert in a record. Its bytes belong to the record, or to the change that is written.
+/// One change of one alert, as stored in an `AlertRecord`. It does not own its buffers: they point into the
+/// record that is being read, or into the change that is being written.
 struct AlertEntry {
     enum Kind: UInt64 {
-        /// A complete alert. It replaces the content of the slot.
+        /// A complete alert. It replaces whatever alert had this slot (index in the engine's alert table).
         case whole
         case times
-        /// New times, and a `DetailsPatch`.
+        /// New times, and a `DetailsPatch` that edits the annotations and the generator URL.
         case details
         case groups
         case drop
@@ -20,9 +21,9 @@ struct AlertEntry {
     var kind: Kind
     var slot: UInt32
     var times = AlertTimes(startsAt: .zero, endsAt: .zero, updatedAt: .zero)
-    /// Each number is stored as its difference from the previous one.
+    /// The numbers of the alert's groups, each encoded as its difference from the previous one.
     var groups = UnsafeRawBufferPointer(start: nil, count: 0)
-    /// The body of a whole alert, or the patch of its details.
+    /// The encoded `AlertBody` for the kind `whole`, or the patch for the kind `details`.
     var bytes = UnsafeRawBufferPointer(start: nil, count: 0)
 
     static func write(groups numbers: [UInt64], to row: inout RowWriter) {
@@ -44,8 +45,9 @@ struct AlertEntry {
         return row.isWhole ? numbers : nil
     }
 
-    /// Returns the offset of the details in a body, or nil if the body is invalid. Bodies are validated when
-    /// they are read from disk, and all later code relies on that.
+    /// Returns the offset in an encoded `AlertBody` at which the labels end and the annotations begin, or nil
+    /// if the body is invalid. Bodies are validated when they are read from disk, and all later code relies
+    /// on that.
     static func detailsOffset(ofBody bytes: UnsafeRawBufferPointer) -> Int? {
         var row = RowReader(bytes)
         guard isList(&row, allowsEmptyValues: false) else { return nil }

@@ -1,17 +1,19 @@
 import AMCore
 
-/// A sequence of changes of alerts, before compression. Each record can be decoded on its own.
+/// A batch of alert changes (`AlertEntry`), before compression. The journal appends such records instead of
+/// updating a row for each alert, which would write far more pages. Each record can be decoded on its own.
 ///
-/// It holds for each entry one number with its kind and the difference of its slot from the previous one;
-/// then its times, groups and bytes, as far as the kind has them.
+/// Each entry begins with one number that combines its kind with the difference of its slot from the previous
+/// entry's. Its times, groups and bytes follow, if its kind has them.
 struct AlertRecord {
-    /// What a record holds.
+    /// The counts and sizes of a record's entries.
     struct Tally {
+        /// The number of entries that hold a complete alert.
         var alerts = 0
-        /// The size of the entries of these whole alerts, and of all entries, in bytes before packing.
+        /// The size of the entries with a complete alert, and of all entries, in bytes before compression.
         var alertBytes = 0
         var bytes = 0
-        /// The number of all other entries, and of the drops among them.
+        /// The number of all other entries, and of the deletions among them.
         var changes = 0
         var drops = 0
 
@@ -22,8 +24,8 @@ struct AlertRecord {
         }
     }
 
-    /// Describes a record that belongs to one partition and can be stored there unchanged, like most records
-    /// in a burst of new alerts.
+    /// Marks a record whose entries all belong to one `Partition`, like most records in a burst of new
+    /// alerts. It can be moved to the table `record` as it is, without being decompressed and split.
     struct Sorted {
         var partition: UInt32
         var tally: Tally
@@ -35,7 +37,7 @@ struct AlertRecord {
     private var lastSlot: UInt32 = 0
     private var hasOnePartition = true
 
-    /// The limit on the whole alerts in a record.
+    /// The maximum number of complete alerts in a record.
     static let maxAlerts = 64
     private static let kindBits: Int64 = 3
 
@@ -45,7 +47,8 @@ struct AlertRecord {
     /// record.
     var isFull: Bool { tally.alerts >= Self.maxAlerts || row.count >= 64 << 10 || tally.changes >= 1024 }
 
-    /// Nil if it has few whole alerts, or entries of several partitions.
+    /// The record's partition and counts if it can be stored as it is. Nil if it has entries of several
+    /// partitions, or too few complete alerts to be worth a row of its own.
     var sorted: Sorted? {
         guard hasOnePartition, tally.alerts >= Self.maxAlerts * 3 / 4 else { return nil }
         return Sorted(partition: Partition.number(of: lastSlot), tally: tally)
@@ -70,7 +73,7 @@ struct AlertRecord {
     }
 
     /// Calls `take` with each entry of a record, until it returns false.
-    /// - Returns: The tally, or nil if the record is damaged or `take` returned false.
+    /// - Returns: The counts of the entries, or nil if the record is damaged or `take` returned false.
     static func read<Failure>(
         _ bytes: UnsafeRawBufferPointer, _ take: (AlertEntry) throws(Failure) -> Bool
     ) throws(Failure) -> Tally? {
@@ -92,7 +95,7 @@ struct AlertRecord {
         return tally
     }
 
-    /// Unpacks the rest of a row and reads it.
+    /// Decompresses the record in the rest of `row`, and calls `take` with each entry.
     static func read<Failure>(
         packed row: RowReader, _ take: (AlertEntry) throws(Failure) -> Bool
     ) throws(Failure) -> Tally? {
@@ -105,7 +108,8 @@ struct AlertRecord {
 }
 
 extension AlertEntry {
-    /// Calls `body` with the entry of a whole alert. `scratch` holds its groups meanwhile.
+    /// Calls `body` with an entry that holds the complete alert. `scratch` is the buffer for its group
+    /// numbers.
     static func with(_ row: AlertRow, slot: UInt32, scratch: inout RowWriter, _ body: (AlertEntry) -> Void) {
         scratch.clear()
         write(groups: row.groups, to: &scratch)

@@ -1,5 +1,8 @@
-/// Estimates how much space a fold (compaction) of each partition would save, to decide when to fold it. A
-/// rolled-back commit stays counted, which at worst causes an unnecessary fold.
+/// Decides when to fold (compact) each `Partition`. The journal only appends changes of alerts, so outdated
+/// ones pile up. A fold replaces a partition's records with the alerts that result from them, and this type
+/// estimates how much space that would save.
+///
+/// A rolled-back commit stays counted, which at worst causes an unnecessary fold.
 struct FoldLedger {
     private struct Account {
         var alerts = 0
@@ -32,14 +35,16 @@ struct FoldLedger {
     mutating func note(_ record: RecordFiler.Filed) {
         let tally = record.tally
         var account = accounts[record.partition] ?? Account()
-        // Whole alerts are packed far better than the other entries.
+        // Estimate how much of the compressed size belongs to complete alerts. They compress far better than
+        // the other entries, so assume that those did not shrink, but keep a lower bound.
         let others = tally.bytes - tally.alertBytes
         let share = max(record.size - others, record.size * tally.alertBytes / max(tally.bytes, 1) / 4)
         account.alerts += tally.alerts
         account.kept += share
         account.spare += record.size - share
         account.changes += tally.changes
-        // If there are more alerts than slots, the excess must have been overwritten.
+        // Count the alerts that no longer exist: those deleted, or, if the partition has more alerts than
+        // slots, those that must have been overwritten.
         let gone = min(max(tally.drops, account.alerts - Partition.slots), account.alerts)
         let freed = account.kept * gone / max(account.alerts, 1)
         account.alerts -= gone
@@ -51,7 +56,7 @@ struct FoldLedger {
         if account.isWorthFolding(times: 2, options) { overdue.insert(record.partition) }
     }
 
-    /// Returns the next partition to fold, and forgets its records.
+    /// Returns the next partition to fold, or nil if none is due. Resets that partition's estimate.
     mutating func takeDue() -> UInt32? {
         guard let partition = overdue.min() ?? due.min() else { return nil }
         due.remove(partition)

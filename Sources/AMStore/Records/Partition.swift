@@ -1,15 +1,18 @@
 import AMCore
 
-/// The alerts in a range of consecutive slots, built by applying entries in order.
+/// The alerts in one range of consecutive slots, rebuilt by applying their stored changes in order. A slot is
+/// an alert's index in the engine's alert table. The journal stores changes by partition, so that it can load
+/// or compact one partition at a time.
 struct Partition {
-    /// The number of slots. It is small enough that a fold takes a few milliseconds.
+    /// The number of slots in a partition. It is small enough that compacting one takes a few milliseconds.
     static let slots = 1024
-    /// The lower bits of a record's key count the records of its partition; the upper ones are the partition.
+    /// A key in the table `record` has the partition number in its upper bits. This many lower bits number
+    /// the records of that partition.
     private static let countBits: Int64 = 24
 
     static func number(of slot: UInt32) -> UInt32 { slot / UInt32(slots) }
 
-    /// The partition of a record, or nil if no record has this key.
+    /// Returns the partition number in a key of the table `record`, or nil if the key is invalid.
     static func number(ofKey key: Int64) -> UInt32? {
         UInt32(exactly: key >> countBits).flatMap { $0 <= number(of: .max) ? $0 : nil }
     }
@@ -24,7 +27,8 @@ struct Partition {
     /// For each slot, whether an entry may have been lost, so that later entries may refer to a different
     /// alert.
     private var isInDoubt = [Bool](repeating: false, count: slots)
-    /// Whether entries may also be missing after any of those that are still to come.
+    /// Whether some of the newest changes are lost. Any entry that is still to be applied may then refer to a
+    /// different alert.
     var hasGapsAhead = false
     /// The key that the next record has unless one is lost.
     private var nextKey: Int64
@@ -40,7 +44,7 @@ struct Partition {
     func expects(_ key: Int64) -> Bool { key == nextKey }
 
     /// Applies a record of the table `record`.
-    /// - Returns: The record's tally, or nil if it is damaged.
+    /// - Returns: The counts of the record's entries, or nil if it is damaged.
     mutating func take(_ bytes: UnsafeRawBufferPointer, key: Int64) -> AlertRecord.Tally? {
         if !expects(key) { markPossibleLoss() }
         let row = RowReader(sealed: bytes, RowSum(UInt64(bitPattern: key)))
@@ -53,7 +57,7 @@ struct Partition {
     /// Call where entries may be missing.
     private mutating func markPossibleLoss() { isInDoubt = Array(repeating: true, count: Self.slots) }
 
-    /// Does what `JournalContents.apply` does.
+    /// Applies one change to the alert in its slot. The result must match that of `JournalContents.apply`.
     /// - Returns: False if the entry is damaged.
     mutating func apply(_ entry: AlertEntry) -> Bool {
         guard Self.number(of: entry.slot) == number else { return false }

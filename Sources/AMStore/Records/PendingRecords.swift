@@ -1,4 +1,5 @@
-/// The changes of alerts, groups and log entries in the commit that is being written.
+/// Collects the changes of alerts, groups and log entries in the current commit, and compresses them into
+/// records. At the end of a small commit, the records are appended to `RecentPages`.
 struct PendingRecords {
     private var alerts = AlertRecord()
     private var rows = RowWriter()
@@ -8,12 +9,13 @@ struct PendingRecords {
     private(set) var pages = 0
     private(set) var unpackedBytes = 0
     private(set) var drops = 0
-    /// If set, the commit bypasses the recent pages, and its changes go to this filer.
+    /// Set if the commit does not fit into the recent pages. Further changes then go through it directly to
+    /// the main tables.
     var filer: RecordFiler?
     private var packer = RecordPacker()
     private var packed = RowWriter()
 
-    /// The size at which a record of rows ends, in bytes.
+    /// The size in bytes at which a record of group and log changes is closed.
     private static let rowBytes = 16 << 10
     /// The maximum size of a buffer that is kept for reuse, in bytes.
     private static let keptBytes = 256 << 10
@@ -35,7 +37,7 @@ struct PendingRecords {
         (pages, unpackedBytes, drops, filer) = (0, 0, 0, nil)
     }
 
-    /// Packs the open records.
+    /// Compresses the changes collected so far, and appends them to `records`.
     mutating func close() {
         pack(alerts.row, .alerts, sorted: alerts.sorted)
         pack(rows, .rows)

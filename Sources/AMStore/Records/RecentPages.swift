@@ -1,19 +1,21 @@
 import AMText
 
-/// The table `recent`: the records of the latest commits, in rows that each fill a page of the file and are
-/// overwritten in place. So a small commit changes one page, where a new row would change up to five.
+/// The table `recent`, a write buffer for the latest commits. Each of its rows fills one page of the file and
+/// is overwritten in place. So a small commit changes one page, where inserting a row would change up to
+/// five.
 ///
-/// When the pages are full, their changes go to the other tables, and the next round begins at page 0.
+/// When the pages are full, their changes are moved to the main tables, and the pages are filled again from
+/// page 0. One such cycle is called a round.
 ///
 /// A page holds: its sequence number, when the node last ran, the length-prefixed fragments, padding, a
-/// checksum. A fragment holds a flag byte (the record's kind, and whether the record begins or ends here) and
-/// length-prefixed data.
+/// checksum. A fragment is the part of a record that lies in this page. It holds a flag byte (the record's
+/// kind, and whether the record begins or ends here) and length-prefixed data.
 struct RecentPages {
     /// What a record holds.
     enum Kind: UInt8 {
-        /// Entries of `AlertRecord`.
+        /// Changes of alerts, encoded by `AlertRecord`.
         case alerts = 0
-        /// `RowChange`s.
+        /// Changes of groups and log entries, encoded by `RowChange`.
         case rows = 4
     }
 
@@ -32,16 +34,19 @@ struct RecentPages {
     private static let begins: UInt8 = 1
     private static let ends: UInt8 = 2
 
-    /// The number of the last write.
+    /// The sequence number of the last write.
     private(set) var sequence: Int64 = 0
-    /// The page that is being filled, and what it holds.
+    /// The index of the page that is being filled, and its content so far.
     private(set) var index = 0
     private var fragments = RowWriter()
-    /// The size of this round's records before packing, in bytes.
+    /// The uncompressed size of this round's records, in bytes.
     var unpackedBytes = 0
-    /// The number of alerts that this round's records delete. Their space is not free yet.
+    /// The number of alerts that this round's records delete. Their space can only be freed once the
+    /// deletions have been moved to the main table.
     var drops = 0
-    /// The `sorted` value of each record of this round, in order. Nil if an earlier process began the round.
+    /// For each record of this round, in order: its partition if it can be moved to the main table as it is,
+    /// and otherwise nil. The array is nil if the round began before a restart, because it is not stored on
+    /// disk.
     private(set) var sorted: [AlertRecord.Sorted?]?
 
     var isEmpty: Bool { index == 0 && fragments.count == 0 }
@@ -76,7 +81,8 @@ struct RecentPages {
         try write(aliveAt, put)
     }
 
-    /// Begins the next round. Its empty first page makes the others out of date.
+    /// Begins the next round by writing an empty page 0. The other pages need not be cleared, because readers
+    /// ignore pages of an earlier round.
     mutating func startAgain(_ put: Statement) throws(SQLiteFailure) {
         let round = sequence >> Self.writeBits + 1
         self = RecentPages()
@@ -102,7 +108,7 @@ struct RecentPages {
 
         /// The state from which a writer continues, on a new page.
         private(set) var pages = RecentPages()
-        /// When the node last ran, by the newer of its row and the pages.
+        /// When the node last ran, according to the table `node` or the pages, whichever was written later.
         private(set) var aliveAt: Timestamp?
         private let nodeSequence: Int64
         private var round: Int64
@@ -118,7 +124,8 @@ struct RecentPages {
         /// Whether the last record is complete.
         var isAtEnd: Bool { begun == nil }
 
-        /// Calls `each` with the packed records that end in a page; it returns whether they can be read.
+        /// Reads the next page, and calls `each` with every compressed record that ends in it. `each` returns
+        /// whether the record could be decoded.
         /// - Returns: False if anything is damaged or missing.
         mutating func take(
             _ bytes: UnsafeRawBufferPointer, key: Int64, _ each: (Kind, UnsafeRawBufferPointer) -> Bool

@@ -1,8 +1,9 @@
 import AMCore
 import CSQLite
 
-/// Sorts entries by partition and appends them to the table `record`, and changes the rows of groups and log
-/// entries, within one transaction. After a failure it ignores all else, and `finish` throws.
+/// Writes changes to the journal's main tables, within one transaction. Changes of alerts are grouped by
+/// `Partition` and appended to the table `record`. Changes of groups and log entries update their rows. After
+/// a failure it ignores all further changes, and `finish` throws.
 struct RecordFiler {
     /// A record that was written.
     struct Filed {
@@ -59,7 +60,7 @@ struct RecordFiler {
         do throws(SQLiteFailure) { try change.apply(statements) } catch { failure = error }
     }
 
-    /// Adds all of a packed record.
+    /// Adds all changes of a compressed record. If `sorted` is given, the record is stored as it is.
     /// - Returns: False if it is damaged.
     mutating func add(
         _ kind: RecentPages.Kind, packed: UnsafeRawBufferPointer, sorted: AlertRecord.Sorted?
@@ -79,8 +80,8 @@ struct RecordFiler {
         return tally != nil
     }
 
-    /// Writes the open records.
-    /// - Returns: All that were written.
+    /// Writes the records that are still being filled.
+    /// - Returns: All records that this value has written.
     mutating func finish() throws(SQLiteFailure) -> [Filed] {
         writeAll()
         if let failure { throw failure }

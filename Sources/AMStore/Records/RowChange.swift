@@ -1,11 +1,12 @@
-/// A new row of a group or of a log entry, or its removal, in a record of the recent pages. Its bytes belong
-/// to the record, or to the change that is written.
+/// An update or a deletion of the row of a group or a log entry, as it is buffered in `RecentPages`. It does
+/// not own its buffers: they point into the record that is being read, or into the change that is being
+/// written.
 ///
 /// It holds: a byte for the table, the key, and the length-prefixed row.
 struct RowChange {
     enum Key {
         case group(Int64)
-        /// As `LogEntryRowCodec` writes it.
+        /// The key as encoded by `LogEntryRowCodec.writeKey`.
         case logEntry(UnsafeRawBufferPointer)
     }
 
@@ -43,7 +44,7 @@ struct RowChange {
         }
     }
 
-    /// Makes the change in its table.
+    /// Updates or deletes the row in the table `grp` or `log`.
     func apply(_ statements: Statements) throws(SQLiteFailure) {
         let statement: Statement
         switch key {

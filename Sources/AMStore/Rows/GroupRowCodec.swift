@@ -2,12 +2,17 @@ import AMCore
 import AMText
 
 /// Encodes a group as a row; its number is the key.
-/// The row holds: flags, route, labels, time of the next flush; with a running flush a time and a list, which
-/// are unused; the integrations that missed notifications; of a watched group its watch; checksum.
+/// The row holds, in this order:
+/// - flags, the route, the labels, and the time of the next flush;
+/// - if a flush is running, a time and a list, both unused;
+/// - the integrations that failed to report firing alerts (`GroupRow.missed`), if there are any;
+/// - the on-call state (`GroupWatch`), if the group has one;
+/// - a checksum.
 enum GroupRowCodec {
     private static let flushed: UInt8 = 1
     private static let flushing: UInt8 = 2
-    /// Before format 4 such integrations were stored without their receivers.
+    /// Set instead of `hasMissed` in rows from before version 4 of the journal's format. They list the
+    /// integrations without their receivers.
     private static let hasMissedByKind: UInt8 = 4
     private static let watched: UInt8 = 8
     private static let hasMissed: UInt8 = 16

@@ -2,8 +2,9 @@ import AMCore
 import AMText
 
 /// Encodes an entry of the notification log as a row, and its key as the key of the row.
-/// The row holds: times, hashes of firing and of resolved alerts (eight bytes each), values of the
-/// integration, unknown fields and hashes of other open alerts if there are any, checksum.
+/// The row holds: times, hashes of firing and of resolved alerts (eight bytes each), the values that the
+/// integration stored, protobuf fields that this version does not know and `LogEntry.stillOpen` if there are
+/// any, checksum.
 enum LogEntryRowCodec {
     static func writeKey(_ key: LogKey, to row: inout RowWriter) {
         row.text(key.groupKey)
@@ -37,7 +38,8 @@ enum LogEntryRowCodec {
         row.seal(sum(entry.key))
     }
 
-    /// The checksum of the key, which is a column of its own. The checksum of the row continues it.
+    /// Returns the checksum of the key. The key is stored in a separate column, so this seeds the row's
+    /// checksum in order to protect both.
     private static func sum(_ key: LogKey) -> RowSum {
         var row = RowWriter(capacity: key.groupKey.utf8.count + 64)
         writeKey(key, to: &row)

@@ -1,7 +1,7 @@
 import AMCore
 
-/// Compresses a record with LZ77-style back-references: the alerts of one rule are almost identical. (zlib
-/// would take longer than all other processing of an alert.)
+/// Compresses a record with LZ77-style back-references, which works well because the alerts of one rule are
+/// almost identical. (zlib would take longer than all other processing of an alert.)
 ///
 /// A packed record begins with its unpacked length. Then literal runs alternate with the length and distance
 /// of a repetition.
@@ -15,7 +15,7 @@ struct RecordPacker {
     /// The maximum length of a repetition in bytes, so that a short record cannot expand to a huge one.
     private static let maxMatchLength = 1024
 
-    /// The `minMatchLength` bytes at a position, from which eight can be read.
+    /// Returns the `minMatchLength` bytes at a position as one number. Eight bytes must be readable there.
     @inline(always)
     private static func key(_ bytes: UnsafeRawBufferPointer, _ at: Int) -> UInt64 {
         UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: at, as: UInt64.self))

@@ -23,7 +23,7 @@ struct RowSum {
 
     mutating func add(_ number: UInt64) { even = Self.mix(even, number) }
 
-    /// Adds bytes and their number.
+    /// Adds bytes and their count to the checksum.
     mutating func add(_ bytes: UnsafeRawBufferPointer) {
         var position = 0
         while position + 16 <= bytes.count {

@@ -5,12 +5,12 @@ import Glibc
 /// Encodes one row. It is reused, so that writing a row allocates nothing.
 /// Numbers are LEB128 varints, signed ones in zigzag; a string is its length and its UTF-8.
 struct RowWriter {
-    /// A buffer larger than the row. Writing a whole value into it costs as much as appending one byte to an
-    /// array.
+    /// A buffer of which only the first `count` bytes are the row. This is faster than appending to an array:
+    /// writing a whole value into it costs as much as appending one byte.
     private var storage: [UInt8]
     private(set) var count = 0
 
-    /// In bytes.
+    /// The maximum size of a varint, in bytes.
     static var maxVarintLength: Int { 10 }
 
     init(capacity: Int = 0) { storage = capacity == 0 ? [] : Self.zeros(capacity) }
@@ -114,7 +114,8 @@ struct RowWriter {
         }
     }
 
-    /// Fields that this version does not know; nothing is written if there are none and nothing follows.
+    /// Appends the protobuf fields that this version does not know. If there are none and `isLast` says that
+    /// no other field follows, nothing is written.
     mutating func unknownFields(_ fields: UnknownFields, isLast: Bool = true) {
         guard fields != UnknownFields() || !isLast else { return }
         for part in [fields.inner, fields.outer, fields.matchers] { piece(part) }

@@ -1,7 +1,8 @@
 import AMCore
 import AMText
 
-/// The content of `shadow.json`. Version 1 has no totals and no causes.
+/// Encodes a shadow's result as the content of `shadow.json`. It also decodes version 1, which lacks the
+/// totals for each receiver and the causes of differences.
 enum ShadowResultCodec {
     private static let version = 2
 

@@ -2,8 +2,9 @@ import AMCore
 import AMText
 
 /// Encodes a silence as a row; its id is the key.
-/// The row holds: matcher sets (of each matcher its operator with the flag `broken`, name, value), times,
-/// strings, annotations, unknown fields if there are any, checksum.
+/// The row holds: matcher sets, times, author, comment, annotations, protobuf fields that this version does
+/// not know if there are any, checksum. A matcher is its operator, name and value. The flag `broken` in the
+/// operator marks an invalid matcher.
 enum SilenceRowCodec {
     private static let broken: UInt8 = 0x80
 
@@ -45,8 +46,8 @@ enum SilenceRowCodec {
         return read(bytes, id: id, &patterns)
     }
 
-    /// Matchers with regular expressions, by their expression. Silences that are made again and again repeat
-    /// them, and then share one compiled form.
+    /// A cache of compiled regular expression matchers, keyed by expression. Silences often repeat the same
+    /// expression, and then share one compiled form.
     typealias Patterns = [String: Matcher]
 
     static func read(_ bytes: UnsafeRawBufferPointer, id: String, _ patterns: inout Patterns) -> Silence? {

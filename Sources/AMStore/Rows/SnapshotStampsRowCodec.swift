@@ -1,7 +1,7 @@
 import AMCore
 import AMText
 
-/// Encodes the stamps of Alertmanager's two state files as a row.
+/// Encodes the stamps that identify the contents of Alertmanager's files `silences` and `nflog` as a row.
 /// The row holds: for each file whether it existed, then size, time and digest; checksum.
 enum SnapshotStampsRowCodec {
 

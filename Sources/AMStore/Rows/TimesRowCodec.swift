@@ -1,9 +1,9 @@
 import AMCore
 import AMText
 
-/// Encodes the times of alerts, each as its difference from the previous one: alerts of one request share the
-/// time of their receipt and their duration, alerts of one rule often their start.
-/// It writes flags, then only the parts that the flags do not give.
+/// Encodes the times of consecutive alerts compactly. Alerts of one request share their `updatedAt` and the
+/// time from then to `endsAt`, and alerts of one rule often share their `startsAt`. So a flag byte says which
+/// of these are the same as in the previous alert, and only the others follow, as differences.
 struct TimesRowCodec {
     private static let timeout: UInt8 = 1
     private static let offsets: UInt8 = 2
@@ -18,8 +18,8 @@ struct TimesRowCodec {
     private var update = Timestamp.epoch
     private var length = Difference(seconds: 0, nanoseconds: 0)
 
-    /// The difference of two times, without carrying between its parts: it exists for any two times and
-    /// restores the exact value.
+    /// The difference of two times. Seconds and nanoseconds are subtracted separately, without carry, so it
+    /// exists for any two times and restores the exact value.
     private struct Difference: Equatable {
         var seconds: Int64
         var nanoseconds: Int32

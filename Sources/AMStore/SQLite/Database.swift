@@ -20,8 +20,8 @@ final class Database {
     /// allocation. Each row needs several allocations.
     private static let configuration: Void = am_sqlite_skip_memory_statistics()
 
-    /// The suffixes of a database's files. The main file is last, because without its log it would be an
-    /// older state that looks complete.
+    /// The suffixes of a database's files, in the order in which they are renamed. The main file comes last,
+    /// so that it never has its new name without its log: it would be an older state that looks complete.
     static let endings = ["-wal", "-shm", "-journal", ""]
 
     /// Opens a file for writing.
@@ -82,7 +82,7 @@ final class Database {
     /// The number of commits that wrote to the write-ahead log.
     var logCommits: UInt64 { log.pointee.commits }
 
-    /// The checksum that the file of the write-ahead log has for the last committed page. It covers all pages
+    /// The checksum that the write-ahead log stores for its last committed page, which also covers all pages
     /// before it. Nil if there is no such page, or it cannot be read.
     /// Source: SQLite's file format, section 4.1.
     var logChecksum: UInt64? {
@@ -131,7 +131,8 @@ final class Database {
 
     /// Ends a transaction that failed.
     func rollBack() {
-        // Some errors have ended it already. A rollback writes nothing, so it fails only if it is not needed.
+        // Some errors roll the transaction back by themselves. The result can be ignored: a rollback writes
+        // nothing, so it fails only if it is not needed.
         if !isIdle { try? run("ROLLBACK") }
     }
 
@@ -188,7 +189,8 @@ final class Database {
         guard let handle else {
             return SQLiteFailure(code: code, text: String(cString: sqlite3_errstr(code)))
         }
-        // A schema that could not be read shows as a missing table.
+        // SQLite may report a failed read as corruption, or as a missing table if it was reading the schema.
+        // Return the underlying read error in that case.
         if [SQLITE_CORRUPT, SQLITE_ERROR].contains(code & 0xFF), let failedRead { return failedRead }
         let extended = sqlite3_extended_errcode(handle)
         let isOfSystem = code & 0xFF == SQLITE_IOERR || code & 0xFF == SQLITE_CANTOPEN
@@ -241,7 +243,7 @@ final class Database {
     }
 
     /// Copies the write-ahead log into the file without waiting for other connections.
-    /// - Returns: The number of its pages, and how many of them are in the file now.
+    /// - Returns: The number of pages in the log, and how many of them are in the database file now.
     func checkpoint() throws(SQLiteFailure) -> (held: Int, done: Int) {
         var held: CInt = 0
         var done: CInt = 0

@@ -2,7 +2,7 @@ import AMCore
 
 /// How SQLite uses the journal's file. It depends on what the volume offers.
 enum LockingMode: CaseIterable {
-    /// With locks and a shared mapping, so that other connections can read and make checkpoints.
+    /// Uses file locks and shared memory, so that other connections can read and run checkpoints.
     case shared
     /// One connection holds the file locked, and keeps the index of the log in memory.
     case exclusive

@@ -38,7 +38,7 @@ struct SQLiteFailure: Error, Equatable {
     /// Whether a lock was busy, so that nothing was written.
     var isBusy: Bool { [SQLITE_BUSY, SQLITE_LOCKED, SQLITE_PROTOCOL].contains(primary) }
 
-    /// Whether a lock or a shared mapping could not be had.
+    /// Whether SQLite failed to acquire a file lock or to map shared memory.
     var isOfLockOrMapping: Bool {
         // SQLITE_IOERR_UNLOCK, _RDLOCK, _CHECKRESERVEDLOCK, _LOCK, _SHMOPEN, _SHMSIZE, _SHMLOCK, _SHMMAP.
         let kinds: [CInt] = [8, 9, 14, 15, 18, 19, 20, 21]

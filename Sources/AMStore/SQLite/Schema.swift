@@ -20,7 +20,7 @@ enum Schema {
         """
     }
 
-    /// Creates the tables in one transaction, together with the marks that say that they exist.
+    /// Creates the tables and sets the application ID and the version, all in one transaction.
     static let tables = """
         BEGIN IMMEDIATE;
         CREATE TABLE node(id INTEGER PRIMARY KEY, sequence INTEGER, alive BLOB);

@@ -12,7 +12,7 @@ final class Statement {
         self.database = database
     }
 
-    /// A closed connection has freed its statements already.
+    /// Frees the statement, unless closing the connection has already done that.
     deinit { if database.isOpen { sqlite3_finalize(handle) } }
 
     func bind(_ index: CInt, _ value: Int64) { check(sqlite3_bind_int64(handle, index, value)) }
@@ -63,7 +63,7 @@ final class Statement {
     /// Runs a statement that returns no rows.
     func run() throws(SQLiteFailure) { try finish(runBorrowing()) }
 
-    /// Runs it with an encoded row as one of its values.
+    /// Binds an encoded row to the parameter at `index`, without copying it, and runs the statement.
     func run(borrowing row: RowWriter, at index: CInt) throws(SQLiteFailure) {
         let code = row.read { bytes in
             borrow(index, bytes)

@@ -1,12 +1,12 @@
 import AMSystem
 
-/// Runs checkpoints in the background, on a thread that opens a second connection for each pass. (Measured:
-/// checkpoints inside commits make the slowest 1% of commits ten times slower.)
+/// Runs SQLite checkpoints on a background thread. Each such checkpoint is called a pass, and opens its own
+/// connection. (Measured: checkpoints inside commits make the slowest 1% of commits ten times slower.)
 ///
-/// SQLite before 3.51.3 may lose pages if a checkpoint begins in a log that is already copied completely,
-/// while another connection restarts that log. So a pass is requested only when the log has pages that were
-/// never copied, and no other copy runs until it is finished: then no commit can restart the log during the
-/// pass.
+/// SQLite before 3.51.3 may lose pages if a checkpoint begins when the write-ahead log is already copied
+/// completely, while another connection restarts that log from its beginning. So a pass is requested only
+/// when the log has pages that were never copied, and no other checkpoint runs until it is finished. Then no
+/// commit can restart the log during the pass.
 final class Checkpointer: Sendable {
     struct State: Sendable {
         var isAsked = false
@@ -52,22 +52,26 @@ final class Checkpointer: Sendable {
             do throws(SQLiteFailure) {
                 // A file that is gone must not be created again, empty.
                 let database = try Database(path: path, vfs: options.fileLayer, creates: false)
-                // Only the writer may remove a log: this file may have been set aside meanwhile.
+                // Keep the write-ahead log when this connection closes. Only the writer may remove it,
+                // because the file may have been renamed and replaced meanwhile.
                 database.setKeepsLogOnClose(true)
-                // A connection finds the log when it first reads.
+                // `schema_version` is a read, which makes the new connection open the write-ahead log.
                 try database.run("PRAGMA schema_version; PRAGMA synchronous = FULL; PRAGMA mmap_size = 0")
                 hasBegun = true
                 do throws(SQLiteFailure) { _ = try database.checkpoint() } catch {
                     guard error.isBusy else { throw error }
-                    // A checkpoint gives up while a commit writes the WAL index header. A read waits for it.
+                    // A checkpoint fails as busy while a commit writes the WAL index header. A read waits for
+                    // that commit, so read and then retry.
                     try database.run("PRAGMA schema_version")
                     _ = try database.checkpoint()
                 }
-                // SQLite only fsyncs in the pass that copies the last page, which the writer's thread runs.
+                // Fsync here. SQLite only does so in the checkpoint that copies the log's last page, which
+                // would leave all the waiting to the writer's thread.
                 try database.synchronizeFile()
                 isCopied = true
             } catch {
-                // A pass that wrote nothing is only counted: the writer's own checkpoint does its work.
+                // If the pass wrote nothing, no page can be lost. It only counts as a failure, and the
+                // writer's own checkpoint copies the log later.
                 if hasBegun, !error.isBusy { loss = error }
             }
             shared.change { state in

@@ -4,13 +4,14 @@ import AMText
 /// for a few changes as for many: a page, and a wait for the disk.
 ///
 /// - Changes that nobody waits for, such as the outcome of a notification, wait a few milliseconds.
-/// - A response or a notification is not delayed if the last commit had only one waiter.
+/// - A waiter is a response or a notification that waits for the commit. It is not delayed if the last commit
+///   had only one waiter.
 /// - Two clients that send requests back to back would alternate at the disk, each waiting for the other's
 ///   commit. So after a commit with several waiters, the first waiter briefly waits for a second.
 struct GroupCommit: Sendable {
     private let unawaited: GoDuration
     private let forSecond: GoDuration
-    /// The responses and notifications that wait for the next commit, and for the one before it.
+    /// The number of waiters for the next commit, and for the commit that began last.
     private var waiters = 0
     private var earlierWaiters = 0
     private var expectsSecond = false
@@ -22,7 +23,7 @@ struct GroupCommit: Sendable {
         forSecond = .milliseconds(Int64(options.secondWaiterMilliseconds))
     }
 
-    /// Records changes, or more waiters for the earlier ones.
+    /// Records that changes with `count` waiters were submitted, or that queued changes have more waiters.
     /// - Returns: Whether `dueAt` has changed.
     mutating func add(waiters count: Int, at now: SteadyTime) -> Bool {
         waiters += count
@@ -32,7 +33,7 @@ struct GroupCommit: Sendable {
         return true
     }
 
-    /// Records work that cannot wait.
+    /// Makes the next commit due immediately.
     mutating func hurry() { dueAt = SteadyTime(nanoseconds: 0) }
 
     /// Call this when the writer dequeues all waiting changes.

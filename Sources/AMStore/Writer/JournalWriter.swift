@@ -12,7 +12,8 @@ package final class JournalWriter: Sendable {
     /// number up to this one is on disk, or has failed and never will be. A failure between commits is
     /// reported with the last number again.
     package typealias Done = @Sendable (UInt64, Result<Void, JournalFailure>) -> Void
-    /// Passes a whole state on in pieces. Called on the writer's thread, maybe more than once.
+    /// A function that produces the server's whole state, by calling `put` with one batch of changes at a
+    /// time. It is called on the writer's thread, possibly more than once.
     package typealias Snapshot = @Sendable (_ put: ([Change]) -> Void) -> Void
 
     /// A command for the writer's thread.
@@ -20,27 +21,27 @@ package final class JournalWriter: Sendable {
         case changes(UInt64, [Change])
         case rewrite(UInt64, Snapshot)
         case probe(StateSize, @Sendable (Result<Void, JournalFailure>) -> Void)
-        /// A pass of the checkpointer has failed.
+        /// A background checkpoint has failed.
         case checkpointFailed
     }
 
     /// The state that callers and the writer's thread share.
     struct State: Sendable {
         var commands: [Command] = []
-        /// The number of changes and refreshes in the waiting commands.
+        /// The number of changes in the waiting commands. Each alert in a `Change.refresh` counts as one.
         var weight = 0
         var groupCommit: GroupCommit
         var lastNumber: UInt64 = 0
         var isStopping = false
         var hasStopped = false
         var stats = JournalStats()
-        /// State that the journal could not return at startup, or nil if there is none, or `takeMissed` has
-        /// returned it.
+        /// Stored state that was unreadable at startup and has been read since. Nil if there is none, or
+        /// `takeMissed` has returned it.
         var missed: [Change]?
         /// Whether the directory may hold state that is not in memory.
         var isUnread = false
 
-        /// Adds a command that does not wait for others.
+        /// Adds a command, and makes the writer start at once instead of waiting for more changes.
         mutating func add(_ command: Command) {
             commands.append(command)
             groupCommit.hurry()
@@ -53,7 +54,7 @@ package final class JournalWriter: Sendable {
     let checkpointer: Checkpointer
     private let thread: SystemThread
 
-    /// Takes the journal over. `log` gets the lines about its files.
+    /// Takes ownership of the journal and starts the thread. `log` receives the journal's log lines.
     package init(
         _ journal: sending SQLiteJournal, log: @escaping @Sendable (LogLine) -> Void = { _ in },
         done: @escaping Done
@@ -101,14 +102,16 @@ package final class JournalWriter: Sendable {
         }
     }
 
-    /// Submits the whole state after all lower numbers. This ends the failed state. It includes all earlier
-    /// changes that are not on disk yet.
+    /// Submits the server's whole state, which replaces the file after the earlier batches are handled. The
+    /// state must include all earlier changes. If the rewrite succeeds, a failed journal accepts batches
+    /// again.
     package func rewrite(number: UInt64, _ snapshot: @escaping Snapshot) {
         _ = enqueue(.rewrite(number, snapshot), number: number, weight: 1, waiters: nil, until: nil)
     }
 
     /// Checks whether commits work or, after a failure, whether a state of this size can be written, and
-    /// reports it on the writer's thread. It does not end the failed state.
+    /// reports the result on the writer's thread. A failed journal still rejects batches until `rewrite`
+    /// succeeds.
     package func probe(
         for size: StateSize = StateSize(),
         _ answer: @escaping @Sendable (Result<Void, JournalFailure>) -> Void

@@ -12,13 +12,14 @@ final class WriterLoop {
     private let log: @Sendable (LogLine) -> Void
     /// The last batch number that was reported.
     private var reported: UInt64 = 0
-    /// The number of pages in the log when a copy was last made or requested.
+    /// The number of pages in the write-ahead log when a checkpoint was last run or requested.
     private var copiedFrames = 0
-    /// Whether the writer has copied what the checkpointer left. It does this once, not after each commit, in
-    /// case a reader of the file keeps the log from restarting.
+    /// Whether the writer has checkpointed the pages that the last background checkpoint left. It does this
+    /// only once, because it would otherwise repeat it after every commit while another program's open read
+    /// keeps the log from restarting.
     private var isRestCopied = false
-    /// Whether the log certainly has pages that were never copied: the last commit wrote some, and no copy
-    /// was running since it began.
+    /// Whether the log certainly has pages that were never checkpointed: the last commit wrote some, and no
+    /// checkpoint has been running since that commit began.
     private var hasFreshPages = false
 
     /// How long the writer must be idle before upkeep runs.
@@ -63,7 +64,7 @@ final class WriterLoop {
             betweenCommits(upkeep)
             quietAt = journal.isUpkeepDue ? SystemClock.steady() + Self.quiet : nil
         }
-        // A caller may be waiting for space.
+        // Use `change`, which wakes the callers that wait for space in the queue.
         let commands = shared.change { state in
             state.weight = 0
             state.groupCommit.begin()
@@ -135,7 +136,7 @@ final class WriterLoop {
         done(reported, .failure(failure))
     }
 
-    /// Logs the journal's notices, and shows its state to other threads.
+    /// Writes the journal's pending log lines, and copies its status into the state that other threads read.
     private func publish() {
         for line in journal.takeNotices() { log(line) }
         let (isHealthy, damaged, isUnread) = (journal.isHealthy, journal.damagedFiles, journal.isUnread)
@@ -163,7 +164,7 @@ final class WriterLoop {
     }
 
     private func rewrite(_ number: UInt64, _ snapshot: JournalWriter.Snapshot) {
-        // The file is replaced, so no copy may be running.
+        // Wait for a background checkpoint to end, because the file is about to be replaced.
         checkpointer.settle()
         adoptCheckpointFailure()
         var attempted: Result<Void, JournalFailure>
@@ -171,7 +172,8 @@ final class WriterLoop {
         repeat {
             attempted = attempt { () throws(JournalFailure) in try self.journal.rewrite(snapshot) }
             attempts += 1
-            // Removing a directory takes a moment, during which new files in it are removed too.
+            // If the lock file is gone, someone may still be deleting the directory, and the new file with
+            // it. Retry in that case.
         } while !journal.folder.isLocked && !attempted.isSuccess && attempts < Self.maxAttempts
         (copiedFrames, isRestCopied, hasFreshPages) = (0, false, false)
         if journal.isHealthy { journal.keepReserve() }
@@ -202,19 +204,20 @@ final class WriterLoop {
         _ = attempt { () throws(JournalFailure) in throw self.journal.markUnusable(afterCheckpoint: loss) }
     }
 
-    /// Requests a copy of the log when it has grown. The checkpointer cannot copy all of it while commits
-    /// continue, and the log restarts only when all of it is copied. So when the log is long and little is
-    /// left, the writer copies the rest itself.
+    /// Starts a background checkpoint when the write-ahead log has grown. That checkpoint cannot copy the
+    /// whole log while commits continue, and SQLite reuses the log from its beginning only once all of it is
+    /// copied. So when the log is long and little is left to copy, the writer checkpoints the rest itself.
     private func keepLogShort() {
         let options = journal.options
         let frames = journal.logFrames
-        // The log has restarted.
+        // If the log is shorter than before, SQLite has restarted it from the beginning.
         if frames < copiedFrames { copiedFrames = 0 }
         let grown = frames - copiedFrames
         let isLong = frames >= min(options.checkpointFrames, options.maxLogPages)
         if isLong, BackupHold.isInForce(in: journal.directory, for: SQLiteJournal.fileName) { return }
         if journal.lockingMode != .shared {
-            // No second connection can open the file.
+            // In this locking mode no second connection can open the file, so the writer runs all
+            // checkpoints.
             if frames >= options.maxLogPages { finishLog() }
         } else if grown >= options.checkpointFrames, hasFreshPages, checkpointer.request() {
             journal.files.isCopied = true
@@ -242,7 +245,7 @@ final class WriterLoop {
     }
 
     private func finishLog() {
-        // One copy at a time: see `Checkpointer`.
+        // Two checkpoints must never overlap: see `Checkpointer`.
         checkpointer.settle()
         adoptCheckpointFailure()
         guard journal.isHealthy else { return }
