@@ -246,7 +246,7 @@ groups:
         annotations:
           summary: Requests arrive faster than they are processed
           description: >-
-            {{ $value }} inputs wait on {{ $labels.instance }}. Check its processor limit and its clients.
+            {{ $value }} inputs wait on {{ $labels.instance }}. Check its CPU limit and its clients.
 
       - alert: AMServerClusterWarnings
         expr: amserver_cluster_warnings > 0
