@@ -46,9 +46,9 @@ package struct Base64: Sendable {
         return String(decoding: out, as: UTF8.self)
     }
 
-    /// Returns substrings that reveal `text` inside any longer Base64-encoded data: one for each of the three
-    /// possible byte alignments. Substrings shorter than 8 characters are omitted, because they would cause
-    /// false matches.
+    /// Returns substrings to search for, to find `text` (such as a secret) inside longer Base64-encoded data.
+    /// The encoding of `text` depends on its offset modulo 3, so there is one substring for each offset.
+    /// Substrings shorter than 8 characters are omitted, because they would cause false matches.
     package func certainParts(of text: String) -> [String] {
         (0..<3).compactMap { offset in
             let bytes = [UInt8](repeating: 0, count: offset) + Array(text.utf8)

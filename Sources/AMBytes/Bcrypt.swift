@@ -10,7 +10,7 @@ package enum Bcrypt {
         init(_ text: String) { self.text = text }
     }
 
-    /// The alphabet of salt and digest, in the order of the values. Source: Go bcrypt/base64.go.
+    /// The Base64 alphabet of bcrypt; a character's index is its value. Source: Go bcrypt/base64.go.
     private static let letters = Array(
         "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789".utf8)
 
@@ -30,11 +30,12 @@ package enum Bcrypt {
         guard let parts = try? parts(of: Array(hash.utf8)), parts.tail.count == 53 else { return false }
         guard !password.utf8.contains(0) else { return false }
         var tail = parts.tail
-        // 22 characters hold four bits more than the 16 bytes of salt; libcrypt returns them with these bits
-        // cleared.
+        // The last of the salt's 22 characters has four unused bits. Clears them, because libcrypt clears
+        // them in the hash that it computes, and the two hashes would otherwise differ.
         guard let last = letters.firstIndex(of: tail[21]) else { return false }
         tail[21] = letters[last & 0x30]
-        // All versions are treated as 2b, the one without the old bug with signed bytes.
+        // Every bcrypt version (`$2a$`, `$2y$` …) is checked as `$2b$`, which lacks the old bug with
+        // non-ASCII bytes in passwords.
         let cost = parts.cost < 10 ? "0\(parts.cost)" : "\(parts.cost)"
         return am_crypt_matches(password, "$2b$\(cost)$" + String(decoding: tail, as: UTF8.self))
     }

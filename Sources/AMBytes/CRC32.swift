@@ -1,7 +1,8 @@
 /// The checksum of memberlist packets: CRC-32 with the IEEE 802.3 polynomial.
 /// Source: RFC 1952 §8; Go hash/crc32 ChecksumIEEE.
 package enum CRC32 {
-    /// Eight tables of 256 entries; table k is for a byte that is followed by k more bytes.
+    /// Eight lookup tables of 256 entries, to process eight bytes per step ("slicing-by-8"). Table k is for a
+    /// byte that is followed by k more bytes in the step.
     private static let tables: [UInt32] = {
         var tables = [UInt32](repeating: 0, count: 8 * 256)
         for byte in 0..<256 {

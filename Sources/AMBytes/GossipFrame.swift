@@ -1,6 +1,6 @@
-/// One frame of the gossip's TLS transport, which carries packets and streams. The peer expects each frame in
-/// a TLS record of its own.
-/// It consists of a length of four bytes, little-endian, and a protobuf message.
+/// A frame of the TLS transport for gossip: a 4-byte little-endian length and a protobuf message. A frame
+/// either carries one memberlist packet or starts a stream. The peer expects each frame in its own TLS
+/// record.
 /// Source: cluster/tls_connection.go, cluster/clusterpb/cluster.proto MemberlistMessage.
 package enum GossipFrame: Sendable, Hashable {
     /// All further bytes of the connection are one stream.
@@ -10,8 +10,8 @@ package enum GossipFrame: Sendable, Hashable {
 
     /// The only version that exists.
     static let version = "v0.1.0"
-    /// The maximum size of a frame in bytes, excluding the length prefix. The limit is specific to AMServer:
-    /// a packet is never longer than a datagram.
+    /// The maximum size of a frame in bytes, excluding the length prefix. The limit is specific to AMServer.
+    /// It is large enough, because a packet always fits in a UDP datagram.
     package static let maxLength = 1 << 17
 
     /// The encoded frame, including the length prefix.
@@ -62,7 +62,8 @@ package struct GossipFrameReader: Sendable {
         bytes.append(contentsOf: piece)
     }
 
-    /// The bytes after the frames that were read: after `.stream`, the beginning of the stream.
+    /// The buffered bytes that `next` has not consumed. After a `.stream` frame, they are the start of the
+    /// stream.
     package var rest: ArraySlice<UInt8> { bytes[at...] }
 
     /// Returns the next frame, or nil if it is not complete yet.

@@ -5,7 +5,7 @@ package enum LZW {
     static let clear = 256
     static let end = 257
     static let maxCodeWidth: UInt32 = 12
-    /// The encoder clears its table when its code counter reaches this value.
+    /// When the encoder has assigned all codes up to this one, it clears its table and starts again.
     static let lastCode = 4095
 
     /// Compresses bytes to exactly the output of Go's encoder.
@@ -76,8 +76,9 @@ package enum LZWError: Error, Sendable, Equatable, CustomStringConvertible {
 /// One run of the encoder, on memory that the caller owns.
 private struct LZWEncoder {
     private let output: UnsafeMutableBufferPointer<UInt8>
-    /// A hash table with open addressing. An entry holds prefix and byte (20 bits) and code (12 bits). 0
-    /// marks a free entry, since no code of the table is 0.
+    /// Maps byte sequences to their codes, as a hash table with open addressing. The upper 20 bits of an
+    /// entry are the key: the code of the sequence without its last byte, and that byte. The lower 12 bits
+    /// are the sequence's code. 0 marks a free entry.
     private let table: UnsafeMutableBufferPointer<UInt32>
     private var written = 0
     private var bits: UInt32 = 0
@@ -105,7 +106,8 @@ private struct LZWEncoder {
         }
     }
 
-    /// Counts a written code.
+    /// Advances to the next unused code after a code was written. Widens the codes or clears the table if
+    /// they run out.
     /// - Returns: Whether the table was cleared.
     private mutating func count() -> Bool {
         counter += 1
@@ -178,8 +180,8 @@ private struct LZWDecoder {
     private var filled = LZW.end + 1
     /// Where the output of the previous code starts; -1 if there is none or the table is full.
     private var last = -1
-    /// Where the bytes of each code start in the output, and their number. An entry is always the output of
-    /// the previous code plus one byte, and these bytes are contiguous there.
+    /// The code table: for each code, the offset and length of its bytes in the earlier output. No copy is
+    /// needed, because a new code always stands for the previous code's output plus the byte that follows it.
     private var starts = [Int](repeating: 0, count: 1 << LZW.maxCodeWidth)
     private var lengths = [Int](repeating: 0, count: 1 << LZW.maxCodeWidth)
 

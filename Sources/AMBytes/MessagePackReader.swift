@@ -1,5 +1,5 @@
-/// Reads MessagePack values one after the other. Accepts strings and byte strings alike, in the forms of old
-/// and new writers, and integers in any form that holds their value.
+/// Reads MessagePack values in sequence. Strings and byte strings are interchangeable, because the old
+/// specification has one type (`raw`) for both. An integer may have any encoding that can hold its value.
 /// Source: MessagePack specification; hashicorp/go-msgpack codec/msgpack.go.
 package struct MessagePackReader: Sendable {
     private let bytes: ArraySlice<UInt8>
@@ -14,8 +14,8 @@ package struct MessagePackReader: Sendable {
     /// The bytes that have not been read yet.
     package var rest: ArraySlice<UInt8> { bytes[offset...] }
 
-    /// Reads the head of a map.
-    /// - Returns: The number of pairs that follow; 0 also for nil.
+    /// Reads the header of a map.
+    /// - Returns: The number of key-value pairs that follow, or 0 for MessagePack's nil.
     package mutating func map() throws(MessagePackError) -> Int {
         let start = offset
         let marker = try byte()

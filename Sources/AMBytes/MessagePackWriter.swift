@@ -1,13 +1,13 @@
-/// How Go's codec writes signed integers.
+/// The version of Go's go-msgpack library to imitate. The versions encode signed integers differently.
 package enum MessagePackDialect: Sendable, CaseIterable {
     /// go-msgpack 0.5: a value that is not negative is written like an unsigned one.
     case v1
-    /// go-msgpack 2: values from 128 on have the markers of signed integers.
+    /// go-msgpack 2: a value of 128 or more is written as a signed integer (int16, int32 or int64).
     case v2
 }
 
-/// Writes MessagePack values like memberlist's codec: in the old form, which has one type for strings and
-/// byte strings.
+/// Writes MessagePack values as memberlist does. It follows the old specification, which has one type (`raw`)
+/// for both strings and byte strings.
 /// Source: hashicorp/go-msgpack codec/msgpack.go.
 package struct MessagePackWriter: Sendable {
     package private(set) var bytes: [UInt8]
@@ -19,7 +19,7 @@ package struct MessagePackWriter: Sendable {
         self.dialect = dialect
     }
 
-    /// Writes the head of a map, which the given number of pairs must follow.
+    /// Writes the header of a map. The caller must then write `count` key-value pairs.
     package mutating func map(_ count: Int) {
         precondition(count >= 0 && count <= 0xFFFF, "a map of a message is small")
         if count < 16 {

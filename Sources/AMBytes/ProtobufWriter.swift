@@ -1,7 +1,8 @@
 /// Writes the fields of a protobuf message as in proto3: fields with default values are left out.
 /// Source: Protocol Buffers, "Encoding".
 package struct ProtobufWriter: Sendable {
-    /// Whether to write a field with its default value, as map entries and `oneof` need it.
+    /// Whether to write a field that has its default value. Fields of map entries and of a `oneof` need
+    /// `always`.
     package enum Presence: Sendable {
         case ifNotDefault, always
     }
@@ -25,7 +26,7 @@ package struct ProtobufWriter: Sendable {
         uint(field, UInt64(bitPattern: value), presence)
     }
 
-    /// Writes a sint32 or sint64, which is also short for small negative numbers.
+    /// Writes a sint32 or sint64 in ZigZag encoding, in which small negative numbers are short too.
     package mutating func sint(_ field: Int, _ value: Int64, _ presence: Presence = .ifNotDefault) {
         uint(field, UInt64(bitPattern: value << 1 ^ value >> 63), presence)
     }
@@ -78,8 +79,8 @@ package struct ProtobufWriter: Sendable {
     /// Writes a message with its length before it: one record of a stream of messages.
     package mutating func delimited(_ body: (inout ProtobufWriter) -> Void) {
         let start = bytes.count
-        // Most messages are shorter than 128 bytes, so one byte is reserved for the length. Longer ones are
-        // moved.
+        // Most messages are shorter than 128 bytes, so one byte is reserved for the length. If the length
+        // needs more bytes, the message is shifted afterwards.
         bytes.append(0)
         body(&self)
         let length = UInt64(bytes.count - start - 1)

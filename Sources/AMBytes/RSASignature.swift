@@ -3,7 +3,7 @@ internal import CCrypto
 /// RSA signatures for signed tokens (RS256, RS384, RS512).
 /// Source: RFC 7518 §3.3, RFC 8017 §8.2.
 package enum RSASignature {
-    /// The signature algorithm, which differs by its digest.
+    /// The signature algorithm: RSA with SHA-256, SHA-384 or SHA-512.
     package enum Algorithm: String, Sendable, CaseIterable {
         case rs256 = "RS256"
         case rs384 = "RS384"

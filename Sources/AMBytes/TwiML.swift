@@ -6,7 +6,7 @@ package struct TwiML: Sendable {
     package var text: String
     /// How many times the text is spoken.
     package var times = 1
-    /// Empty for the account's default.
+    /// The language and voice to speak with. If empty, Twilio uses the account's default.
     package var language = ""
     package var voice = ""
     /// The URL that receives the key press, or nil to end the call after the text.

@@ -37,14 +37,15 @@ package struct CompiledTemplate: Sendable {
         return error
     }
 
-    /// The names of templates that are called without an argument, directly or through others, although they
-    /// read their data. Sorted bytewise.
+    /// The names of templates that read their data but are called without any, as in `{{ template "name" }}`
+    /// without the dot. Includes indirect calls. Sorted bytewise.
     package var calledWithoutData: [String] {
         guard case .image(let image) = content else { return [] }
         return image.calledWithoutData
     }
 
-    /// Renders the template. `now` returns `moment`, because the engine does not read a clock.
+    /// Renders the template. The template function `now` returns `moment`, because this module never reads
+    /// the clock.
     /// - Throws: Go's error message; the output is discarded.
     package func render(
         _ data: TemplateValue, at moment: Timestamp, limits: RenderLimits = .standard,
@@ -54,8 +55,8 @@ package struct CompiledTemplate: Sendable {
         return try render(data, within: context)
     }
 
-    /// Renders the template from inside a function that another rendering has called. Both renderings share
-    /// their limits.
+    /// Renders the template in an existing context, for example from a template function that renders another
+    /// template. All renderings in one context count toward the same limits.
     /// - Parameter root: The value of `$`, or nil to use `data`.
     package func render(
         _ data: TemplateValue, root: TemplateValue? = nil, within context: RenderContext

@@ -1,7 +1,8 @@
 /// The name of a field or method, which can be compared fast.
 struct TemplateName: Sendable {
     let text: String
-    /// A hash of the bytes. Names with different keys differ; names with the same key must be compared.
+    /// A hash of `text`, to rule out most mismatches quickly. If two keys are equal, `text` must still be
+    /// compared.
     let key: UInt64
 
     init(_ text: String) {

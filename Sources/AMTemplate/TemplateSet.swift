@@ -4,16 +4,17 @@
 package struct TemplateSet: Sendable {
     /// How values are printed.
     package enum Engine: Hashable, Sendable {
-        /// Unchanged.
+        /// Without escaping, like Go's text/template.
         case text
-        /// Escaped for their context in the page.
+        /// Escaped for their position in the HTML, like Go's html/template.
         case html
     }
 
     /// The functions that templates can call.
     package let functions: FunctionTable
     private(set) var trees: [TemplateText: TemplateTree] = [:]
-    /// The compiled templates for text.
+    /// The compiled templates for the `text` engine. The HTML versions are compiled on demand by
+    /// `TemplateLinker`.
     private(set) var programs: [TemplateText: TemplateProgram] = [:]
 
     /// Creates an empty set. The predefined functions are added to the given ones.

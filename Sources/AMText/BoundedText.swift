@@ -5,7 +5,8 @@ extension [UInt8] {
     /// How many bytes are rewritten between two checks of the length.
     private static var piece: Int { 4096 }
 
-    /// Appends bytes, but stops at the first byte beyond `limit`, so that the length shows the overflow.
+    /// Appends bytes. If they do not fit, fills the array to one byte more than `limit`, so that callers can
+    /// detect the overflow from its length.
     /// - Returns: Whether all bytes fit within the limit.
     package mutating func append(
         _ bytes: some RandomAccessCollection<UInt8>, limit: Int
@@ -36,7 +37,7 @@ extension [UInt8] {
     private static func pieceEnd(_ bytes: UnsafeBufferPointer<UInt8>, from: Int) -> Int {
         let end = from + piece
         guard end < bytes.count else { return bytes.count }
-        // A character begins at most three bytes before its last one.
+        // Moves back to the first byte of a UTF-8 character, which is at most three bytes away.
         for back in 0..<4 where bytes[end - back] & 0xC0 != 0x80 { return end - back }
         return end
     }

@@ -10,7 +10,7 @@ package enum FileText {
         /// The reason with its line, for messages that name the file elsewhere.
         package var message: String { (line.map { "line \($0): " } ?? "") + text }
 
-        /// The reason after the name of the file.
+        /// Returns the message as `path:line: text`.
         package func message(in path: String) -> String {
             path + (line.map { ":\($0)" } ?? "") + ": " + text
         }
@@ -31,7 +31,8 @@ package enum FileText {
                 (.utf32Big, [0, 0, 0xFE, 0xFF]), (.utf16Little, [0xFF, 0xFE]), (.utf16Big, [0xFE, 0xFF]),
             ]
             for (form, mark) in marks where bytes.starts(with: mark) { return (form, mark.count) }
-            // Without a mark: text nearly always begins with ASCII and never contains zeros.
+            // Without a byte-order mark, the zero bytes reveal the encoding, because a text file nearly
+            // always begins with ASCII characters other than NUL.
             guard bytes.count >= 4 else { return (.utf8, 0) }
             switch (bytes[0] == 0, bytes[1] == 0, bytes[2] == 0, bytes[3] == 0) {
             case (false, true, false, true): return (.utf16Little, 0)
@@ -50,7 +51,7 @@ package enum FileText {
         return decoded(bytes.dropFirst(mark), form) ?? bytes
     }
 
-    /// The text as UTF-8 without a byte-order mark, with a line feed at the end of each line.
+    /// Converts the content of a file to UTF-8 without a byte-order mark, and its line endings to LF.
     /// - Throws: An error if the file is damaged, compressed or in an old code page.
     package static func lines(_ bytes: [UInt8]) throws(InvalidEncoding) -> [UInt8] {
         if bytes.starts(with: [0x1F, 0x8B]) {
@@ -165,8 +166,8 @@ package enum FileText {
         return out
     }
 
-    /// Source: unicode.org VENDORS/MICSFT/WINDOWS/CP1252.TXT; bytes without a character are control
-    /// characters there.
+    /// Converts a Windows-1252 byte to its code point. The five unassigned bytes become control characters.
+    /// Source: unicode.org VENDORS/MICSFT/WINDOWS/CP1252.TXT.
     private static func windows1252Scalar(_ byte: UInt8) -> UInt32 {
         let special: [UInt32] = [
             0x20AC, 0x81, 0x201A, 0x0192, 0x201E, 0x2026, 0x2020, 0x2021, 0x02C6, 0x2030, 0x0160, 0x2039,

@@ -9,7 +9,7 @@ package enum GoNumber {
         return String(decoding: out, as: UTF8.self)
     }
 
-    /// Appends the text of `format`.
+    /// Appends the string that `format` returns.
     package static func append(_ value: Double, to out: inout [UInt8]) {
         append(value, plainBelow: 6, plainFrom: -4, exponentDigits: 2, to: &out)
     }

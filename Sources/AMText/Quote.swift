@@ -20,7 +20,7 @@ package enum Quote {
         return String(decoding: out, as: UTF8.self)
     }
 
-    /// Appends the literal of `quote`.
+    /// Appends the string that `quote` returns.
     package static func append(_ text: String, to out: inout [UInt8]) {
         var text = text
         text.withUTF8 { append($0, to: &out) }
@@ -31,8 +31,8 @@ package enum Quote {
         append(bytes, isASCII: false, to: &out)
     }
 
-    /// Appends the literal of these bytes, with escapes for all other than ASCII characters if `isASCII` is
-    /// set.
+    /// Appends the bytes as a quoted string literal. If `isASCII` is set, all non-ASCII characters are
+    /// escaped.
     /// Source: Go strconv.AppendQuote, strconv.AppendQuoteToASCII.
     static func append(_ bytes: UnsafeBufferPointer<UInt8>, isASCII: Bool, to out: inout [UInt8]) {
         out.append(UInt8(ascii: "\""))

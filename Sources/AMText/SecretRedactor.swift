@@ -3,7 +3,7 @@ package struct SecretRedactor: Sendable {
     /// The replacement for a secret.
     package static let mask = "<secret>"
 
-    /// An index of strings by their first bytes.
+    /// The strings to mask (each secret in each encoding), indexed by their first bytes for fast search.
     private struct Forms: Sendable {
         /// The maximum length of a key in the index, in bytes.
         private static let maxKeyLength = 8
@@ -25,7 +25,8 @@ package struct SecretRedactor: Sendable {
             byStart = byStart.mapValues { $0.sorted { $0.count > $1.count } }
         }
 
-        /// The length of the longest text at a position; 0 if there is none.
+        /// Returns the length of the longest indexed string that starts at `place` in `bytes`, or 0 if there
+        /// is none.
         func length(in bytes: [UInt8], at place: Int) -> Int {
             guard isFirst[Int(bytes[place])] else { return 0 }
             var longest = 0

@@ -47,12 +47,13 @@ package enum TitleCase {
     }
 
     private static func simpleUpper(_ scalar: Unicode.Scalar) -> Unicode.Scalar {
-        // If the full mapping has several characters, the title case may be the simple mapping.
+        // Go maps to exactly one character, but Swift's upper case may have several. Then the title case is
+        // used if it is one character; otherwise the character stays unchanged.
         single(scalar.properties.uppercaseMapping) ?? single(scalar.properties.titlecaseMapping) ?? scalar
     }
 
     private static func simpleLower(_ scalar: Unicode.Scalar) -> Unicode.Scalar {
-        // Only the dotted capital I has a longer mapping, which begins with the simple one.
+        // Only `İ` (U+0130) has a lower case of several scalars, and Go uses the first of them.
         scalar.properties.lowercaseMapping.unicodeScalars.first ?? scalar
     }
 
@@ -121,7 +122,8 @@ private struct TitleWriter {
         return out
     }
 
-    /// Writes a sigma within a word: in its final form if no letter follows.
+    /// Writes the lower case of a Greek `Σ` within a word: `σ` if another letter follows, otherwise the
+    /// word-final `ς`.
     private mutating func sigma() {
         let place = out.count
         out.append(contentsOf: "ς".utf8)

@@ -1,7 +1,8 @@
 /// Makes text from other sources safe to display: control characters, marks that change the text direction
 /// and invisible characters are shown as escapes such as `\x1b` and `\u202e`.
 ///
-/// Line breaks and tabs stay, and so do joiners where a script or an emoji needs them.
+/// Line breaks and tabs stay, and so do zero-width joiners and non-joiners in emoji and in scripts such as
+/// Persian.
 /// Source: ECMA-48 for C0 and C1; Unicode UAX #9 for the marks of direction.
 package enum VisibleText {
     private enum Form { case text, line, json }
@@ -99,7 +100,8 @@ package enum VisibleText {
         }
     }
 
-    /// Whether a joiner may stand next to the character: letters of scripts that join, symbols, emoji.
+    /// Whether a zero-width joiner or non-joiner is allowed next to the character. As an approximation of the
+    /// scripts and emoji that need one, this is any visible character from U+0600 (Arabic) on.
     private static func joins(_ value: UInt32) -> Bool { value >= 0x0600 && !isHidden(value) }
 
     private static func isHidden(_ value: UInt32) -> Bool {

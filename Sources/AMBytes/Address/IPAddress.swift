@@ -1,6 +1,6 @@
 /// An IP address. An IPv4 address and its IPv6-mapped form are equal.
 package struct IPAddress: Hashable, Sendable, CustomStringConvertible {
-    /// The 16 bytes of the IPv6 form, highest first; an IPv4 address is mapped into it.
+    /// The upper and lower 8 bytes of the IPv6 form. An IPv4 address is stored as `::ffff:a.b.c.d`.
     private let high: UInt64
     private let low: UInt64
 
@@ -49,7 +49,7 @@ package struct IPAddress: Hashable, Sendable, CustomStringConvertible {
         if isIPv4 { return bytes.map { String($0) }.joined(separator: ".") }
         let bytes = bytes
         let groups = stride(from: 0, to: 16, by: 2).map { UInt16(bytes[$0]) << 8 | UInt16(bytes[$0 + 1]) }
-        // The longest run of at least two zero groups; of equal runs the first one.
+        // Finds the zero groups to replace with `::`: the longest run of at least two, or the first in a tie.
         var best = 0..<0
         var start = 0
         for i in 0...8 where i == 8 || groups[i] != 0 {

@@ -70,7 +70,7 @@ package final class CertificateAuthorities: Sendable {
             while let anchor = OPENSSL_sk_shift(found) { anchors.append(OpaquePointer(anchor)) }
             OPENSSL_sk_free(found)
         }
-        // Limits the attempts, because the peer controls the number of names.
+        // Tries at most 16 anchors, because a peer could send a long chain to cause many verifications.
         return anchors.prefix(16).contains { verify(with: $0, after: failed) }
     }
 

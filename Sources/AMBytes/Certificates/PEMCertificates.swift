@@ -9,10 +9,11 @@ package enum PEMCertificates {
     /// Returns each certificate that can be parsed, in DER format.
     package static func der(in text: [UInt8]) -> [[UInt8]] { blocks(in: text).filter(isCertificate) }
 
-    /// Whether the bytes of a block are exactly one certificate. This takes most of the time of `der`.
+    /// Whether the bytes are exactly one DER certificate. This check is the slow part of `der(in:)`.
     package static func isCertificate(_ der: [UInt8]) -> Bool { ParsedCertificate(der) != nil }
 
-    /// The bytes of each block that is labelled as a certificate.
+    /// Returns the Base64-decoded content of each `CERTIFICATE` block, without checking that it is a
+    /// certificate.
     package static func blocks(in text: [UInt8]) -> [[UInt8]] {
         var found: [[UInt8]] = []
         var content: [UInt8]?

@@ -6,11 +6,12 @@ package struct OAuth2Options: Sendable, Hashable {
         /// A secret shared with the token endpoint; nil for none. Files are read again for each request, and
         /// a changed secret discards the token that was fetched with the previous one.
         case clientCredentials(secret: HTTPClientOptions.Secret?)
-        /// An assertion signed with a private key.
+        /// A JWT (the "assertion") that the client signs with its private key.
         case jwtBearer(Assertion)
     }
 
-    /// The content of a signed assertion, apart from its times and its ID.
+    /// The signing key and the claims of the JWT. The timestamps and the token ID are added when it is
+    /// signed.
     package struct Assertion: Sendable, Hashable {
         /// The private RSA key.
         package var key: HTTPClientOptions.PEM
@@ -38,7 +39,6 @@ package struct OAuth2Options: Sendable, Hashable {
         }
     }
 
-    /// An additional claim.
     package struct Claim: Sendable, Hashable {
         package var name: String
         /// The value as JSON.
@@ -74,7 +74,6 @@ package struct OAuth2Options: Sendable, Hashable {
     /// reached through that proxy, the client connects to it directly.
     package var sharesProxy = false
 
-    /// Creates options with their own TLS and proxy settings for the endpoint.
     package init(
         clientID: String, grant: Grant, tokenURL: String, scopes: [String] = [], parameters: [Parameter] = [],
         tls: HTTPClientOptions.TLS = .init(), proxy: HTTPClientOptions.Proxy = .none,

@@ -31,7 +31,7 @@ package struct HTTPClientOptions: Sendable, Hashable {
     package enum Authorization: Sendable, Hashable {
         case none
         case basic(username: Secret, password: Secret?)
-        /// `TYPE CREDENTIALS`.
+        /// Sends the header `Authorization: <type> <credentials>`.
         case credentials(type: String, Secret?)
         /// Tokens that are fetched from a token endpoint.
         indirect case oauth2(OAuth2Options)
@@ -39,8 +39,8 @@ package struct HTTPClientOptions: Sendable, Hashable {
     package enum Proxy: Sendable, Hashable {
         /// No proxy, even if the environment names one.
         case none
-        /// This URL, except for the hosts of the list (Go's no_proxy rules: names with subdomains, IPs,
-        /// CIDRs, ports, `*`).
+        /// The proxy at this URL, except for the hosts in `noProxy`. That list follows Go's `no_proxy` rules:
+        /// names with their subdomains, IP addresses, CIDR ranges, ports and `*`.
         case url(String, noProxy: String)
         /// `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY` of the environment, with Go's rules.
         case environment
@@ -84,12 +84,15 @@ package struct OutgoingRequest: Sendable {
     @Indirect package var options: HTTPClientOptions
     /// The timeout for the request and its response, or 0 if the request sets none.
     package var timeoutMilliseconds: Int
-    /// The maximum number of bytes kept of the response body. The rest is read and discarded, up to a limit.
+    /// The maximum number of bytes kept of the response body. The client discards the rest, and stops reading
+    /// if the rest is very long.
     package var keptBodyLimit: Int
-    /// The name under which the request's connections are counted in metrics. If empty, they are not counted.
+    /// The value of the `dialer_name` label in the connection metrics, usually the kind of integration, such
+    /// as `slack`. If empty, the request's connections are not counted.
     package var dialer = ""
-    /// The key for fair scheduling. Owners are served round-robin, so an owner whose requests hang does not
-    /// delay the others.
+    /// Who sends the request, usually one integration of one receiver. The client limits its concurrent
+    /// requests and shares them fairly among these names, so that one hanging service does not delay the
+    /// others.
     package var owner = ""
 
     package init(
@@ -142,8 +145,8 @@ package struct TransportFailure: Error, Sendable, Equatable {
         case connection
     }
     package var kind: Kind
-    /// The message for the log, in Go's format where Alertmanager shows one (`Post "URL": dial tcp …:
-    /// connect: connection refused`). Never contains a password or a key.
+    /// The message for the log. It has the same form as Alertmanager's, such as `Post "URL": dial tcp …:
+    /// connect: connection refused`. Never contains a password or a key.
     package var text: String
     /// The operation on the URL as Go names it: `Post`, `Get`, `parse`; empty if the failure has no URL.
     package var operation: String

@@ -26,8 +26,8 @@ package struct MailServer: Sendable {
     /// The timeout for the server's greeting, counted from when the connection is established, or nil if only
     /// `timeoutMilliseconds` applies.
     package var greetingMilliseconds: Int?
-    /// The key for fair scheduling. Owners are served round-robin, so an owner whose emails hang does not
-    /// delay the others.
+    /// Who sends the email: one integration of one receiver. The client limits its concurrent connections and
+    /// shares them fairly among these names, so that one hanging server does not delay the other emails.
     package var owner = ""
 
     package init(

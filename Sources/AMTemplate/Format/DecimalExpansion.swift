@@ -7,7 +7,8 @@ struct DecimalExpansion: Sendable {
     /// The position of the decimal point, counted from the first digit.
     private(set) var point: Int
 
-    /// Computes the fewest digits that parse to the same number, or all digits.
+    /// Converts a number to digits: the fewest that parse back to it if `isShortest` is set, otherwise its
+    /// exact value.
     init(_ value: Double, isShortest: Bool) {
         if value == 0 {
             (digits, point) = ([], 0)
@@ -26,7 +27,7 @@ struct DecimalExpansion: Sendable {
             mantissa /= 2
             exponent += 1
         }
-        // Nine digits each, the lowest first.
+        // A big integer in base 10⁹, least significant element first.
         var limbs: [UInt64] = [mantissa % 1_000_000_000, mantissa / 1_000_000_000]
         let factor: UInt64 = exponent < 0 ? 5 : 2
         var left = Int(exponent.magnitude)

@@ -1,4 +1,4 @@
-/// The flags, width and precision of a directive.
+/// The flags, width and precision of a `printf` directive, such as `%-8.2f`.
 /// Source: Go fmt, "Printing".
 struct GoFormatFlags: Sendable {
     /// `-`: pads on the right.

@@ -108,7 +108,8 @@ enum GoFormatFloat {
         let letters = Array((isUpper ? "0123456789ABCDEF" : "0123456789abcdef").utf8)
         var (mantissa, exponent) = parts(size)
         exponent = mantissa == 0 ? 0 : exponent + 52
-        // The digit before the point is the bit 2⁶⁰; fifteen digits follow it.
+        // Shifts the mantissa so that bit 60 is the digit before the point. The 60 bits below it are 15 hex
+        // digits.
         let one: UInt64 = 1 << 60
         mantissa <<= 8
         while mantissa != 0 && mantissa < one {

@@ -55,7 +55,7 @@ extension GoFormatPrinter {
             reader.isAfterIndex = false
         } else {
             flags.width = reader.digits()
-            // For example "%[3]2d".
+            // A width directly after an index, as in "%[3]2d", is an error.
             if reader.isAfterIndex && flags.width != nil { reader.isIndexValid = false }
         }
     }
@@ -63,7 +63,7 @@ extension GoFormatPrinter {
     private mutating func readPrecision(_ reader: inout GoFormatReader) {
         // A point at the very end is read as the verb.
         guard reader.at + 1 < reader.format.count, reader.skip(".") else { return }
-        // For example "%[3].2d".
+        // A precision directly after an index, as in "%[3].2d", is an error.
         if reader.isAfterIndex { reader.isIndexValid = false }
         reader.place()
         if reader.skip("*") {

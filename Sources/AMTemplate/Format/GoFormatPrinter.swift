@@ -8,9 +8,9 @@ struct GoFormatPrinter {
     let limit: Int
     /// Whether the output passed the limit and printing has stopped.
     private(set) var hasExceededLimit = false
-    /// The value to show in a bad-verb error such as `%!d(string=abc)`.
+    /// The flags of the directive that is being printed.
     var flags = GoFormatFlags()
-    /// The value to name in an error about the verb.
+    /// The value to show in a bad-verb error such as `%!d(string=abc)`.
     private var named: TemplateValue = .nothing
     /// Whether an error is being printed, in which values do not use their own `String` method.
     private var isPrintingError = false
@@ -18,7 +18,7 @@ struct GoFormatPrinter {
     /// The maximum depth of nested values, because each level uses the thread's stack. Deeper values print as
     /// `...`.
     private static let maximumDepth = 1000
-    /// Printed for every address; real addresses differ from run to run.
+    /// A fixed fake address that is printed for every pointer, so that the output is the same in every run.
     private static let address: UInt64 = 0xC0_0001_2120
 
     init(out: [UInt8], limit: Int) {
@@ -186,7 +186,7 @@ struct GoFormatPrinter {
             text(TemplateText(bytes), verb)
             return true
         case "v" where flags.isGoSyntax && depth == 0 && !list.type.isDefined:
-            // Go prints this one type by its alias.
+            // Go prints the type as `[]byte` here, and not as `[]uint8`.
             put("[]byte")
             if list.isNil {
                 put("(nil)")

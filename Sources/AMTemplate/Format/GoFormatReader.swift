@@ -1,6 +1,7 @@
 import AMText
 
-/// Parses the directives of a format.
+/// Parses the directives of a `printf` format, such as `%-8.2f`. The final letter of a directive is its
+/// "verb".
 /// Source: Go fmt/print.go.
 struct GoFormatReader {
     let format: UnsafeBufferPointer<UInt8>
@@ -73,7 +74,8 @@ struct GoFormatReader {
         }
     }
 
-    /// Reads a number; nil if there is none. A number above the limit ends the format.
+    /// Reads a decimal number, or returns nil if there is none. If the number is far too large, skips the
+    /// rest of the format, as Go does.
     mutating func digits() -> Int? {
         var number: Int?
         while at < format.count, format[at] &- UInt8(ascii: "0") < 10 {

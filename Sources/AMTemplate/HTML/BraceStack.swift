@@ -1,7 +1,8 @@
-/// Counts the open braces in the `${` of each JavaScript template literal around a position.
+/// Counts the open braces inside each `${…}` of nested JavaScript template literals, to recognize the `}`
+/// that ends the `${`.
 ///
-/// As in Go, successive contexts share the same counters until a branch copies them. So if a loop leaves a
-/// brace open, the error is reported at a different position than you might expect.
+/// As in Go, copies of this struct share their counters; only `copy` and a growing `push` separate them. This
+/// affects where the error is reported if the body of a `range` leaves a brace open.
 /// Source: Go html/template context.go jsBraceDepth.
 struct BraceStack {
     private final class Counts {
@@ -31,7 +32,8 @@ struct BraceStack {
         counts?.items[depth - 1] = value
     }
 
-    /// Enters a literal. If the capacity is used up, the counters are no longer shared.
+    /// Adds a counter for a new `${`. If the storage is full, allocates new storage, which other contexts do
+    /// not share.
     mutating func push() {
         if let counts, depth < counts.items.count {
             counts.items[depth] = 0

@@ -1,4 +1,5 @@
-/// The parser state of a browser at one position of an HTML page.
+/// The state that a browser's parser would have at one position of an HTML page, such as "in a URL in a
+/// quoted attribute". It determines how the output of an action (`{{…}}`) at that position is escaped.
 /// Source: Go html/template context.go.
 struct HTMLContext {
     /// What is being parsed. The raw values appear in error messages.
@@ -48,7 +49,7 @@ struct HTMLContext {
         case metaContent = "stateMetaContent"
         /// The `content` attribute of a `<meta>`, after `url=`.
         case metaURL = "stateMetaContentURL"
-        /// After a break or continue; never rendered.
+        /// Unreachable code after `{{break}}` or `{{continue}}`.
         case dead = "stateDead"
 
         var isComment: Bool {
@@ -93,7 +94,7 @@ struct HTMLContext {
         case preQuery = "urlPartPreQuery"
         /// After a `?` or `#`.
         case queryOrFragment = "urlPartQueryOrFrag"
-        /// Depends on the branch that is rendered.
+        /// Ambiguous, because the branches of an earlier `if`, `with` or `range` end in different parts.
         case unknown = "urlPartUnknown"
     }
 
@@ -101,7 +102,7 @@ struct HTMLContext {
     enum Slash: String {
         case regexp = "jsCtxRegexp"
         case division = "jsCtxDivOp"
-        /// Depends on the branch that is rendered.
+        /// Ambiguous, because the branches of an earlier `if`, `with` or `range` disagree.
         case unknown = "jsCtxUnknown"
     }
 
@@ -116,7 +117,7 @@ struct HTMLContext {
         case metaContent = "attrMetaContent"
     }
 
-    /// The element whose tag or content is being parsed, if it matters.
+    /// The element whose tag or content is being parsed. `none` for elements that need no special escaping.
     enum Element: String {
         case none = "elementNone"
         case script = "elementScript"
@@ -178,8 +179,9 @@ extension HTMLContext {
 
     private var braceList: String { "[" + braces.items.map { String($0) }.joined(separator: " ") + "]" }
 
-    /// The name under which a template is rewritten for this context; its own name for a context between
-    /// tags.
+    /// Returns the "derived name" of a template: its name plus a suffix that encodes this context. A template
+    /// is escaped separately for each context in which it is called, and each copy is stored under its
+    /// derived name. In plain text between tags, there is no suffix.
     func derivedName(of name: TemplateText) -> TemplateText {
         if state == .text { return name }
         var suffix = "$htmltemplate_" + state.rawValue
@@ -194,8 +196,8 @@ extension HTMLContext {
         return TemplateText(bytes)
     }
 
-    /// The context for an action that prints something here: the name of an attribute, or a value without
-    /// quotes.
+    /// The context in which the output of an action at this position lands. In `<a {{.}}>` the output is an
+    /// attribute name, and in `<a href={{.}}>` it is an unquoted value. Elsewhere the context is unchanged.
     var outputContext: HTMLContext {
         var context = self
         switch state {
@@ -238,7 +240,8 @@ extension HTMLContext.Element {
         }
     }
 
-    /// The name of the end tag, which alone ends the element's content.
+    /// The name of the end tag, for elements such as `<script>` whose content only that tag can end. Empty
+    /// for other elements.
     var endTag: [UInt8] {
         switch self {
         case .none, .meta: []

@@ -1,6 +1,6 @@
 enum HTMLEntityTable {
-    /// For each name without its `;`, the code points in hexadecimal, joined by `+`. Before them is `:`, or
-    /// `!` if the `;` may be missing.
+    /// HTML's named character references, separated by spaces. `Abreve:102` means that `&Abreve;` is U+0102.
+    /// A `!` in place of the `:` means that the semicolon is optional. Several code points are joined by `+`.
     /// Source: HTML living standard §13.5.
     static let text = """
         AElig!C6 AMP!26 Aacute!C1 Abreve:102 Acirc!C2 Acy:410 Afr:1D504 Agrave!C0 Alpha:391 Amacr:100 \

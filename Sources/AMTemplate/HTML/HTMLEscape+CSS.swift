@@ -6,7 +6,7 @@ extension HTMLEscape {
             (byte, Array(("\\" + String(byte, radix: 16)).utf8))
         } + [(UInt8(ascii: "\\"), Array("\\\\".utf8))])
 
-    /// For the content of a string.
+    /// Escapes a value inside a CSS string.
     static func cssString(_ value: SafeText) -> TemplateText {
         value.text.withBytes { bytes in
             guard bytes.contains(where: { cssCodes[$0] != nil }) else { return value.text }
@@ -28,8 +28,8 @@ extension HTMLEscape {
         }
     }
 
-    /// For a value or name outside strings. Rejects everything but plain names, numbers, colors and lists of
-    /// them.
+    /// Filters a CSS value or name outside strings. Anything but plain names, numbers, colors and lists of
+    /// them is replaced with `unsafeValue`.
     static func cssValue(_ value: SafeText) -> TemplateText {
         value.text.withBytes { bytes in
             guard bytes.contains(UInt8(ascii: "\\")) else {

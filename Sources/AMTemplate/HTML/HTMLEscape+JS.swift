@@ -46,7 +46,8 @@ extension HTMLEscape {
         value.text.isEmpty ? "(?:)" : regexp.escape(value.text, limit: value.limit)
     }
 
-    /// For an expression: the value as JSON, with spaces around it if it could join with an adjacent word.
+    /// Converts a value to a JavaScript expression, as JSON. Adds spaces around it if it could merge with an
+    /// adjacent keyword or name.
     /// Source: Go html/template js.go jsValEscaper.
     static func jsValue(_ values: [TemplateValue]) -> TemplateText {
         var out: [UInt8] = [UInt8(ascii: " ")]

@@ -9,10 +9,12 @@ extension HTMLEscape {
         return value.text.withBytes { isSafeURL($0) } ? value.text : unsafeURL
     }
 
-    /// For a part of a URL that already has separators and escapes.
+    /// Escapes the characters that are invalid in a URL, but keeps separators such as `/` and existing `%XX`
+    /// escapes.
     static func urlNormalized(_ value: SafeText) -> TemplateText { processed(value, keepsMarks: true) }
 
-    /// For a part of a query or fragment, in which separators are escaped.
+    /// Escapes a value in a query or fragment, including separators such as `&`, unless the value is marked
+    /// as a safe URL.
     static func urlEncoded(_ value: SafeText) -> TemplateText {
         processed(value, keepsMarks: value.kind == .url)
     }
@@ -104,8 +106,8 @@ extension HTMLEscape {
         }
     }
 
-    /// Whether a byte needs no escape. Quotes and parentheses always do, so that the URL cannot end its
-    /// quotes.
+    /// Whether a byte needs no escape. Quotes and parentheses are always escaped, so that the URL cannot
+    /// break out of a quoted attribute or a CSS `url(…)`.
     @inline(always)
     private static func isKept(_ bytes: Bytes, at: Int, keepsMarks: Bool) -> Bool {
         let byte = bytes[at]

@@ -4,7 +4,7 @@
 enum HTMLEscape {
     typealias Bytes = UnsafeBufferPointer<UInt8>
 
-    /// Replaces a value that cannot be made safe.
+    /// Go's marker that is printed in place of a value that cannot be made safe.
     static let unsafeValue: TemplateText = "ZgotmplZ"
     static let unsafeURL: TemplateText = "#ZgotmplZ"
 
@@ -19,7 +19,7 @@ enum HTMLEscape {
     private static let ampersand: [(Unicode.Scalar, String)] = [("&", "&amp;")]
 
     private static let plain = EscapeTable(quotes + null + ampersand)
-    /// For text that already has character references.
+    /// Like `plain`, but keeps `&`, for text that is already HTML and may contain references such as `&amp;`.
     private static let normal = EscapeTable(quotes + null)
     private static let unquoted = EscapeTable(quotes + spaces + ampersand, nonASCII: .references)
     private static let normalUnquoted = EscapeTable(quotes + spaces, nonASCII: .references)

@@ -51,8 +51,9 @@ extension HTMLEscapePass {
         return nil
     }
 
-    /// The escapers for a state, without those for its delimiter; nil if they depend on the branch that is
-    /// rendered.
+    /// Returns the escapers for a context, except the one for an enclosing attribute value, which the caller
+    /// adds. Returns nil if the position within a URL is ambiguous, because earlier branches end in different
+    /// parts of it.
     private static func escapers(_ context: HTMLContext) -> [String]? {
         switch context.state {
         case .url, .cssDoubleString, .cssSingleString, .cssDoubleURL, .cssSingleURL, .cssURL:
@@ -91,15 +92,16 @@ extension HTMLEscapePass {
         }
     }
 
-    /// Appends escapers to a pipeline. An escaper that the template calls at the end replaces equivalent
-    /// ones.
+    /// Appends escapers to a pipeline. If the pipeline already ends in `html` or `urlquery`, that function is
+    /// used in place of the equivalent escaper, so that the value is not escaped twice.
     private static func escaped(_ pipeline: PipelineNode, _ escapers: [String]) -> PipelineNode {
         if escapers.isEmpty { return pipeline }
         var pipeline = pipeline
         var escapers = escapers
         if let last = pipeline.commands.last, let name = isPredefined(last) {
             if pipeline.commands.count == 1 && last.arguments.count > 1 {
-                // A separate stage prints the arguments.
+                // Rewrites `{{html a b}}` as `{{_eval_args_ a b | html}}`, so that other escapers can go
+                // before `html`.
                 var printing = last
                 printing.arguments[0] = .function("_eval_args_", last.arguments[0].position)
                 pipeline.commands = [printing, command(name, pipeline.position)]

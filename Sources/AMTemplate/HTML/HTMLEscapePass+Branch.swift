@@ -34,7 +34,8 @@ extension HTMLEscapePass {
         if end.state == .error { return end }
 
         var again = bodyEnd
-        // The same context would lead to the same result.
+        // The next iteration starts in the context in which this one ended. If that differs from the start
+        // context, checks the body again from there.
         if end != context {
             loops.append([])
             again = try trial(end, nodes)
@@ -64,7 +65,8 @@ extension HTMLEscapePass {
         return context
     }
 
-    /// The context in which two branches continue.
+    /// Merges the contexts in which two branches end into the context after them, or into an error if they
+    /// are incompatible.
     private func joined(
         _ a: HTMLContext, _ b: HTMLContext, _ position: Int, _ keyword: String
     ) -> HTMLContext {

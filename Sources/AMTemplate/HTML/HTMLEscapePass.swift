@@ -1,7 +1,11 @@
-/// Walks through all templates that a rendering can reach and determines the context of each action.
+/// Determines the HTML context of each action in all templates that a rendering can reach, and adds the
+/// escapers for it.
 ///
-/// For a recursive template, the walk guesses the context in which the template ends. If the guess is wrong,
-/// the results of that walk are discarded.
+/// A "walk" is one traversal of a template, and of the templates that it calls, from one start context. Its
+/// results are stored under the template's "derived name", which is its name plus a suffix for that context.
+///
+/// A recursive call needs the template's end context before it is known, so a walk assumes that it equals the
+/// start context. If that turns out to be wrong, the walk's results are rolled back.
 /// Source: Go html/template escape.go escaper.
 struct HTMLEscapePass {
     /// A break or continue.
@@ -25,11 +29,12 @@ struct HTMLEscapePass {
     /// The maximum number of nodes visited after an error. Visiting them can only replace the error with
     /// another.
     static let maximumWorkAfterError = 10_000
-    /// The maximum call depth at which walks are cached. A cached walk duplicates the results of the walks
-    /// nested in it, so deep nesting would waste memory.
+    /// Walks of templates that are called more deeply than this are not cached. A cached walk also stores the
+    /// results of all walks nested in it, so deep nesting would waste memory.
     static let maximumKeptNesting = 8
 
-    /// The templates defined by the source being escaped. They override those in `shared`.
+    /// The templates that the source being escaped defines itself. They override the templates of the
+    /// `TemplateSet`, which are in `shared`.
     private let own: [TemplateText: TemplateTree]
     private let shared: [TemplateText: TemplateTree]
     private(set) var walks: HTMLWalks
@@ -38,14 +43,15 @@ struct HTMLEscapePass {
     /// The current depth of template calls.
     private var nesting = 0
     private let entry: TemplateText
-    /// The context in which each template ends, by its derived name.
+    /// The context in which each template is assumed to end, by its derived name. Later calls use it instead
+    /// of walking the template again.
     private var outputs: [TemplateText: HTMLContext] = [:]
     /// The rewritten templates by their derived names.
     private(set) var rewritten: [TemplateText: EscapedTree] = [:]
     /// For each derived name, the value of `calls` when it was last called. Used to detect recursion.
     private var called: [TemplateText: Int] = [:]
     private var calls = 0
-    /// The changes to undo if an assumption was wrong, oldest first.
+    /// The undo log for `outputs`, `rewritten` and `called`, oldest first. Each entry has the previous value.
     private var changes: [Change] = []
     private var depth = 0
     private var work = 0
@@ -230,7 +236,8 @@ struct HTMLEscapePass {
         }
     }
 
-    /// The start of a template's body: its text, or the delimiter of its first action.
+    /// Returns the byte offset at which a template's body starts: at its first text, or at the `{{` of its
+    /// first action.
     private func start(of tree: TemplateTree) -> Int {
         guard let first = tree.nodes.first else { return 0 }
         if case .text(let text) = first { return text.position }
@@ -253,7 +260,7 @@ struct HTMLEscapePass {
 // MARK: - Walks that other texts have made
 
 extension HTMLEscapePass {
-    /// The progress of the pass when a walk began.
+    /// The counters and log lengths at the start of a walk, to find out afterwards what the walk added.
     private struct Mark {
         let changes: Int
         let lookups: Int

@@ -2,8 +2,8 @@
 /// that its pipeline needs there.
 /// Source: Go html/template escape.go.
 package enum HTMLEscaper {
-    /// Rewrites the templates that rendering `entry` can reach. A template that is used in several contexts
-    /// is rewritten once for each, under a derived name. The entry keeps its name.
+    /// Rewrites the templates that rendering `entry` can reach. A template that is called in several contexts
+    /// is rewritten once for each, under its name plus a suffix for the context. The entry keeps its name.
     /// - Parameters:
     ///   - own: The templates that the source defines, including `entry`. They override those in `shared`.
     ///   - walks: The cached results for the `shared` templates, from escaping other sources.

@@ -78,7 +78,8 @@ enum HTMLNames {
         return scriptTypes.contains(String(start[...last]))
     }
 
-    /// The ASCII characters of the text in lower case. Others do not occur in any known name.
+    /// Converts ASCII letters to lower case. Other letters need no conversion, because all known names are
+    /// ASCII.
     static func lowercased(_ bytes: Bytes) -> String {
         var out: [UInt8] = []
         out.reserveCapacity(bytes.count)

@@ -19,7 +19,8 @@ struct HTMLTextReader {
         return (step.context, from + step.count)
     }
 
-    /// The latest possible end of the element's content.
+    /// Returns the position of the end tag of the current `<script>`, `<style>`, `<textarea>` or `<title>`.
+    /// Returns the end of the text if there is no such tag, or inside a script's literal or comment.
     private mutating func contentEnd(_ context: HTMLContext, _ from: Int) -> Int {
         let element = context.element
         if element == .none { return bytes.count }
@@ -84,7 +85,8 @@ struct HTMLTextReader {
         return (next, from + end + (context.delimiter == .spaceOrTagEnd ? 0 : 1))
     }
 
-    /// Browsers disagree about these characters in a value without quotes.
+    /// Whether the character is rejected in an unquoted attribute value, because browsers parse it
+    /// differently there.
     private static func isUnexpected(_ byte: UInt8) -> Bool {
         switch Unicode.Scalar(byte) {
         case "\"", "'", "<", "=", "`": true

@@ -29,7 +29,8 @@ extension HTMLTransition {
         return (context, bytes.count)
     }
 
-    /// Whether the complete word `url` is before a position.
+    /// Whether the word `url`, and not the end of a longer name, comes before `at`. Whitespace may be in
+    /// between.
     private static func isAfterURLKeyword(_ bytes: Bytes, _ at: Int) -> Bool {
         var end = at
         while end > 0 && HTMLNames.isSpace(bytes[end - 1]) { end -= 1 }
@@ -66,7 +67,7 @@ extension HTMLTransition {
         return (next, at + 1)
     }
 
-    /// Reads a string or URL up to its end, and tracks the part of the URL.
+    /// Reads a CSS string or `url(…)` up to its end, and updates `urlPart`, since any string may be a URL.
     static func cssString(_ context: HTMLContext, _ bytes: Bytes) -> Step {
         var next = context
         // Escapes are decoded piece by piece; `known` is the start of the piece that has not been read yet.
@@ -80,15 +81,16 @@ extension HTMLTransition {
             if bytes[i] == UInt8(ascii: "\\") {
                 if i + 1 == bytes.count { return unfinishedEscape("CSS", bytes) }
                 next = advancingURLPart(next, Bytes(rebasing: bytes[known..<i]))
-                // At first only the backslash and the next character are decoded. If another escape follows,
-                // this one is decoded in full as part of the next piece.
+                // Decodes only the backslash and the next character for now. If another escape follows, the
+                // text from this backslash up to that escape is decoded again as a whole.
                 next = advancingURLPart(next, Bytes(rebasing: bytes[i..<i + 2]))
                 known = i
                 i += 1
             }
             i += 1
         }
-        // After the last escape, the rest of its digits counts as text.
+        // The rest starts after the first two characters of the last escape, so further hex digits of that
+        // escape count as plain text.
         let rest = known < bytes.count && bytes[known] == UInt8(ascii: "\\") ? known + 2 : known
         return (advancingURLPart(next, Bytes(rebasing: bytes[rest...])), bytes.count)
     }

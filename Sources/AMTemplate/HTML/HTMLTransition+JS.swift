@@ -86,7 +86,8 @@ extension HTMLTransition {
         return (next, at + 1)
     }
 
-    /// What a `/` after these bytes would begin; `before` if they do not determine it.
+    /// Returns whether a `/` after these bytes starts a regular expression or is a division. Returns `before`
+    /// if the bytes are only whitespace.
     /// Source: Go html/template js.go nextJSCtx.
     static func slash(after bytes: Bytes, _ before: HTMLContext.Slash) -> HTMLContext.Slash {
         var end = bytes.count

@@ -1,6 +1,6 @@
 import AMText
 
-/// Tracks the context over the text of a template.
+/// The state machine that computes the `HTMLContext` after a piece of a template's literal text.
 /// Source: Go html/template transition.go; HTML living standard, "Tokenization".
 enum HTMLTransition {
     typealias Bytes = UnsafeBufferPointer<UInt8>
@@ -123,7 +123,8 @@ enum HTMLTransition {
         return (context, bytes.count)
     }
 
-    /// Reads a piece of a URL to determine the part of the URL that follows.
+    /// Reads a piece of a URL and updates `urlPart`: whether the URL has started, and whether its query or
+    /// fragment has.
     static func url(_ context: HTMLContext, _ bytes: Bytes) -> Step {
         var next = context
         if bytes.contains(where: { $0 == UInt8(ascii: "#") || $0 == UInt8(ascii: "?") }) {
@@ -179,7 +180,7 @@ enum HTMLTransition {
         return true
     }
 
-    /// A step to an error, which consumes all bytes.
+    /// Returns a step that enters the error state and consumes all bytes.
     static func failed(_ text: String, _ bytes: Bytes) -> Step {
         (HTMLContext(failure: HTMLFailure(text)), bytes.count)
     }

@@ -1,4 +1,4 @@
-/// A template that is rewritten for one context of a page.
+/// A template with the escapers added that it needs when it is called in one particular `HTMLContext`.
 struct EscapedTree {
     /// An ID that is unique among the trees of one `HTMLWalks`.
     let number: Int
@@ -11,11 +11,12 @@ extension HTMLContext {
     var isCacheable: Bool { state != .error && !braces.hasCounters }
 }
 
-/// A cache of the walks of `HTMLEscapePass` through the templates of one set, for other sources that call the
-/// same templates.
+/// Caches the work of `HTMLEscapePass`, so that a template of a `TemplateSet` is not escaped again for each
+/// source that calls it.
 ///
-/// The result of a walk depends only on its start context and on which of the templates that it calls were
-/// already walked.
+/// A "walk" is one traversal of a template, and of the templates that it calls. Its result depends only on
+/// its start context and on which of the called templates were already walked. Walks are stored by "derived
+/// name": the template's name plus a suffix for the start context.
 struct HTMLWalks {
     /// What a walk found when it looked up a called template.
     struct Lookup {
@@ -33,7 +34,8 @@ struct HTMLWalks {
         let depth: Int
         /// The number of visited nodes.
         let work: Int
-        /// The first lookup of each derived name.
+        /// The templates that the walk looked up, once each. The walk can be reused only if these lookups
+        /// still give the same results.
         let lookups: [Lookup]
         /// The results that the walk added to the pass, keyed by derived name.
         var outputs: [TemplateText: HTMLContext] = [:]

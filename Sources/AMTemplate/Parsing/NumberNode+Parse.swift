@@ -6,7 +6,7 @@ extension NumberNode {
         let message: String
     }
 
-    /// Parses a number token into all forms that can represent it.
+    /// Parses a number token, and sets each of `int`, `uint`, `float` and `complex` that can represent it.
     /// Source: Go text/template/parse newNumber.
     init(_ kind: TemplateToken.Kind, _ text: [UInt8], position: Int) throws(Failure) {
         self.init(position: position, spelling: TemplateText(text))

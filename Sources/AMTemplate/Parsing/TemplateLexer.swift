@@ -193,7 +193,8 @@ extension TemplateLexer {
         while position < bytes.count && Self.isSpace(bytes[position]) { position += 1 }
     }
 
-    /// Nil if the action does not end here, otherwise whether it ends with a trim marker.
+    /// Returns nil if no `}}` is next. Otherwise returns whether it has the trim marker (` -}}`), which
+    /// removes the whitespace after it.
     private func rightDelimiterAhead() -> Bool? {
         if position < bytes.count, Self.isSpace(bytes[position]), isAt("-}}", ahead: 1) { return true }
         return isAt("}}") ? false : nil
@@ -259,7 +260,7 @@ extension TemplateLexer {
         }
     }
 
-    /// Reads whitespace, or the closing delimiter if a trim marker follows a single space.
+    /// Reads whitespace. If it is only the single space of ` -}}`, reads that closing delimiter instead.
     private mutating func space() -> TemplateToken? {
         skipSpace()
         if isAt("-}}") {

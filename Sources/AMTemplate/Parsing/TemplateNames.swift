@@ -1,8 +1,9 @@
-/// The names that a template source defines and uses, in all of its branches.
+/// The templates that a source defines, and the functions, fields and templates that it uses. They are found
+/// without rendering, so branches that never run are included.
 package struct TemplateNames: Sendable {
     /// Where a value comes from, as far as the syntax shows.
     package enum Origin: Sendable, Hashable {
-        /// The dot with which this template was called.
+        /// The data (`.`) that was passed to the named template.
         case argument(of: String)
         /// The result of a field, a method or a function.
         case result(of: String)
@@ -24,7 +25,8 @@ package struct TemplateNames: Sendable {
     /// In source order.
     package private(set) var uses: [Use] = []
 
-    /// The data-flow graph. A value has its own origin, or may be any of its alternatives.
+    /// The data-flow graph, with one node for each value in the source. A value either has an origin, or is
+    /// one of the values in `alternatives`, as the result of `or` is one of its arguments.
     private var values: [(origin: Origin?, alternatives: [Value])] = []
 
     /// An index into `values`.
@@ -68,8 +70,9 @@ package struct TemplateNames: Sendable {
                 let new = value(oneOf: [result])
                 scope[name] = new
                 if !pipeline.isAssignment { declared.insert(name) }
-                // After this branch, the outer variable may have the old or the new value. In a loop, that is
-                // also true before the assignment.
+                // If a block assigns to an outer variable, the variable may have either value after the
+                // block, so the new value becomes an alternative. In a loop, that also applies to uses before
+                // the assignment.
                 if !declared.contains(name), let old = outer[name] { values[old].alternatives.append(new) }
             }
         }

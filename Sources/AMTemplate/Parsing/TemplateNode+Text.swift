@@ -24,7 +24,7 @@ extension ActionNode {
 }
 
 extension BranchNode {
-    /// Appends the complete structure, like Go. Errors about it seldom need more than its keyword.
+    /// Appends the whole block, from its keyword to its `{{end}}`, as Go does.
     package func write(to out: inout [UInt8]) {
         out.append(contentsOf: "{{\(kind.rawValue) ".utf8)
         pipeline.write(to: &out)

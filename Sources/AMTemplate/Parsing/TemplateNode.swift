@@ -45,7 +45,7 @@ package struct BranchNode: Sendable {
     /// The type of the block; the raw value is its keyword.
     package enum Kind: String, Sendable {
         case `if`
-        /// A condition that also sets the dot.
+        /// Like `if`, but also sets `.` to the value of the condition.
         case with
         case range
     }
@@ -102,7 +102,7 @@ package struct PipelineNode: Sendable {
     package let line: Int
     /// Whether the variables are assigned (`=`) and not declared (`:=`).
     package var isAssignment: Bool
-    /// The variables, which have no fields.
+    /// The variables on the left of `:=` or `=`. Their `fields` are always empty.
     package var declarations: [VariableNode]
     package var commands: [CommandNode]
 
@@ -168,7 +168,7 @@ package indirect enum OperandNode: Sendable {
     }
 }
 
-/// Fields of the dot.
+/// A field access on the current data (`.`), such as `.Labels.severity`.
 package struct FieldNode: Sendable {
     /// The byte offset that errors show. If there are several fields, it is the offset of the second one.
     package let position: Int
@@ -196,7 +196,8 @@ package struct VariableNode: Sendable {
     }
 }
 
-/// Fields of the value of a pipeline in parentheses, or of a function without arguments.
+/// A field access on the result of a parenthesized pipeline or of a function: `(pipeline).A.B` or
+/// `function.A.B`.
 package struct ChainNode: Sendable {
     /// The byte offset that errors show.
     package let position: Int
@@ -244,7 +245,7 @@ package struct NumberNode: Sendable {
         package let imaginary: Double
     }
 
-    /// Creates a constant without any of its forms.
+    /// Creates a constant whose `int`, `uint`, `float` and `complex` are all nil.
     package init(position: Int, spelling: TemplateText) {
         self.position = position
         self.spelling = spelling

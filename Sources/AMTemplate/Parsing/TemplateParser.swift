@@ -212,7 +212,8 @@ extension TemplateParser {
         try add(nodes)
     }
 
-    /// Adds the current definition, unless it is empty and one exists already.
+    /// Adds the current definition. If the name is already defined, an empty definition gives way to the
+    /// other one, and two non-empty definitions are an error.
     private mutating func add(_ nodes: [TemplateNode]) throws(TemplateError) {
         let tree = TemplateTree(name: current.name, source: source, nodes: nodes)
         if let earlier = trees[current.name], !earlier.isEmpty {

@@ -13,7 +13,8 @@ package struct TemplateTree: Sendable {
         self.nodes = nodes
     }
 
-    /// Whether it contains only whitespace, so that it does not replace another definition.
+    /// Whether the template contains only whitespace. Such a template does not replace an earlier one of the
+    /// same name.
     /// Source: Go text/template/parse IsEmptyTree.
     package var isEmpty: Bool {
         nodes.allSatisfy {

@@ -1,7 +1,9 @@
-/// A program linked with all programs that it calls. The first one is the entry.
+/// A compiled template (a "program") together with all templates that it calls, directly or indirectly.
+/// Rendering starts with the first program.
 final class LinkedTemplates: Sendable {
     let programs: [TemplateProgram]
-    /// For each program and each of its callees the index of the called program, or -1 if it is undefined.
+    /// `links[p][c]` is the index in `programs` of the template that program `p` calls as its callee `c`, or
+    /// -1 if that template is undefined.
     let links: [[Int32]]
     /// The names of undefined callees. Sorted bytewise.
     let undefined: [String]

@@ -2,11 +2,11 @@ package import AMText
 
 /// The limits of one rendering.
 package struct RenderLimits: Sendable {
-    /// The number of steps of the evaluator.
+    /// The maximum number of steps. Each instruction is one step, and large values cost extra steps.
     package var steps: Int
     /// The maximum length of the output and of each intermediate string, in bytes.
     package var output: Int
-    /// The depth of nested template calls.
+    /// The maximum depth of nested template calls.
     package var depth: Int
 
     package init(steps: Int, output: Int, depth: Int) {
@@ -15,8 +15,8 @@ package struct RenderLimits: Sendable {
         self.depth = depth
     }
 
-    /// The maximum total length of the strings that functions return, in bytes. The step limit bounds the
-    /// work of passing strings around; this limit bounds the expansion of short strings into long ones.
+    /// The maximum total length of all strings that functions return, in bytes. The step limit alone would
+    /// still let a template build many long strings from short ones.
     var texts: Int { output > .max / 5 ? .max : 5 * output }
 
     /// The default limits, high enough for any realistic message.
@@ -26,21 +26,21 @@ package struct RenderLimits: Sendable {
 
 /// The state of a rendering that functions can access.
 package final class RenderContext {
-    /// The result of `now`.
+    /// The time that the template function `now` returns.
     package let now: Timestamp
-    /// The data of the rendering.
+    /// The top-level data that was passed to the template.
     package let data: TemplateValue
-    /// An object of the caller for its own functions.
+    /// Extra state that the caller passes to its own template functions. This module does not use it.
     package let attachment: AnyObject?
     /// Whether a missing field evaluates to the empty string, which then behaves like an empty map or list.
-    /// Notification templates follow Go's rules instead.
+    /// This is for the templates of inbound webhooks; notification templates follow Go's rules instead.
     let isMissingEmpty: Bool
     /// If `isMissingEmpty` is set: how many field lookups found a value other than a map, and how many found
-    /// nothing.
+    /// nothing. Inbound webhooks use the counts to detect a body that their templates do not fit.
     package var fields = (found: 0, missing: 0)
     /// The number of output bytes that failed renderings have discarded.
     var discardedBytes = 0
-    /// The limits, with the remaining steps. Renderings nested within functions share them.
+    /// The limits. `steps` counts down, and is shared by all renderings that use this context.
     var limits: RenderLimits
     /// The remaining budget for strings that functions return, in bytes.
     private var textsLeft: Int
@@ -102,8 +102,8 @@ extension RenderContext {
     /// The maximum size of each string, in bytes.
     package var textLimit: Int { limits.output }
 
-    /// Charges the result of a function to the budgets: its size as steps, like `charge`, and for a string
-    /// also its length.
+    /// Subtracts the cost of a function's result from the remaining steps and, if it is a string, its length
+    /// from `textsLeft`.
     func chargeResult(_ result: TemplateValue) throws(TemplateCallError) {
         try charge(result)
         guard case .string(let text, _) = result else { return }
@@ -113,7 +113,8 @@ extension RenderContext {
         }
     }
 
-    /// Counts the size of a value as steps, so that a small template cannot cause much work.
+    /// Subtracts steps in proportion to the size of a value, so that a short template cannot do much work on
+    /// large values.
     /// - Throws: An error if the value is too large.
     func charge(_ value: TemplateValue) throws(TemplateCallError) {
         if value.depth > Self.maximumValueDepth {

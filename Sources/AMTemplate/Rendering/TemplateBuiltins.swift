@@ -59,8 +59,8 @@ extension FunctionTable {
         return .text(text)
     }
 
-    /// Always fails, because templates have no values that can be called. The evaluator passes the operand's
-    /// source text before the arguments, for the error message.
+    /// Go's builtin `call`. It always fails here, because template data never contains functions. For the
+    /// error message, the renderer inserts the source text of the first argument as `arguments[0]`.
     private static let call = TemplateFunction("call", TemplateParameters([.anything], variadic: .anything)) {
         arguments, _ throws(TemplateCallError) in
         let value = arguments.count > 1 ? arguments[1] : arguments[0]

@@ -10,7 +10,8 @@ struct TemplateCompiler {
     private struct OpenLoop {
         var continues: [Int] = []
         var breaks: [Int] = []
-        /// The variables declared in the loop that may remain unset.
+        /// The slots of variables whose declaration an iteration may skip, for example inside `and`. They are
+        /// unset after each iteration, so that no old value remains.
         var possiblyUnset: [Int32] = []
     }
 
@@ -119,7 +120,8 @@ extension TemplateCompiler {
             if node.pipeline.declarations.isEmpty {
                 let action = site(node.position, .action(node))
                 if node.pipeline.isField, case .dotFields(let chain, let site) = code[code.count - 1] {
-                    // The most frequent action does not use the stack.
+                    // Fast path for `{{.Field}}`, the most frequent action: one instruction that does not use
+                    // the stack.
                     code[code.count - 1] = .printDotFields(chain: chain, site: site, action: action)
                 } else {
                     emit(.print(site: action))
@@ -205,13 +207,15 @@ extension TemplateCompiler {
 // MARK: - Pipelines
 
 extension TemplateCompiler {
-    /// Pushes the value of a pipeline. A nil interface becomes "no value", unless the caller treats both the
-    /// same.
+    /// Emits code that pushes the value of a pipeline.
+    /// - Parameter isUnwrapped: Whether to convert a nil result (`.null`) to "no value" (`.nothing`). Callers
+    ///   that treat both alike pass false to save an instruction.
     /// - Returns: The slots of the pipeline's variables.
     @discardableResult
     private mutating func pipeline(_ node: PipelineNode, isUnwrapped: Bool) -> [Int32] {
         if case .pipeline = node.commands[0].arguments[0] {
-            // All other operands emit `at` themselves.
+            // Sets the node that errors refer to. Operands other than a parenthesized pipeline do that
+            // themselves.
             emit(.at(site(node.position, .pipeline(node))))
         }
         for (i, command) in node.commands.enumerated() {
@@ -269,7 +273,8 @@ extension TemplateCompiler {
         }
     }
 
-    /// Pushes the value of fields or of a variable. The arguments are for the last field if it is a method.
+    /// Emits code that pushes the value of `.A.B`, `$x.A.B` or `(pipeline).A.B`. If the last name is a
+    /// method, it gets the arguments.
     private mutating func access(_ operand: OperandNode, _ arguments: [OperandNode], hasFinal: Bool) {
         let isPlain = arguments.isEmpty && !hasFinal
         switch operand {
@@ -305,7 +310,8 @@ extension TemplateCompiler {
         }
     }
 
-    /// Replaces the receiver on the stack with the value of its fields. The arguments are for the last field.
+    /// Emits code that replaces the value on top of the stack with the result of `.A.B` on it. The last name
+    /// gets the arguments.
     private mutating func members(
         _ names: [String], _ arguments: [OperandNode], hasFinal: Bool, site: Int32
     ) {
@@ -343,8 +349,9 @@ extension TemplateCompiler {
 // MARK: - Functions and arguments
 
 extension TemplateCompiler {
-    /// Pushes the result of a function call. The caller has already called `enter` for its node. If
-    /// `hasFinal` is set, the last argument is the value of the previous command, which is on the stack.
+    /// Emits code that pushes the result of a function call. The caller has already set the node for errors
+    /// with `enter`. If `hasFinal` is set, the last argument is piped in, as `x` in `x | f`, and is already
+    /// on the stack.
     private mutating func call(_ name: String, _ arguments: [OperandNode], hasFinal: Bool, site: Int32) {
         guard let function = functions[name] else {
             return fail("\(Quote.quote(name)) is not a defined function")
@@ -471,7 +478,7 @@ extension TemplateCompiler {
 }
 
 extension PipelineNode {
-    /// Whether the pipeline consists only of fields of the dot.
+    /// Whether the pipeline is only a field access such as `.A.B`.
     fileprivate var isField: Bool {
         guard commands.count == 1, commands[0].arguments.count == 1, case .field = commands[0].arguments[0]
         else { return false }
@@ -480,8 +487,8 @@ extension PipelineNode {
 }
 
 extension TemplateParameters {
-    /// The error for this number of arguments, of which `written` are in the source; nil if the number is
-    /// right.
+    /// Returns the error message if `count` is the wrong number of arguments, or nil if it is right. `count`
+    /// includes an argument that is piped in; `written` does not.
     func problem(_ name: String, count: Int, written: Int) -> String? {
         let fixed = types.count - 1
         if isVariadic {

@@ -11,7 +11,8 @@ package struct TemplateParameters: Sendable {
         isVariadic = false
     }
 
-    /// Creates parameters that any number of arguments of one more type may follow.
+    /// Creates the parameters of a variadic function: `types`, followed by any number of arguments of type
+    /// `variadic`.
     package init(_ types: [TemplateType] = [], variadic: TemplateType) {
         self.types = types + [variadic]
         isVariadic = true
@@ -50,8 +51,9 @@ package struct TemplateMethod: Sendable {
 
     package let name: String
     package let parameters: TemplateParameters
-    /// The error message if a template cannot call the method, because its results are not one value, or a
-    /// value and an error: `function Date has 3 return values; should be 1 or 2`.
+    /// The error message if templates cannot call the method, otherwise nil. Go's templates can call only
+    /// methods that return one value, or a value and an error: `function Date has 3 return values; should be
+    /// 1 or 2`.
     package let unavailableReason: String?
     package let call: Body
     /// The hash of the name, to compare with `TemplateName.key`.
@@ -67,7 +69,7 @@ package struct TemplateMethod: Sendable {
         key = TemplateName(name).key
     }
 
-    /// Creates a method that a template cannot call because of its results.
+    /// Creates a method that exists in Go but always fails in a template, because it returns several values.
     package init(_ name: String, _ parameters: TemplateParameters, failureMessage: String) {
         self.name = name
         self.parameters = parameters

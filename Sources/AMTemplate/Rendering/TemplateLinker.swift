@@ -1,7 +1,8 @@
-/// Compiles sources that call the templates of one set, and caches the results.
+/// Compiles sources, such as the `title` of a Slack receiver, that may call the templates of one
+/// `TemplateSet`.
 ///
-/// Identical sources share one compiled template. Different sources share the programs of the templates that
-/// they call, including the programs that are escaped for HTML.
+/// Results are cached: identical sources are compiled once, and so is each template of the set that they
+/// call, including its HTML-escaped versions.
 package struct TemplateLinker {
     private struct Key: Hashable {
         let source: TemplateText
@@ -14,7 +15,7 @@ package struct TemplateLinker {
     private let set: TemplateSet
     private var compiled: [Key: CompiledTemplate] = [:]
     private var walks = HTMLWalks()
-    /// The programs for HTML, by the numbers of their trees.
+    /// The compiled HTML-escaped templates, by `EscapedTree.number`.
     private var escapedPrograms: [Int: TemplateProgram] = [:]
     private lazy var htmlFunctions = set.functions.adding(HTMLEscaper.functions)
     /// The number of programs compiled so far.

@@ -1,9 +1,12 @@
 import AMText
 
-/// An instruction of the evaluator. The numbers are indexes into the tables of the program; values are on a
-/// stack.
+/// An instruction of `TemplateRenderer`, which is a stack machine. Most associated numbers are indexes into
+/// `TemplateProgram.Tables`; jump targets are indexes into the code.
+///
+/// The "dot" is the current data (`.`), a "chain" is a list of field names such as `.A.B`, and a "site" is a
+/// node of the source that an error message can point to.
 enum TemplateInstruction {
-    /// Appends a part of the literals to the output.
+    /// Appends the bytes of `TemplateProgram.literals` between two offsets to the output.
     case text(Int32, Int32)
     /// Sets the current node, which error messages refer to.
     case at(Int32)
@@ -17,7 +20,7 @@ enum TemplateInstruction {
     case variable(slot: Int32)
     /// Sets the current node and pushes the value of a chain of fields of the dot.
     case dotFields(chain: Int32, site: Int32)
-    /// Prints the value of a chain of fields of the dot, for an action with nothing else.
+    /// Prints a chain of fields of the dot: the fast path for an action such as `{{.A.B}}`.
     case printDotFields(chain: Int32, site: Int32, action: Int32)
     /// Pushes the value of a chain of fields of a variable.
     case variableFields(chain: Int32, slot: Int32)
@@ -36,7 +39,8 @@ enum TemplateInstruction {
     /// Sets the current node and prints a value.
     case print(site: Int32)
     case call(Int32)
-    /// If the top value decides `and` or `or`, keeps it as the result and jumps; otherwise drops it.
+    /// Short-circuits `and` or `or`: if the top value is false for `and` or true for `or`, keeps it as the
+    /// result and jumps. Otherwise pops it.
     case decide(isOr: Bool, target: Int32)
     /// Removes the value beneath the top one.
     case dropBeneath
@@ -44,7 +48,7 @@ enum TemplateInstruction {
     case member(Int32)
     /// Converts an argument of the method to the type of its parameter.
     case fitArgument(Int32)
-    /// Pushes a constant as the argument of the method at an index.
+    /// Pushes a constant as the method's argument number `place`, converted to the type of that parameter.
     case constantArgument(operand: Int32, place: Int32)
     case callMember(Int32)
     case jump(Int32)
@@ -57,10 +61,12 @@ enum TemplateInstruction {
     case enterRange(loop: Int32, target: Int32)
     /// Jumps back for the next element, or ends the loop if there is none.
     case nextElement(loop: Int32, target: Int32)
-    /// Prepares the next element, or the end of the loop.
+    /// `{{continue}}` and `{{break}}`: leave the `with` blocks inside the loop, and jump to its next
+    /// iteration or its end.
     case continueLoop(Int32)
     case breakLoop(Int32)
-    /// Sets the current node, which calls a template, and checks that the call is possible.
+    /// Sets the current node to a `{{template}}` call, and fails if the template is undefined or a limit is
+    /// reached.
     case lookUp(callee: Int32, site: Int32)
     /// Calls a template with a value as its dot.
     case enterTemplate(Int32)
@@ -73,7 +79,7 @@ final class TemplateProgram: Sendable {
         let function: TemplateFunction
         /// The number of arguments in the source.
         let argumentCount: Int
-        /// Whether the value of the previous command is the last argument.
+        /// Whether a further, last argument is piped in, as `x` in `x | f`.
         let hasFinal: Bool
         /// The node to which errors of the function are attributed.
         let site: Int32
@@ -81,13 +87,14 @@ final class TemplateProgram: Sendable {
         let callee: TemplateText?
     }
 
-    /// A field with arguments, which must be a method.
+    /// A method call with arguments, such as `.StartsAt.Format "15:04"`.
     struct Member: Sendable {
         let name: TemplateName
         let argumentCount: Int
         let hasFinal: Bool
         let site: Int32
-        /// Where to jump if there is no receiver.
+        /// The instruction after the call. If the receiver is "no value", the renderer skips the call and
+        /// jumps there.
         var end: Int32
     }
 
@@ -99,7 +106,7 @@ final class TemplateProgram: Sendable {
         }
 
         let variables: Variables
-        /// Whether they are assigned and not declared.
+        /// Whether the loop assigns to existing variables (`=`) instead of declaring new ones (`:=`).
         let isAssignment: Bool
     }
 

@@ -1,5 +1,6 @@
 extension TemplateRenderer {
-    /// Evaluates a chain of fields. Methods get no arguments; errors name the site of the whole chain.
+    /// Evaluates a chain of fields such as `.A.B`. Methods in it are called without arguments, and errors
+    /// point to the whole chain.
     /// Source: Go text/template evalFieldChain.
     mutating func fields(of receiver: Boxed, _ chain: Int32, _ site: Int32) throws(TemplateError)
         -> TemplateValue
@@ -70,7 +71,8 @@ extension TemplateRenderer {
             pending.append(Pending(method: method, receiver: receiver))
             return
         }
-        // Evaluating the field without arguments gives the error that explains why it cannot have any.
+        // The name is not a method, so this is an error. Looks it up as a field first, so that a missing
+        // field is reported as such.
         _ = try field(of: Boxed(value: receiver), member.name, member.site)
         if case .map = receiver { throw failure("\(member.name.text) is not a method but has arguments") }
         throw failure("\(member.name.text) has arguments but cannot be invoked as function")
@@ -114,7 +116,8 @@ extension TemplateRenderer.Boxed {
 }
 
 extension TemplateRenderer {
-    /// Pops the arguments of a call; the final one is below the others on the stack.
+    /// Pops the arguments of a call. A piped argument (`hasFinal`) comes last in the result, but was pushed
+    /// first.
     mutating func popArguments(
         _ count: Int, hasFinal: Bool, _ parameters: TemplateParameters
     ) throws(TemplateError) -> [TemplateValue] {
@@ -130,7 +133,8 @@ extension TemplateRenderer {
         var arguments = try popArguments(
             call.argumentCount, hasFinal: call.hasFinal, call.function.parameters)
         if let callee = call.callee {
-            // A piped value has no source text; its printed text is used instead.
+            // The builtin `call` names its first argument in errors. If that was piped in, it has no source
+            // text, so its string value or type name is used.
             var name = callee
             if call.argumentCount == 0, case .string(let text, _) = arguments[0] { name = text }
             if call.argumentCount == 0, name.isEmpty {

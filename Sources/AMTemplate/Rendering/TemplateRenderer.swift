@@ -1,9 +1,10 @@
 import AMText
 
-/// Runs compiled templates. The interpreter has its own stacks, so that endless recursion meets the limits
-/// and does not overflow the thread's stack.
+/// Runs compiled templates. The interpreter keeps its call stack on the heap, so that endless recursion in a
+/// template fails with an error instead of overflowing the thread's stack.
 struct TemplateRenderer {
-    /// A value, and whether it was in an `interface {}`, which changes type names in errors.
+    /// A value, and whether Go would hold it in an `interface {}`, as it does the elements of a `dict`. Error
+    /// messages then show that as its type.
     struct Boxed {
         var value: TemplateValue
         var isBoxed = false
@@ -247,8 +248,8 @@ extension TemplateRenderer {
 
     // MARK: Variables
 
-    /// Returns the slot that the variable's name refers to now. A skipped declaration does not shadow an
-    /// outer variable.
+    /// Returns the slot that the variable's name refers to now. If the variable's declaration was skipped,
+    /// for example by `and`, that is the slot of the outer variable of the same name.
     mutating func visibleSlot(_ slot: Int32) throws(TemplateError) -> Int32 {
         var slot = slot
         while slot >= 0 {
@@ -274,8 +275,8 @@ extension TemplateRenderer {
 
     // MARK: Templates
 
-    /// The maximum number of variables of all active templates, far more than templates at the maximum depth
-    /// need.
+    /// The maximum total number of variables in all nested template calls. It allows 40 for each call at the
+    /// default maximum depth.
     private static let maximumVariables = 4_000_000
 
     private mutating func lookUp(_ callee: Int32, _ site: Int32) throws(TemplateError) {

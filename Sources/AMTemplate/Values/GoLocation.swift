@@ -25,7 +25,7 @@ package final class GoLocation: TemplateObject {
     }
 
     package static let utc = GoLocation(.utc, .utc)
-    /// The server's location if the server runs on UTC.
+    /// The location `Local` for a server whose time zone is UTC. As in Go, it is not equal to `utc`.
     package static let localUTC = GoLocation.local(.utc)
 
     /// The server's location.

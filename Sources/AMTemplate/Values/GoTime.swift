@@ -4,7 +4,7 @@ package import AMText
 package final class GoTime: TemplateObject {
     package let moment: Timestamp
     package let location: GoLocation
-    /// The server's location, which the method `Local` sets.
+    /// The server's time zone, to which the template method `.Local` converts the time.
     package let local: GoLocation
 
     package init(_ moment: Timestamp, in location: GoLocation = .utc, local: GoLocation = .localUTC) {
@@ -110,7 +110,7 @@ package final class GoTime: TemplateObject {
         return at(moment)
     }
 
-    /// The remainder of the time since the zero time, divided by a unit.
+    /// Returns the time since Go's zero time (the year 1) modulo `unit`, in nanoseconds.
     private func rest(of unit: GoDuration) -> Int64 {
         let length = Int128(secondsSinceYearOne) * 1_000_000_000 + Int128(moment.nanoseconds)
         let rest = length % Int128(unit.nanoseconds)

@@ -3,8 +3,8 @@ import AMText
 /// The methods of Go's times and durations that templates can call.
 /// Source: Go package time.
 enum GoTimeMethods {
-    /// Placeholders for the parameter lists of these types' own methods, which are initialized before the
-    /// types.
+    /// Stand-ins for `TemplateType.time` and `.duration` in parameter lists. The real types contain the
+    /// methods below, so using them here would make their initialization circular.
     private static let timeParameter = TemplateType("time.Time", .structure)
     private static let durationParameter = TemplateType("time.Duration", .int)
 

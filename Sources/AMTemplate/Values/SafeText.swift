@@ -1,9 +1,10 @@
-/// The text of a value, and for which contexts it is marked as safe.
+/// The input of an HTML escaper: a value as a string, and whether the template has marked it as safe HTML or
+/// a safe URL.
 /// Source: Go html/template content.go.
 struct SafeText {
     /// The context in which the text needs no escaping.
     enum Kind {
-        /// None.
+        /// Not marked, so it is always escaped.
         case plain
         /// HTML, marked by `safeHtml`.
         case html
@@ -16,8 +17,8 @@ struct SafeText {
     /// The maximum size of the escaped text, in bytes.
     let limit: Int
 
-    /// A single value keeps its mark. Several values are joined as by `print`, without those that are
-    /// missing.
+    /// Converts the arguments of an escaper to a string. A single string stays marked as safe if it was.
+    /// Other values are joined as by `print`, without the missing ones, and the result is not marked.
     /// Source: Go html/template content.go stringify.
     init(_ values: [TemplateValue], limit: Int) {
         self.limit = limit

@@ -42,7 +42,8 @@ enum TemplateComparison {
         default: break
         }
         if isMissing(a) || isMissing(b) {
-            // A missing value equals nil, but never a value of a basic kind.
+            // A missing value equals another missing value or a nil list or map, but never a number, string
+            // or bool.
             return isNil(a) && isNil(b)
         }
         if isBasic(a) || isBasic(b) {
@@ -112,7 +113,8 @@ enum TemplateComparison {
         }
     }
 
-    /// A number for the kind of a value that is neither missing nor of a basic kind.
+    /// Classifies a composite value: 0 for a struct, 1 for a list, 2 for a map, 3 for a pointer. Values of
+    /// different classes cannot be compared.
     private static func form(_ value: TemplateValue) -> Int {
         switch value {
         case .list: 1

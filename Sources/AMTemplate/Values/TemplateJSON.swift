@@ -3,8 +3,8 @@ import AMText
 /// Encodes template values like Go's `encoding/json`.
 package enum TemplateJSON {
     /// Appends the compact JSON of a value; `<`, `>`, `&` and U+2028/2029 are escaped.
-    /// The output is limited. Longer values are rejected, or encoding stops soon after the limit, which the
-    /// caller sees from the length.
+    /// Encoding stops soon after the output exceeds `limit` bytes. It may then throw, or return incomplete
+    /// output that is longer than the limit, so the caller must check the length.
     /// Source: Go encoding/json Marshal.
     /// - Throws: `json: unsupported type: complex128` and similar.
     package static func append(

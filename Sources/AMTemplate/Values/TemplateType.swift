@@ -23,10 +23,11 @@ package struct TemplateType: Sendable {
         case map
         /// A struct.
         case structure
-        /// `interface {}`: any value; "no value" becomes a nil interface.
+        /// `interface {}`. A parameter of this kind accepts any value, and converts `TemplateValue.nothing`
+        /// to `.null`.
         case interface
-        /// `reflect.Value`, the parameter type of the predefined functions: any value, and "no value"
-        /// unchanged.
+        /// `reflect.Value`, the parameter type of Go's predefined functions. It accepts any value, and leaves
+        /// `TemplateValue.nothing` unchanged.
         case anything
     }
 
@@ -37,7 +38,7 @@ package struct TemplateType: Sendable {
         let isDefined: Bool
         let fields: [TemplateField]
         let methods: [TemplateMethod]
-        /// The keys of the method names, followed by those of the field names.
+        /// The hashes of the method names, followed by the hashes of the field names, for fast lookup.
         let keys: [UInt64]
         let traits: TemplateTraits
 
@@ -89,7 +90,8 @@ package struct TemplateType: Sendable {
     /// How values of the type are printed, compared and encoded, if that differs from other types.
     package var traits: TemplateTraits { content._withUnsafeGuaranteedRef { $0.traits } }
 
-    /// Whether both are the same constant. Equal types can also be created twice.
+    /// Whether both are the same instance. Use `==` to compare types, because one Go type may have several
+    /// instances.
     package static func === (a: TemplateType, b: TemplateType) -> Bool {
         a.content.toOpaque() == b.content.toOpaque()
     }
@@ -163,7 +165,7 @@ package struct TemplateType: Sendable {
         return element == its
     }
 
-    /// A method, or a field with its index.
+    /// An index into `methods` or into `fields`.
     enum Member {
         case method(Int)
         case field(Int)

@@ -16,7 +16,8 @@ package struct GlobPattern: Sendable {
         let text = Array(name.unicodeScalars)
         var place = 0
         var position = 0
-        // Where to continue after a mismatch: after the last star, one character later.
+        // The positions of the last `*` in the pattern and in the name. After a mismatch, that `*` consumes
+        // one more character and matching resumes.
         var retry: (place: Int, position: Int)?
         while position < text.count || place < pattern.count {
             if place < pattern.count, pattern[place] == "*" {
@@ -39,7 +40,8 @@ package struct GlobPattern: Sendable {
         return true
     }
 
-    /// The position after the pattern element that matches one character; nil if it does not match.
+    /// Matches `scalar` against the pattern element at `place`. Returns the position after that element, or
+    /// nil on a mismatch.
     private func step(_ place: Int, _ scalar: Unicode.Scalar) -> Int? {
         guard place < pattern.count else { return nil }
         switch pattern[place] {
@@ -113,12 +115,13 @@ package struct GlobPattern: Sendable {
 }
 
 extension GlobPattern {
-    /// The directories and files in which to look for matches.
+    /// The file system operations that `expand` needs. The caller supplies them, because this module does no
+    /// I/O.
     package struct Listing {
         let exists: (_ path: String) -> Bool
         let names: (_ folder: String) -> [String]?
 
-        /// Creates a file system.
+        /// Creates a listing from two callbacks.
         /// - Parameters:
         ///   - exists: Whether the path exists, even as a dangling link.
         ///   - names: The names in a directory, in any order; nil if it is not a directory or cannot be read.
@@ -148,7 +151,7 @@ extension GlobPattern {
         var folder = slash.map { String(pattern[...$0]) } ?? "."
         if folder != "/" && folder.hasSuffix("/") { folder.removeLast() }
         guard hasMeta(folder) else { return try children(of: folder, last, in: listing) }
-        // A pattern that is its own directory would cause endless recursion.
+        // If removing the last path component left the pattern unchanged, the recursion would never end.
         guard folder != pattern else { throw badPattern }
         var found: [String] = []
         for parent in try expanded(folder, in: listing) {

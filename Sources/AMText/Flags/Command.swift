@@ -19,7 +19,7 @@ package struct Command<Options> {
             }
         }
 
-        /// An argument that takes all remaining ones.
+        /// Creates an argument that collects all remaining words of the command line.
         package static func all(
             _ name: String, _ path: WritableKeyPath<Options, [String]>, isRequired: Bool = false, help: String
         ) -> Argument {
@@ -42,7 +42,6 @@ package struct Command<Options> {
     package var flags: [Flag<Options>] = []
     /// The positional arguments, in order; one that takes all remaining ones comes last.
     package var arguments: [Argument] = []
-    /// The subcommands.
     package var commands: [Command] = []
     /// Whether this command runs when its parent is given without a subcommand.
     package var isDefault = false

@@ -64,7 +64,8 @@ package struct Flag<Options> {
     /// Sets the name that the help shows for the value.
     package func placeholder(_ word: String) -> Flag { with { $0.placeholder = word } }
 
-    /// Also stores the values of the flag as strings, under its name. Hidden flags are left out.
+    /// Returns a flag that also records its raw values in the dictionary at `path`, under the flag's name. A
+    /// hidden flag records nothing.
     package func recorded(in path: WritableKeyPath<Options, [String: [String]]>) -> Flag {
         if isHidden { return self }
         return with {

@@ -1,6 +1,6 @@
 /// The state of parsing a command line.
 struct FlagReading<Options> {
-    /// Flags that every program has and that print something.
+    /// The built-in flags that make the program print something and exit.
     enum Special: String {
         case version
         case helpLong = "help-long"
@@ -38,7 +38,8 @@ struct FlagReading<Options> {
             case .short(let letter): try short(letter)
             case .argument(let text): try argument(text)
             }
-            // The remaining words are the ones to complete.
+            // The words after `--completion-bash` are a partial command line to complete, so they are not
+            // parsed.
             if special == .completionBash { return }
         }
     }
@@ -102,7 +103,8 @@ struct FlagReading<Options> {
         return " (did you mean '--\(nearest)'?)"
     }
 
-    /// Finds a flag in the selected commands, and in those that would run by default.
+    /// Finds a flag in the selected commands or their default subcommands. If a default subcommand has it,
+    /// selects that subcommand.
     private mutating func find(_ isMeant: (Flag<Options>) -> Bool) -> Flag<Options>? {
         for command in path.reversed() {
             if let flag = command.flags.first(where: isMeant) { return flag }

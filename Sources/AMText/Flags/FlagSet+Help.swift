@@ -49,7 +49,8 @@ extension FlagSet {
         return "usage: \(usage)\n\n\(help)\n"
     }
 
-    /// The mandatory flags, `[<flags>]` and the arguments.
+    /// Returns the part of a usage line after the command's name: the required flags, `[<flags>]` and the
+    /// arguments.
     func signature(_ path: [Command<Options>], hasFlags: Bool) -> String {
         let required = path.flatMap(\.flags).filter { $0.isRequired && !$0.isHidden }.map { " " + $0.usage }
         let arguments = path[path.count - 1].arguments.map { " " + $0.usage }
@@ -60,7 +61,7 @@ extension FlagSet {
         command.flags.contains { !$0.isRequired && !$0.isHidden }
     }
 
-    /// The names of a command and its signature.
+    /// Returns the usage line of a command: the names in `path`, followed by its flags and arguments.
     func summary(_ path: [Command<Options>]) -> String {
         let last = path[path.count - 1]
         return path.map(\.name).joined(separator: " ") + signature([last], hasFlags: hasFlags(last))

@@ -48,13 +48,14 @@ extension FlagSet {
         return out
     }
 
-    /// A roff request with its arguments.
+    /// Formats a roff macro line with quoted arguments, such as `.SH "NAME"`.
     private static func macro(_ name: String, _ arguments: [String]) -> String {
         "." + name + arguments.map { " \"" + escaped($0).replacing("\"", with: "\\(dq") + "\"" }.joined()
             + "\n"
     }
 
-    /// A line of text, protected from being read as a request.
+    /// Formats a line of plain text. A leading `.` or `'` is escaped, because roff would read the line as a
+    /// macro.
     private static func text(_ line: String) -> String {
         let line = escaped(line)
         return (line.hasPrefix(".") || line.hasPrefix("'") ? "\\&" : "") + line + "\n"

@@ -38,7 +38,7 @@ package struct FlagSet<Options> {
         do throws(FlagError) {
             try reading.readAll()
         } catch {
-            // These flags take effect as soon as they are read, even if errors follow.
+            // Flags such as `--version` take effect even if a later argument is invalid.
             if let text = special(reading, arguments, width) { return .print(text) }
             throw error
         }
@@ -67,7 +67,8 @@ package struct FlagSet<Options> {
         }
     }
 
-    /// The options: the defaults of the flags that were not given, then the given values.
+    /// Builds the options: applies the defaults of the flags that were not given, and then the values from
+    /// the command line.
     private func values(
         _ reading: FlagReading<Options>, _ fallback: (String) -> String?
     ) throws(FlagError) -> Options {

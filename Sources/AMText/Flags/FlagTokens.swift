@@ -54,7 +54,8 @@ struct FlagTokens {
     /// The characters after the short flag that was just read, in the same word.
     private var rest: Substring = ""
 
-    /// Continues with the next character of a word of short flags.
+    /// Puts back the rest of a word of combined short flags, so that after the `-a` of `-abc` the next word
+    /// is `-bc`.
     mutating func continueWord() {
         if !rest.isEmpty { words.append("-" + rest) }
         rest = ""

@@ -44,7 +44,8 @@ enum TextWrap {
         return groups
     }
 
-    /// The cost of a way to break lines: first the width of lines that are too long, then the unused space.
+    /// The cost of a choice of line breaks. `over`, for lines that are too long, is compared first, and then
+    /// `empty`, for unused space.
     private struct Cost: Comparable {
         var over = 0
         var empty = 0
@@ -52,8 +53,9 @@ enum TextWrap {
         static func < (a: Cost, b: Cost) -> Bool { a.over != b.over ? a.over < b.over : a.empty < b.empty }
     }
 
-    /// Breaks lines so that the sum of the squares of the unused space is least. The last line does not
-    /// count. A line that does not end with punctuation costs 64 more.
+    /// Breaks a paragraph into evenly filled lines, by minimizing the sum of the squared unused space of all
+    /// lines but the last. As in Go, a penalty of 64 for a line that does not end with punctuation favors
+    /// breaks after it.
     private static func wrap(_ words: [Substring], width: Int) -> [String] {
         let count = words.count
         // For each word, the least cost of the lines before it, and where the last of those lines begins.

@@ -35,7 +35,8 @@ package struct JSONError: Error, Sendable, Equatable, CustomStringConvertible {
         let shown = UnsafeBufferPointer(rebasing: bytes[offset..<min(offset + length, bytes.count)])
         var text: [UInt8] = []
         Quote.append(shown, to: &text)
-        // Back quotes are easier to read, if quoting changes nothing but the backslash.
+        // As Go does, shows the sequence in backquotes if double quotes would only add backslashes before `\`
+        // and `"`.
         let isPlain = !shown.contains { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "`") }
         let escapes = shown.count(where: { $0 == UInt8(ascii: "\\") || $0 == UInt8(ascii: "\"") })
         if isPlain && text.count == shown.count + escapes + 2 {

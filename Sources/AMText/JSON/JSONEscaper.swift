@@ -1,7 +1,7 @@
 /// Escapes the content of a JSON string as Go's encoding/json does, for any kind of buffer.
 @usableFromInline
 package enum JSONEscaper {
-    /// Calls `write` with the pieces of the escaped text, which it must not keep.
+    /// Calls `write` with consecutive pieces of the escaped text. Each buffer is valid only during that call.
     @inlinable @inline(always)
     package static func escape(_ text: UnsafeRawBufferPointer, write: (UnsafeRawBufferPointer) -> Void) {
         var written = 0
@@ -33,7 +33,8 @@ package enum JSONEscaper {
                 offset = min(offset &+ 16, count &- 16)
             }
         }
-        // For a shorter string, the block is filled with its first and last machine word, which may overlap.
+        // A string shorter than 16 bytes is checked in one block, built from its first and last 8 (or 4)
+        // bytes, which may overlap.
         if count >= 8 {
             let first = text.loadUnaligned(as: UInt64.self)
             let last = text.loadUnaligned(fromByteOffset: count &- 8, as: UInt64.self)

@@ -27,7 +27,8 @@ extension JSONReader {
                 let found =
                     ((quote &- ones) & ~quote) | ((slash &- ones) & ~slash)
                     | ((word &- ones &* 0x20) & ~word) | word
-                // Borrows can set false bits in higher bytes, but the lowest set bit is always a real match.
+                // The top bit of each matching byte is set. The subtractions can also mark later bytes by
+                // mistake, but the first marked byte is always a real match.
                 i += (found & tops).trailingZeroBitCount / 8
                 if found & tops != 0 { break }
             }

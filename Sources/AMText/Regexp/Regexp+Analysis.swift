@@ -1,4 +1,5 @@
-// Facts about a pattern that an index can use without matching.
+// Static analysis of patterns. Indexes of matchers use the results to rule out most label values without
+// running the pattern.
 extension Regexp {
     /// The maximum number of strings that `literalAlternatives` returns.
     private static let maximumAlternatives = 256
@@ -26,7 +27,7 @@ extension Regexp {
     static func requiredPrefix(_ node: RegexpNode) -> String { string(prefix(node).scalars) }
 
     /// Returns the substrings that every match must contain: the prefix first, then at most four others,
-    /// longest first. Never empty.
+    /// longest first. If there are none, returns the empty prefix.
     static func requiredTexts(_ node: RegexpNode) -> [RequiredText] {
         let start = prefix(node).scalars
         let others = literals(node).filter { !start.starts(with: $0) }.sorted { $0.count > $1.count }.prefix(
@@ -89,8 +90,8 @@ extension Regexp {
         return String(text)
     }
 
-    /// The strings that match a node. `atStart` and `atEnd` say whether the node is at the start or end of
-    /// the pattern.
+    /// Returns all strings that match a node, or nil if they cannot be listed or are too many. `atStart` and
+    /// `atEnd` say whether the node is at the start or end of the pattern, where `^` and `$` have no effect.
     private static func texts(_ node: RegexpNode, atStart: Bool, atEnd: Bool) -> [[UInt32]]? {
         switch node {
         case .empty: return [[]]
@@ -142,7 +143,7 @@ extension Regexp {
         texts.count <= maximumAlternatives && texts.reduce(0) { $0 + $1.count } <= maximumScalars
     }
 
-    /// Whether the scalars match only themselves.
+    /// Whether each scalar matches only itself. With `folds` (case-insensitive matching), a letter does not.
     private static func isExact(_ scalars: [UInt32], _ folds: Bool) -> Bool {
         scalars.allSatisfy { isExact($0, folds) }
     }
@@ -152,7 +153,8 @@ extension Regexp {
         return Unicode.Scalar(scalar) != nil
     }
 
-    /// The common prefix of all strings that match a node, and whether it is the whole text.
+    /// Returns the common prefix of all strings that match a node, and whether the node matches nothing but
+    /// that prefix.
     private static func prefix(_ node: RegexpNode) -> (scalars: [UInt32], isWhole: Bool) {
         switch node {
         case .empty, .start, .end, .boundary: return ([], true)

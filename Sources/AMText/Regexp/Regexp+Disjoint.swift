@@ -2,8 +2,9 @@
 extension Regexp {
     /// Whether no string matches both patterns, each wrapped as `^(?:…)$`; false if that is not certain.
     ///
-    /// Walks through both patterns in parallel, for a limited number of steps. Anything that the syntax tree
-    /// does not describe exactly, such as a large class, counts as any character. So true is always correct.
+    /// Runs the automata of both patterns in parallel, if they are small enough. A part that the syntax tree
+    /// does not describe exactly, such as a large character class, is assumed to match any character. So a
+    /// result of true is always correct.
     package static func areDisjoint(_ a: String, _ b: String) -> Bool {
         guard let first = tree(a).flatMap(PatternSteps.init), let second = tree(b).flatMap(PatternSteps.init),
             first.count * second.count <= 1 << 16
@@ -12,11 +13,11 @@ extension Regexp {
     }
 }
 
-/// A pattern as states with steps between them: a nondeterministic automaton.
+/// A pattern as a nondeterministic finite automaton (NFA). A "step" is a transition between two states.
 private struct PatternSteps {
     /// What a step consumes.
     enum Symbol {
-        /// Nothing.
+        /// No input (an epsilon transition).
         case none
         /// Any character.
         case any
@@ -57,8 +58,8 @@ private struct PatternSteps {
         return to
     }
 
-    /// Adds the steps of a node.
-    /// - Returns: The state after it; nil if there are too many.
+    /// Adds the states and transitions that match a node, beginning at the state `start`.
+    /// - Returns: The state that is reached after the node, or nil if the automaton has too many states.
     private mutating func add(_ node: RegexpNode, from start: Int) -> Int? {
         switch node {
         case .empty, .start, .end, .boundary: return start

@@ -19,7 +19,8 @@ extension Regexp {
         return found
     }
 
-    /// The strings that match a node, with nil for each character of a class.
+    /// Returns candidate strings ("forms") for a node. A nil element is a gap for one character of a class
+    /// such as `\d`, which `filled` chooses later.
     private static func forms(_ node: RegexpNode) -> [[UInt32?]] {
         switch node {
         case .empty, .start, .end, .boundary: return [[]]
@@ -46,7 +47,8 @@ extension Regexp {
     /// The maximum number of candidates that `forms` returns.
     private static let maxForms = 32
 
-    /// Fills the gaps of a form until the text matches; nil if it does not within the given number of tries.
+    /// Tries combinations of `fillers` in the gaps (nil elements) of `form` until `whole` matches. Returns
+    /// nil if none matches or `tries` runs out.
     private static func filled(_ form: [UInt32?], _ whole: Regexp, _ tries: inout Int) -> String? {
         let gaps = form.indices.filter { form[$0] == nil }
         var choice = [Int](repeating: 0, count: gaps.count)

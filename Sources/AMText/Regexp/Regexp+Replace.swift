@@ -91,7 +91,8 @@ extension Regexp {
 private struct ReplacementTemplate {
     private enum Piece {
         case text(ArraySlice<UInt8>)
-        /// The first of these groups that took part in the match.
+        /// A reference such as `$1` or `$name`. Several groups may have the same name; the first one that
+        /// matched is used.
         case groups([Int])
     }
 

@@ -12,9 +12,11 @@ package final class Regexp: Sendable {
     private nonisolated(unsafe) let handle: OpaquePointer
     /// If true, the empty string does not match.
     private let needsCharacter: Bool
-    /// Whether it has a large class or an unlimited repetition, so that its matches cannot be listed.
+    /// Whether the pattern has a large character class, such as `.`, or an unbounded repetition, so that its
+    /// matches cannot be listed.
     package let hasWildcard: Bool
-    /// Substrings that a string must contain to match the whole pattern. Never empty.
+    /// Substrings that a string must contain to match the whole pattern. If there are none, it holds only the
+    /// empty prefix.
     package let requiredTexts: [RequiredText]
 
     /// The memory limits for a compiled pattern and its caches in bytes, tried in order. Almost every pattern

@@ -1,5 +1,5 @@
-/// The syntax tree of a pattern, as detailed as its analysis needs: a class keeps its characters only if they
-/// are few.
+/// The syntax tree of a pattern. It is used only for analysis, since RE2 does the matching, so it omits
+/// details such as the members of large character classes.
 indirect enum RegexpNode {
     case empty
     /// These scalars in sequence; case-insensitive if `folds` is set.
@@ -12,7 +12,7 @@ indirect enum RegexpNode {
     case start
     /// `$` or `\z` at the end of the text.
     case end
-    /// Another assertion of zero width.
+    /// Any other zero-width assertion, such as `\b`, or `^` and `$` in multiline mode.
     case boundary
     case capture(RegexpNode)
     case sequence([RegexpNode])
@@ -26,9 +26,9 @@ struct RegexpPiece {
     var node: RegexpNode
     /// The number of nodes from here to the deepest leaf.
     var height = 1
-    /// The number of instructions of the program in Go, roughly.
+    /// The approximate number of instructions to which Go would compile the piece.
     var size = 1
-    /// The greatest product of nested repeat counts.
+    /// The greatest product of nested repeat counts, such as 200 for `(a{10}){20}`.
     var product = 1
 
     /// The limit on `height`. Source: Go regexp/syntax maxHeight.

@@ -1,4 +1,4 @@
-// Classes.
+// Parses character classes.
 extension RegexpParser {
     /// The maximum number of scalars in a class that is stored as a list.
     private static let maxListedScalars = 16
@@ -9,7 +9,7 @@ extension RegexpParser {
         position += 1
         let isNegated = peek() == UInt8(ascii: "^")
         if isNegated { position += 1 }
-        // The members while they are few; nil as soon as there are too many.
+        // The characters of the class, or nil if it is too large or too complex to list.
         var members: [UInt32]? = isNegated || flags.foldsCase ? nil : []
         var isFirst = true
         while peek() != UInt8(ascii: "]") || isFirst {

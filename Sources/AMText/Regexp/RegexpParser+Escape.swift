@@ -1,4 +1,4 @@
-// Escapes.
+// Parses backslash escapes.
 extension RegexpParser {
     /// Consumes what begins with a backslash outside a class.
     mutating func backslash() throws(RegexpError) {
@@ -71,7 +71,8 @@ extension RegexpParser {
         return value
     }
 
-    /// Consumes what follows `\x`; nil if it is not a number, with the position after the invalid scalar.
+    /// Consumes the `HH` or `{H…}` after `\x`. If it is invalid, returns nil and stops after the invalid
+    /// character, so that the error can quote it.
     private mutating func hexadecimal() -> UInt32? {
         guard let first = scalar() else { return nil }
         if first != 0x7B {

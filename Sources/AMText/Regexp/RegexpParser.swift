@@ -2,7 +2,8 @@
 /// forms that RE2 lacks.
 /// Source: Go regexp/syntax.
 struct RegexpParser {
-    /// The flags of `(?im)`. `s` and `U` do not matter for the analysis of the tree.
+    /// The flags `i` and `m`, as set by `(?im)`. The flags `s` and `U` are not tracked, because they do not
+    /// change the syntax tree.
     struct Flags {
         var foldsCase = false
         var isMultiline = false
@@ -23,7 +24,7 @@ struct RegexpParser {
     /// The names of the capturing groups, empty for those without a name; the first stands for the whole
     /// match.
     var groupNames = [""]
-    /// The pattern for RE2, complete up to `copied`.
+    /// The pattern translated for RE2. So far it covers the first `copied` bytes of the original.
     var rewritten: [UInt8] = []
     var copied = 0
 

@@ -1,7 +1,8 @@
 /// A substring that every match of a pattern contains. An index can search for it instead of running the
 /// pattern.
 package struct RequiredText: Sendable, Hashable {
-    /// The maximum length of an infix, in bytes. A longer one would not be more selective.
+    /// The maximum length of a substring that is not a prefix, in bytes. A longer one would rule out hardly
+    /// any more strings.
     private static let maxLength = 32
 
     package let bytes: [UInt8]

@@ -33,8 +33,8 @@ package struct CivilTime: Hashable, Sendable {
         self.offsetSeconds = offsetSeconds
     }
 
-    /// Converts local time to a moment. `secondOfDay` may be out of range; days beyond 2^46 from the epoch
-    /// saturate.
+    /// Converts local time to a moment. `secondOfDay` may be negative or exceed a day. The date is clamped to
+    /// 2^46 days from the epoch.
     package static func moment(
         of date: CivilDate, secondOfDay: Int, nanosecond: Int = 0, offsetSeconds: Int = 0
     ) -> Timestamp {

@@ -13,9 +13,10 @@ package struct GoTimeLayout: Sendable {
         case upperPM, lowerPM
         case abbreviation
         case offset(Offset)
-        /// A separator and exactly this number of digits.
+        /// Fractional seconds with exactly this number of digits, such as `.000` in a layout.
         case fixedFraction(digits: Int, separator: UInt8)
-        /// At most this number of digits. Trailing zeros are dropped, and the separator if no digit remains.
+        /// Fractional seconds with at most this number of digits, such as `.999` in a layout. Trailing zeros
+        /// are dropped, and so is the separator if no digit remains.
         case trimmedFraction(digits: Int, separator: UInt8)
 
         var isFraction: Bool {

@@ -142,7 +142,8 @@ extension TimeReader {
         at += length
     }
 
-    /// Reads a zone's abbreviation, which reveals the offset only for `UTC` and forms like `GMT+3`.
+    /// Reads a zone's abbreviation. Only `UTC` and forms like `GMT+3` set the offset; others, such as `CET`,
+    /// are only stored.
     mutating func abbreviation() throws(Mismatch) {
         let rest = text[at...]
         if rest.starts(with: "UTC".utf8) {

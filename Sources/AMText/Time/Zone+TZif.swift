@@ -12,15 +12,16 @@ extension Zone {
 
 /// Parses a TZif file. Every length in it is compared with the file's length before it is used.
 private struct TZifReader {
-    /// The maximum length of an abbreviation. Without a limit, an unterminated abbreviation would be scanned
-    /// to the end of the table once for each kind of local time.
+    /// The maximum length of an abbreviation such as `CEST`. Without a limit, a file that lacks the
+    /// terminating NUL would make each of its entries scan the whole string table.
     static let maxAbbreviationLength = 64
 
     let bytes: [UInt8]
 
     init(bytes: [UInt8]) { self.bytes = bytes }
 
-    /// The header of one of the two data blocks, with the number of entries of each table.
+    /// The header of a data block, with the number of entries of each table. From version 2 on, a file has
+    /// two blocks: one with 32-bit times and one with 64-bit times.
     struct Head {
         static let length = 44
         var version: UInt8
@@ -80,7 +81,7 @@ private struct TZifReader {
         for i in 0..<head.kinds {
             let at = kindsStart + i * 6
             let offset = Int(integer(at: at, size: 4))
-            // RFC 9636 allows offsets of little more than a day.
+            // Rejects absurd offsets, with a wide margin: RFC 9636 allows little more than a day.
             guard abs(offset) < 8 * 86_400, Int(bytes[at + 5]) < head.letters else { return nil }
             let nameStart = letters + Int(bytes[at + 5])
             let nameEnd = min(letters + head.letters, nameStart + Self.maxAbbreviationLength)
@@ -102,7 +103,8 @@ private struct TZifReader {
         return table
     }
 
-    /// The rule between the two line endings after the second block; nil if it is missing or malformed.
+    /// Parses the footer after the second block: a POSIX `TZ` string between two newlines. Returns nil if it
+    /// is missing or malformed.
     private func footer(at start: Int) -> PosixZoneRule? {
         guard start < bytes.count, bytes[start] == UInt8(ascii: "\n") else { return nil }
         let rest = bytes[(start + 1)...]

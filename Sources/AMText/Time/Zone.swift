@@ -2,18 +2,18 @@
 package struct Zone: Sendable {
     /// The name by which it was requested, e.g. `Europe/Berlin`, `UTC`, `Local`.
     package let name: String
-    /// Never empty.
+    /// The kinds of local time that the zone has used, such as CET and CEST. Never empty.
     let kinds: [Kind]
     /// When the offset changes, in seconds since the epoch. Strictly ascending.
     let transitions: [Int64]
-    /// One for each transition, an index into `kinds`.
+    /// For each transition, the index in `kinds` of the local time that it switches to.
     let kindAfterTransition: [UInt8]
     /// The kind before the first transition, an index into `kinds`.
     let firstKind: Int
     /// The rule for the time after the last transition.
     let footer: PosixZoneRule?
 
-    /// One kind of local time.
+    /// One kind of local time, such as CET or CEST: a "local time type" of RFC 9636.
     struct Kind: Sendable, Hashable {
         /// The offset, in seconds east of UTC.
         var offsetSeconds: Int
@@ -25,7 +25,7 @@ package struct Zone: Sendable {
     package struct Period: Sendable, Hashable {
         /// The offset, in seconds east of UTC.
         package var offsetSeconds: Int
-        /// E.g. `CEST`; `+03` in zones without letters.
+        /// The abbreviation, such as `CEST`, or the offset, such as `+03`, in zones that have none.
         package var abbreviation: String
         package var isDaylightSaving: Bool
         /// The first second of the period, since the epoch.
@@ -108,9 +108,10 @@ package struct Zone: Sendable {
             end: low == transitions.count ? .max : transitions[low])
     }
 
-    /// The kind that applies before the first transition: the first kind if no transition leads to it.
-    /// Otherwise, if the first transition is to daylight saving time, the nearest standard time listed before
-    /// that kind; otherwise the first standard time.
+    /// Returns the index of the kind of local time that applies before the first transition:
+    /// 1. Kind 0, if no transition switches to it.
+    /// 2. If the first transition is to daylight saving time, the nearest standard time before it in `kinds`.
+    /// 3. Otherwise the first standard time in `kinds`.
     /// Source: Go time.Location.lookupFirstZone.
     private static func firstKind(_ table: Table) -> Int {
         if !table.kindAfterTransition.contains(0) { return 0 }

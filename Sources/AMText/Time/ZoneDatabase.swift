@@ -24,7 +24,7 @@ package struct ZoneDatabase: Sendable {
         var name = variableTZ ?? "/etc/localtime"
         if name.utf8.first == UInt8(ascii: ":") { name.removeFirst() }
         if name.utf8.first != UInt8(ascii: "/") {
-            // An unknown name leaves UTC, as in other programs.
+            // If the name is unknown, the zone stays UTC, as in other programs.
             if !name.isEmpty, name != "Local", let zone = try? zone(named: name) { local = zone }
         } else if let bytes = path(name), let zone = try? Zone(name: name, tzif: bytes) {
             local = name == "/etc/localtime" ? zone.named("Local") : zone

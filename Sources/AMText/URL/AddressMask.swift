@@ -9,8 +9,9 @@ package enum AddressMask {
         return "\(text[..<start])xxxxx\(text[at...])"
     }
 
-    /// The error message without the parts of the URL that it quotes. Names of template functions stay,
-    /// because they are not secret, and so do percent escapes, which reveal little.
+    /// Masks each quoted part of an error message, because it may come from a secret URL. Keeps the name in
+    /// `function "name"`, which is not secret, and a single percent escape such as `"%zz"`, which reveals
+    /// little.
     package static func withoutQuotes(_ words: String) -> String {
         var out = ""
         var rest = Substring(words)
@@ -42,20 +43,23 @@ package enum AddressMask {
         return nil
     }
 
-    /// An error about a URL, with its user hidden. If the URL has a user, the text that the error quotes may
-    /// be part of the password and is hidden as well.
+    /// Returns the message of an error about the URL `text`, with the user name and password masked. If the
+    /// URL has them, anything else that the error quotes is masked too, because it may be part of the
+    /// password.
     package static func errorText(of text: String, _ error: URLError) -> String {
         let shown = withoutUser(text)
         guard shown != text else { return error.text }
         return "parse \(Quote.quote(shown)): \(reason(error.reason, of: text))"
     }
 
-    /// The reason for an error, without quoted text if the URL has a user.
+    /// Returns the error message `words`, with its quoted parts masked if the URL `text` has an `@` and so
+    /// may contain a password.
     package static func reason(_ words: String, of text: String) -> String {
         text.utf8.contains(UInt8(ascii: "@")) ? withoutQuotes(words) : words
     }
 
-    /// An error about a URL that is secret as a whole.
+    /// Returns the message of an error about a URL that is entirely secret, with the URL and all quoted parts
+    /// masked.
     package static func errorText(ofSecret error: URLError) -> String {
         "parse \"\(SecretRedactor.mask)\": \(withoutQuotes(error.reason))"
     }

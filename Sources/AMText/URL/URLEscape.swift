@@ -63,8 +63,9 @@ package enum URLEscape {
                     throw .escape(escape)
                 }
                 let value = UInt8(high << 4 | low)
-                // In a host, only the percent sign and bytes outside ASCII may be escaped; in a zone, only
-                // the percent sign, spaces and bytes that a host may contain unescaped.
+                // In a host, only the percent sign and non-ASCII bytes may be escaped. In an IPv6 zone (the
+                // `eth0` of `fe80::1%25eth0`), only the percent sign, spaces and bytes that a host may
+                // contain unescaped.
                 let isPercent = value == UInt8(ascii: "%")
                 if part == .host && high < 8 && !isPercent { throw .escape(escape) }
                 if part == .zone && !isPercent && value != UInt8(ascii: " ") && mustEscape(value, .host) {
@@ -83,7 +84,7 @@ package enum URLEscape {
         return out
     }
 
-    /// Whether an encoded text can be printed again unchanged.
+    /// Whether `text` is already validly encoded for this part of a URL, so that it can be printed unchanged.
     static func isValid(_ text: String, _ part: Part) -> Bool {
         text.utf8.allSatisfy { byte in
             switch Unicode.Scalar(byte) {
