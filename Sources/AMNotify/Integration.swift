@@ -3,10 +3,13 @@ internal import AMText
 
 /// Sends notifications to one kind of service.
 ///
-/// When the configuration is loaded, the integration's section is decoded, inherits from `global:` and is
-/// validated. The load succeeds or fails as a whole. `deliver` is then called once for each attempt,
-/// concurrently for different groups, until the integration is released with its configuration. The caller of
-/// `deliver` handles metrics, retries, the flush's deadline and logging.
+/// An *entry* is one item of a receiver's list such as `slack_configs`, and configures one integration. It is
+/// decoded into a *section* type such as `SlackSection`, inherits from `global:` and is validated. The
+/// configuration loads or fails as a whole.
+///
+/// `deliver` is then called once for each attempt, concurrently for different groups, until the integration
+/// is released with its configuration. The caller of `deliver` handles metrics, retries, the flush's deadline
+/// and logging.
 package protocol Integration: Sendable {
     /// Sends a notification once.
     /// - Throws: `DeliveryFailure`, which indicates whether to retry.

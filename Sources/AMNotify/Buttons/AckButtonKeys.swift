@@ -14,7 +14,7 @@ struct AckButtonKeys: Sendable, Hashable {
         Field("ack_duration", \.duration, .optional(.duration)).own(),
     ]
 
-    /// For `IntegrationSection.ackDuration`.
+    /// How long an acknowledgement made with the button lasts, or nil if there is no button.
     var ackDuration: GoDuration? { isOn ? duration ?? ButtonPress.defaultDuration : nil }
 
     func check() throws(ConfigError) {

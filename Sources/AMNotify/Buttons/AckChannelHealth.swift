@@ -1,6 +1,7 @@
 package import AMText
 
-/// Tracks whether the button presses of one app, bot or account reach this node, and when to retry.
+/// Tracks whether this node can receive presses of the acknowledge button from one Slack app, Telegram bot or
+/// Pushover account (a "channel"), and when to retry after a failure.
 package struct AckChannelHealth: Sendable {
     /// The maximum backoff between two attempts, unless the service asks for more.
     package static let maxPause = GoDuration.minutes(1)
@@ -40,7 +41,7 @@ package struct AckChannelHealth: Sendable {
     }
 
     /// Returns the warning for the status, or nil if the channel works or has only just failed.
-    /// - Parameter name: The first entry that uses the channel, such as `team/slack[0]`.
+    /// - Parameter name: The first integration that uses the channel, such as `team/slack[0]`.
     package func warning(about name: String, at now: SteadyTime) -> String? {
         guard let brokenSince, now - brokenSince >= Self.patience else { return nil }
         return "the buttons of \(name) do not reach this node: \(cause)"

@@ -21,7 +21,7 @@ package struct AckConnection: Sendable, Hashable {
 
     /// Redacts the secrets of this connection in a message from the service or the network.
     package func hidingSecrets(in text: String) -> String {
-        // The part of a bot's token after the colon is the secret one.
+        // A Telegram token has the form `BOT_ID:SECRET`. Redact the part after the colon on its own too.
         let parts = token.split(separator: ":").dropFirst().map(String.init)
         return SecretRedactor(hiding: [token] + parts + client.carriedSecrets.texts).hide(text)
     }
@@ -64,7 +64,8 @@ extension Result<IncomingResponse, TransportFailure> {
         if let json, response.status == 200, json["ok"]?.bool == true { return json }
         let words = json?["error"]?.string ?? json?["description"]?.string ?? "an answer that cannot be read"
         let seconds = Swift.min(json?["parameters"]?["retry_after"]?.integer ?? 0, 3_600)
-        // Slack also asks for a pause with status 200.
+        // Slack may send `Retry-After` with status 200, but `DeliveryAttempt.pause` reads that header only
+        // for 429 and 503. So pass it the headers with status 429.
         let limited = IncomingResponse(status: 429, headers: response.headers)
         throw AckChannelFailure(
             "\(method): status \(response.status): \(words)",

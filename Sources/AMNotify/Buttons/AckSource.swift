@@ -19,7 +19,7 @@ struct AckSource: Sendable {
 /// Determines which connections a node must keep open: one for each app or bot. If several integrations have
 /// the same token, the settings of the first one are used.
 package struct AckSources: Sendable {
-    /// A connection with the first entry that uses it.
+    /// A connection to keep open. `name` is the first integration that uses it, such as `team/slack[0]`.
     package struct Wanted: Sendable, Equatable {
         package var name: String
         package var connection: AckConnection
@@ -27,7 +27,7 @@ package struct AckSources: Sendable {
         package var obstacle: String?
     }
 
-    /// In the order of the configuration.
+    /// The integrations that have a button, in the order of the configuration.
     private var entries: [(name: String, source: AckSource)] = []
     /// The tokens read from files, keyed by path.
     private var tokens: [String: Result<String, TextFailure>] = [:]
@@ -55,10 +55,12 @@ package struct AckSources: Sendable {
         tokens[path] = token
     }
 
-    /// Returns the connections that this node must keep open. Every settled node connects to Slack. Only one
-    /// node polls a Telegram bot, because Telegram allows only one poller.
-    /// - Parameter fetches: Whether this node polls a bot, given the name of the first integration that uses
-    ///   it.
+    /// Returns the connections that this node must keep open. Every node connects to Slack. Only one node
+    /// polls a Telegram bot, because Telegram allows only one poller.
+    /// - Parameters:
+    ///   - hasSettled: Whether the node runs alone or has finished waiting for its peers after startup. Until
+    ///     then it does not connect to Slack.
+    ///   - fetches: Whether this node polls a bot, given the name of the first integration that uses it.
     package func wanted(hasSettled: Bool, fetches: (String) -> Bool) -> [Wanted] {
         var seen: Set<[String]> = []
         return entries.compactMap { name, source in

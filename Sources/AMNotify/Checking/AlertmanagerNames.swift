@@ -12,7 +12,7 @@ enum AlertmanagerNames {
         trimSpace tz urlUnescape
         """)
 
-    /// The fields and methods of the data, of a list of alerts, and of an alert.
+    /// The fields and methods of a template's data (`.`), of a list of alerts, and of an alert.
     static let fields = words(
         """
         Alerts CommonAnnotations CommonLabels ExternalURL GroupLabels NotificationReason Receiver RouteLabels

@@ -4,7 +4,8 @@ internal import AMTemplate
 internal import AMText
 
 extension CheckedConfig {
-    /// What `amtool check-config` prints for the file, byte by byte.
+    /// What `amtool check-config` prints for the file. It is identical to the output of Alertmanager's
+    /// amtool.
     /// Source: cli/check_config.go CheckConfig.
     package var report: String {
         guard let found else {
@@ -26,7 +27,7 @@ extension CheckedConfig {
         return text + "\n"
     }
 
-    /// The findings with their source locations, followed by the timetable of the routes.
+    /// The findings with their source locations, followed by a table of when each route notifies.
     package var explanation: String {
         var text = ""
         for finding in findings {

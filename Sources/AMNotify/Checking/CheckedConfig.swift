@@ -31,7 +31,7 @@ package struct CheckedConfig: Sendable {
     package let path: String
     /// Why the file cannot be loaded, or nil if it can.
     package let refusal: LoadError?
-    /// Nil if the file is invalid or is an access file.
+    /// The counts, or nil if the file is invalid or is a `--web.access-file` instead of a configuration.
     package let found: Found?
     /// Why the template files cannot be used, or nil if they can.
     package var templatesError: String?
@@ -41,11 +41,12 @@ package struct CheckedConfig: Sendable {
     package var ownKeys: [OwnKey] = []
     /// The files and variables that Alertmanager would not read.
     var ownInputs: [OwnInput] = []
-    /// The template names that Alertmanager lacks. Empty unless `findsOwnNames` is set.
+    /// The functions, fields and built-in templates that the user's templates need and Alertmanager lacks.
+    /// Empty unless `ConfigCheck.Options.findsOwnNames` is set.
     var ownNames: [OwnName] = []
-    /// The review's findings, in file order. Empty unless `explains` is set.
+    /// The problems and hints, in file order. Empty unless `ConfigCheck.Options.explains` is set.
     package var findings: [ReviewFinding] = []
-    /// All routes, each before its children. Empty unless `explains` is set.
+    /// All routes, each before its children. Empty unless `ConfigCheck.Options.explains` is set.
     package var routes: [PlacedTimetable] = []
 
     init(path: String, refusal: LoadError) {

@@ -3,14 +3,15 @@ internal import AMModel
 import AMTemplate
 package import AMText
 
-/// Checks configuration files as `check-config` does, and explains them.
+/// Checks configuration files for `amtool check-config`. On request, it also lists probable mistakes
+/// (findings) and when each route notifies.
 package struct ConfigCheck: Sendable {
     package struct Options: Sendable {
         /// How matchers are read, and the time zones.
         package var environment: DecodingEnvironment
-        /// Whether to add findings and the timetable.
+        /// Whether to also report probable mistakes and when each route notifies.
         package var explains: Bool
-        /// Used only if `explains` is true.
+        /// The options of the search for probable mistakes. Used if `explains` is true.
         package var review: ReviewOptions
         /// Whether to look for names in templates that Alertmanager lacks.
         package var findsOwnNames = false
@@ -83,7 +84,8 @@ package struct ConfigCheck: Sendable {
         }
         guard options.explains || !configuration.templates.isEmpty else { return checked }
         var set: TemplateSet?
-        // Files that are not Unicode are collected, so that the other findings are reported too.
+        // If a template file is not Unicode, record the error and continue, so that the other findings are
+        // reported too.
         var foreign: [TextFailure] = []
         do throws(TextFailure) {
             let loading = TemplateLoading(zones: options.environment.zones)
@@ -142,8 +144,8 @@ package struct ConfigCheck: Sendable {
         }
     }
 
-    /// Returns the secret files that contain a template, as a webhook's `url_file` may. Unreadable files are
-    /// skipped, because the review reports them.
+    /// Returns the contents of the secret files that contain a template, as a webhook's `url_file` may.
+    /// Unreadable files are skipped here, because `Configuration.review` reports them.
     private func secretTemplates(
         _ configuration: Configuration<any Integration>
     ) -> [(text: String, place: SourceLocation)] {

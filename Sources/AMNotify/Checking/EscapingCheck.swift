@@ -8,7 +8,8 @@ internal import AMText
 package struct EscapingCheck {
     private static let plain = "1"
     private static let special = "1 \"&#\\\n1"
-    /// The maximum number of words in a template that are used as label and annotation names of the sample.
+    /// The sample alert gets a label and an annotation for each word in the template, because any word may be
+    /// a name. This is the maximum number of such words.
     private static let maxNames = 200
 
     private let templates: TemplateCache
@@ -17,7 +18,7 @@ package struct EscapingCheck {
 
     /// Returns the findings with their source locations.
     package func findings(_ configuration: Configuration<any Integration>) -> [ReviewFinding] {
-        // Many receivers have the same template.
+        // Caches the result for each template, because many receivers have the same one.
         var known: [[String]: Bool] = [:]
         let findings = configuration.templateTexts.compactMap { template -> ReviewFinding? in
             let steps = template.path.steps
@@ -54,7 +55,8 @@ package struct EscapingCheck {
         return isValid(Self.plain) == true && isValid(Self.special) == false
     }
 
-    /// Labels are left out, since those in a URL are mostly plain names.
+    /// Whether an annotation reaches the URL's query unescaped. Labels are not tested, because the ones that
+    /// are used in a URL are mostly plain names.
     private func breaksQuery(_ source: String) -> Bool {
         rendered(source, labels: Self.plain, annotations: Self.special)?.drop { $0 != "?" }.contains("\"&#")
             == true

@@ -21,7 +21,8 @@ struct GroupLabelCheck {
         var names: [String]?
     }
 
-    /// One finding for each template and label.
+    /// Returns one finding for each template and each label that it uses although a route does not group by
+    /// it.
     func findings<Integration>(_ configuration: Configuration<Integration>) -> [ReviewFinding] {
         var routes: [String: [Place]] = [:]
         var byPath: [ConfigPath: Place] = [:]
@@ -55,8 +56,9 @@ struct GroupLabelCheck {
         return findings
     }
 
-    /// Returns the routes that lead to the template's receiver, or nil if the template belongs to a route.
-    /// Child routes inherit such a template, but it is enough to check the route itself.
+    /// Returns the routes that lead to the receiver whose template is at `path`.
+    /// - Returns: Nil if the template is one of a route's `labels`. The caller then checks only that route,
+    ///   and not the child routes that inherit the label.
     private static func places<Integration>(
         of path: ConfigPath, _ configuration: Configuration<Integration>, _ routes: [String: [Place]]
     ) -> [Place]? {

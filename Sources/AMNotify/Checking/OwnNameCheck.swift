@@ -9,8 +9,8 @@ struct OwnName: Sendable, Hashable {
     let place: SourceLocation
 }
 
-/// Finds uses of AMServer's extensions in user templates. Alertmanager loads most such files, and then fails
-/// each notification.
+/// Finds the functions, fields and built-in templates in a user's templates that only AMServer has.
+/// Alertmanager would load most such configurations, but then fail to render each notification.
 struct OwnNameCheck {
     private static let ownFields = Set(
         [TemplateData.type, TemplateAlert.type, TemplateAlert.listType].flatMap { type -> [String] in
@@ -95,8 +95,8 @@ struct OwnNameCheck {
     ) -> [(text: String, place: SourceLocation)] {
         let places = configuration.places
         let templates = configuration.templateTexts
-        // A template may not be at its own path: it can be in `global`, or in an email header spelled
-        // differently.
+        // If the file has nothing at a template's path, search the file for the template's text. The setting
+        // may be inherited from `global`, or be an email header whose name is written in another case.
         let elsewhere = places.paths(ofTexts: Set(templates.map(\.text)))
         return templates.compactMap { template in
             let place = places.place(of: template.path) ?? elsewhere[template.text].flatMap(places.place(of:))

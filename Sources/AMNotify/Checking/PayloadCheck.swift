@@ -12,11 +12,11 @@ struct PayloadCheck {
     let set: TemplateSet
 
     func findings(_ configuration: Configuration<any Integration>) -> [ReviewFinding] {
-        // Many receivers have the same payload.
+        // Caches the result for each template, because many receivers have the same payload.
         var known: [String: (ReviewFinding.Severity, String)?] = [:]
         return configuration.allTemplateTexts.compactMap { template in
             let steps = template.path.steps
-            // The keys of a payload are templates too, but always stay strings.
+            // Check only the values of a payload. Its keys are templates too, but always stay strings.
             guard steps.count > 4, steps[2] == .key("webhook_configs"), steps[4] == .key("payload"),
                 steps.last != .key(template.text),
                 configuration.places.place(of: ConfigPath(Array(steps[..<4])).key("payload_as_text")) == nil
@@ -35,7 +35,8 @@ struct PayloadCheck {
         let compiled = set.compile(string.source, as: .text)
         let limits = RenderLimits(steps: 200_000, output: 1 << 20, depth: 1_000)
         for sample in SampleNotification.all {
-            // `TemplateCheck` reports templates that fail. Blank output means that the sample lacks a label.
+            // Skip a template that fails, which `TemplateCheck` reports. Also skip blank output, which only
+            // means that the sample lacks a label.
             guard
                 let text = try? compiled.render(
                     .pointer(sample.data), at: SampleNotification.moment, limits: limits

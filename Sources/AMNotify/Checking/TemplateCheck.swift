@@ -11,8 +11,8 @@ package struct TemplateCheck: Sendable {
 
     /// - Parameters:
     ///   - set: The templates of the configuration's files.
-    ///   - isComplete: Whether all files were there. If not, a missing template may be defined in one of
-    ///     them, and is not reported.
+    ///   - isComplete: Whether all template files could be read. If not, calls to undefined templates are not
+    ///     reported, because a missing file may define them.
     package init(_ set: TemplateSet, isComplete: Bool = true) {
         self.init(TemplateCache(set), isComplete: isComplete)
     }
@@ -137,7 +137,7 @@ package struct TemplateCheck: Sendable {
 
     /// Names the defined template whose name is most similar.
     private func suggestion(for name: String) -> String {
-        // The text of a setting is a template without a name.
+        // Each setting's own template is stored under the empty name, which is no useful suggestion.
         let near = cache.set.definedNames.filter { !$0.isEmpty }
             .map { (name: $0, distance: EditDistance.between($0, name)) }
             .min { ($0.distance, $0.name) < ($1.distance, $1.name) }
@@ -183,7 +183,7 @@ extension TemplateCheck.Fault {
             fields)
     }
 
-    /// The error message of a strict load.
+    /// The error message with which loading the configuration fails in strict mode.
     package var refusal: String {
         let line = place.map { "\($0.words): " } ?? ""
         return "\(line)\(template.path): \(words)"

@@ -87,7 +87,7 @@ struct TemplateOutline: Sendable {
     /// Labels that are used as `.GroupLabels.name`.
     private static func labels(in action: [UInt8]) -> [String] {
         let key = Array(".GroupLabels.".utf8)
-        // Methods of the set of labels.
+        // In `.GroupLabels.Names`, for example, `Names` is a method and not a label.
         let methods = ["SortedPairs", "Names", "Values", "Remove", "String"]
         var found: [String] = []
         var at = 0

@@ -20,7 +20,7 @@ struct AttemptHTTPClient {
         self.client = client
     }
 
-    /// The user agent of integrations for which Alertmanager leaves it to Go's HTTP library.
+    /// Go's default user agent, for the integrations in which Alertmanager sets no user agent.
     static let libraryAgent = "Go-http-client/1.1"
 
     /// Returns a copy with a timeout for each request.

@@ -2,9 +2,12 @@ internal import AMModel
 internal import AMText
 
 /// Implements the `timeout` setting, which ends an attempt and all its requests before the flush's deadline.
+///
+/// The timeout is measured on the countdown to that deadline: it expires when `leftOfFlush` has dropped to
+/// `leftAtEnd`.
 struct AttemptTimeout: Sendable {
     private let text: String
-    /// The milliseconds until the flush's deadline: now, and at the moment when this timeout expires.
+    /// Returns the milliseconds that remain until the flush's deadline.
     private let leftOfFlush: @Sendable () -> Int
     private let leftAtEnd: Int
 

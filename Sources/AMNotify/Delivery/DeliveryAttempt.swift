@@ -75,7 +75,8 @@ package enum DeliveryAttempt {
             ending.question = receipt.question
             ending.question?.hide = { collector.hide($0) }
             ending.question?.request.dialer = kind
-            // Owners are served round-robin, so status requests that hang delay no notification.
+            // The HTTP client takes turns between requests with different `owner` keys. Status requests get
+            // their own key, so that they do not delay this integration's notifications if they hang.
             ending.question?.request.owner = "status of " + owner
             return ending
         } catch {
@@ -97,14 +98,15 @@ package enum DeliveryAttempt {
     /// - Parameter now: When the response arrived. Needed if `Retry-After` is a date.
     static func pause(_ answer: IncomingResponse, at now: Timestamp) -> GoDuration {
         guard answer.status == 429 || answer.status == 503 else { return .zero }
-        // Discord's `Retry-After` may count milliseconds. This header always counts seconds, with a fraction.
+        // Prefer Discord's own header, which is always in seconds, with a fraction. Discord's `Retry-After`
+        // may be in milliseconds.
         if let text = answer.headers["X-RateLimit-Reset-After"], let seconds = Double(text), seconds >= 0 {
             return min(GoDuration(nanoseconds: Int64(min(seconds, 3_600) * 1e9)), maxPause)
         }
         guard let text = answer.headers["Retry-After"]?.trimmingWhiteSpace(), !text.isEmpty
         else { return .zero }
         if text.utf8.allSatisfy({ $0 >= 0x30 && $0 <= 0x39 }) {
-            // A longer number may not fit, and exceeds the longest pause anyway.
+            // A number with more than nine digits could overflow, and exceeds `maxPause` anyway.
             let seconds = text.utf8.count > 9 ? Int64.max : Int64(text) ?? 0
             return seconds > 3_600 ? maxPause : .seconds(seconds)
         }
@@ -118,7 +120,8 @@ package enum DeliveryAttempt {
     }
 }
 
-/// The last response during one attempt.
+/// Records the status and retry delay of an attempt's last HTTP response, and whether a redirect lost the
+/// message.
 private final class LastResponse: Sendable {
     private let kept = Mutex((status: 0, retryAfter: GoDuration.zero))
     private let hasLostBody = Atomic(false)

@@ -49,8 +49,8 @@ extension HTTPClientOptions {
         }
     }
 
-    /// Returns a secret that is given inline or as a file. A reference is rejected: there is no secret
-    /// manager.
+    /// Returns a secret that is given inline or as a file, or nil if it is not set. A `…_ref` setting is
+    /// rejected, because it refers to a secret manager and the server has none.
     fileprivate static func secret(
         _ text: String, _ file: String, _ reference: String, _ what: String
     ) throws(ConfigError) -> Secret? {

@@ -2,7 +2,8 @@ package import AMBytes
 package import AMModel
 package import AMText
 
-/// What an integration may use, as closures, so that tests can supply their own.
+/// An integration's access to the outside: HTTP, email, files, the log and the clock. These are closures, so
+/// that tests and dry runs can replace them.
 package struct IntegrationContext: Sendable {
     /// Sends a request and waits for the response.
     package var http: @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>
@@ -10,7 +11,7 @@ package struct IntegrationContext: Sendable {
     package var readFile: @Sendable (String) async -> Result<[UInt8], TextFailure>
     /// The server's URL for users, `--web.external-url`.
     package var externalURL: String
-    /// The base of signed links: `--web.ack-url`, or else `externalURL`.
+    /// The base URL of the links that acknowledge alerts: `--web.ack-url`, or else `externalURL`.
     package var ackBaseURL: String
     /// `Alertmanager/VERSION`.
     package var userAgent: String
@@ -19,7 +20,8 @@ package struct IntegrationContext: Sendable {
     package var log: @Sendable (LogLine) -> Void
     /// The server's time zone, for templates.
     @Indirect package var localZone = Zone.utc
-    /// Reports a field whose template failed, although its message is sent.
+    /// Reports that the template of a field failed. The message is still sent, with a fallback or without the
+    /// field.
     package var reportTemplateFailure: @Sendable (Notification, TemplateFailure) -> Void = { _, _ in }
     /// Reports a recipient that the SMTP server rejected, and the server's reply, when others got the email.
     package var reportRejectedRecipient: @Sendable (Notification, String, String) -> Void = { _, _, _ in }
@@ -73,7 +75,7 @@ package struct IntegrationContext: Sendable {
 }
 
 extension IntegrationContext {
-    /// Logs an event of a delivery. The line names the kind of integration, without its number.
+    /// Logs a line about a delivery. Its `integration` field is the kind, such as `slack`, without the index.
     package func log(
         _ level: LogLevel, _ message: String, _ notification: Notification, _ fields: [LogField] = []
     ) {

@@ -9,7 +9,7 @@ package final class LoadedConfiguration: Sendable {
     /// What the engine needs.
     package let settings: Settings
     package let eventRecorder: EventRecorderSettings
-    /// The configuration printed again, with defaults and without secrets.
+    /// The configuration as YAML, with defaults filled in and secrets masked.
     package var original: String { printed.value }
     private let printed: LazyValue<String>
     /// The total size of the configuration files, in bytes.
@@ -20,7 +20,7 @@ package final class LoadedConfiguration: Sendable {
     package let collector: TraceCollector?
     /// Where the presses of buttons in Slack and Telegram come from.
     package let ackSources: AckSources
-    /// By name.
+    /// The inbound webhooks, keyed by name.
     package let inboundWebhooks: [String: InboundWebhook]
     private let integrations: [IntegrationID: any Integration]
     private let labels: RouteLabels
@@ -130,7 +130,8 @@ extension LoadedConfiguration {
         integrations.values.contains { ($0 as? Email)?.needsSystemRoots == true }
     }
 
-    /// The entries of Pushover that have a button.
+    /// For each Pushover integration with `ack_button`, the client that asks Pushover whether the button was
+    /// pressed.
     package var receiptSources: [IntegrationID: PushoverReceipts] {
         integrations.compactMapValues { integration in
             var receipts = (integration as? Pushover)?.receipts

@@ -68,7 +68,7 @@ final class SecretCollector: Sendable {
         texts += (try? GoURL(parsing: request.url))?.query.filter { Secret.isName($0.0) }.map(\.1) ?? []
         for header in request.headers.all where Secret.isName(header.name) {
             texts.append(header.value)
-            // `Bearer TOKEN`
+            // In a value such as `Bearer TOKEN`, the part after the space is also a secret on its own.
             if let space = header.value.firstIndex(of: " ") {
                 texts.append(String(header.value[header.value.index(after: space)...]))
             }
@@ -97,8 +97,8 @@ final class SecretCollector: Sendable {
         let content = content.withLock { $0 }
         let texts = content.texts + content.requests.flatMap(Self.secrets)
         let whole = known.value.hiding(SecretRedactor.traces(of: texts))
-        // Short URL parts are redacted only in attempts that requested that URL. Elsewhere they may be
-        // ordinary words.
+        // If this attempt requested a secret URL, also redact the short parts of that URL. The
+        // configuration's redactor omits them, because in other attempts they may be ordinary words.
         let secretURLs = content.requests.map(\.url).filter { whole.hide($0).hasPrefix(SecretRedactor.mask) }
         return whole.hiding(secretURLs.flatMap(SecretURL.traces))
     }
@@ -120,7 +120,8 @@ extension SecretRedactor {
     /// configuration, which may have thousands of secrets.
     package init(tracesOf secrets: [Secret]) { self.init(hiding: Self.traces(of: secrets.map(\.revealed))) }
 
-    /// Returns the secrets, their parts, and the substrings that they produce inside Base64 data.
+    /// Returns the strings to redact: the secrets, the long parts of secret URLs, and the substrings by which
+    /// a secret can be recognized inside Base64 data.
     fileprivate static func traces(of secrets: [String]) -> [String] {
         let texts = secrets.map { $0.trimmingWhiteSpace() }.filter {
             $0.utf8.count >= Secret.minRedactedLength

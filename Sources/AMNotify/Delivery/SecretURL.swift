@@ -43,8 +43,9 @@ enum SecretURL {
         return texts.filter { $0.utf8.count >= Secret.minRedactedLength }
     }
 
-    /// Returns a URL part as sent, decoded, and re-escaped in the ways that `SecretRedactor` does not cover.
-    /// - Parameter mark: The prefix that is required if the part is a plain lowercase word.
+    /// Returns the forms in which a service may echo a part of a URL: as sent, decoded, and escaped as
+    /// JavaScript or PHP would.
+    /// - Parameter mark: If the part is a plain lowercase word, it is redacted only after this prefix.
     private static func forms(_ sent: String, _ decoded: String, after mark: String) -> [String] {
         guard sent.utf8.count >= Secret.minRedactedLength, !usualWords.contains(sent) else { return [] }
         if sent.utf8.allSatisfy({ (UInt8(ascii: "a")...UInt8(ascii: "z")).contains($0) }) {

@@ -20,7 +20,7 @@ package enum MessageStatus: Sendable, Equatable {
 package struct StatusRequest: Sendable {
     var request: OutgoingRequest
     var read: @Sendable (IncomingResponse) -> MessageStatus
-    /// Hides the secrets of the attempt.
+    /// Redacts the secrets that the attempt used, in the error message of a status.
     var hide: @Sendable (String) -> String = { $0 }
 
     /// The maximum length of an error message, in Unicode scalars.
@@ -37,8 +37,8 @@ package struct StatusRequest: Sendable {
     }
 }
 
-/// The schedule for polling the status of a call or message. The attempt does not wait for the result,
-/// because a phone rings for longer than the other nodes of a cluster wait before they notify.
+/// The schedule for polling the status of a call or message, which happens after the attempt has succeeded.
+/// If the attempt waited while a phone rings, the other nodes of a cluster would stop waiting and call too.
 package struct StatusInquiry: Sendable {
     /// The polling interval, which is also the timeout of each request.
     package static let interval = GoDuration.seconds(5)
@@ -57,8 +57,8 @@ package struct StatusInquiry: Sendable {
         nextAt = Self.interval <= limit ? acceptedAt + Self.interval : nil
     }
 
-    /// The statuses of a message that the service has not sent yet, and the status of a call that was picked
-    /// up.
+    /// Twilio's status strings. `unsent` are those of a message that it has not sent yet, and `taken` is that
+    /// of a call that was picked up.
     private static let words = (unsent: ["accepted", "scheduled", "queued", "sending"], taken: "in-progress")
 
     /// The outcome after polling has finished, or nil if it is unknown.

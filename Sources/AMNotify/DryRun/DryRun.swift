@@ -53,7 +53,8 @@ package final class DryRun: Sendable {
             return .success(mail)
         }
         copy.mail.token = { _, _, _ in .success(LoginToken(authorization: "Bearer made-up") {}) }
-        // The files that integrations read during a delivery contain keys, tokens and secret URLs.
+        // Redact the contents of every file that an integration reads, because such files hold keys, tokens
+        // and secret URLs.
         copy.readFile = { [self] path in
             let content = await context.readFile(path)
             if case .success(let bytes) = content { hide(String(decoding: bytes, as: UTF8.self)) }
@@ -154,7 +155,8 @@ extension DryRun {
         if body.last != 0x0A { out.append(0x0A) }
     }
 
-    /// The header that the HTTP client adds by itself.
+    /// Returns the masked value of the `Authorization` header that the HTTP client would add, or nil if it
+    /// adds none.
     private static func authorization(_ given: HTTPClientOptions.Authorization) -> String? {
         switch given {
         case .none: nil

@@ -7,7 +7,7 @@ package struct DryRunMessage: Sendable {
         /// The field's path, such as `payload.summary`, `attachments[0].title`, `subject` or
         /// `header.content-type`.
         package let path: String
-        /// Numbers and booleans as they are written.
+        /// The value as a string. A JSON number or boolean is given as its JSON text.
         package let value: String
         /// Whether the field is message content. False for the URL, request headers, and a raw body that is
         /// also split into fields.
@@ -30,8 +30,7 @@ package struct DryRunMessage: Sendable {
     }
 
     /// The fields are `url`, `method`, `header.NAME`, the raw `body`, and the values in the body if it is
-    /// JSON
-    /// or a form. Without a body, the parameters of the URL follow.
+    /// JSON or a form. If there is no body, the URL's query parameters are added instead.
     init(_ request: OutgoingRequest, _ redactor: SecretRedactor) {
         var fields = [
             Field("method", request.method, isContent: false), Field("url", request.url, isContent: false),

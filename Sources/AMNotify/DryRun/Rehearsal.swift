@@ -2,11 +2,11 @@ package import AMModel
 package import AMText
 internal import Synchronization
 
-// A shadow node renders each notification as if to send it, on a machine that may lack the receivers'
-// secrets.
+// A shadow node tests whether each notification could be sent by rendering it in a dry run (a "rehearsal").
+// Its machine may lack the receivers' secret files, so made-up contents replace the missing ones.
 extension LoadedConfiguration {
-    /// Placeholders for a missing file, tried in order. The number is a valid token, topic or chat ID. The
-    /// second one is for files that must contain a URL.
+    /// The made-up contents of a missing file, tried in order. `1` is a valid token, topic or chat ID. The
+    /// second value is for files that must contain a URL.
     private static let madeUpContents = ["1", "https://made-up.invalid/"]
 
     /// Renders a notification in a dry run.
@@ -20,7 +20,8 @@ extension LoadedConfiguration {
             let seen = notes.seen
             if let failure = seen.failures.first { return dryRun.redacted(failure) }
             guard case .failed(let text, _, _) = ending.result else { return nil }
-            // Ignore failures that the placeholder files or canned responses may have caused.
+            // Report a template error, or a failure that occurred before any request and without a made-up
+            // file. Any other failure may be caused by the dry run's made-up files or responses.
             if text.contains("template") || !seen.hasMadeUpFile && dryRun.count == 0 { return text }
             if !seen.hasMadeUpFile { break }
         }
@@ -28,9 +29,10 @@ extension LoadedConfiguration {
     }
 }
 
-/// What happens during one rehearsal.
+/// Records the template failures of one rehearsal, and whether a missing file was replaced.
 private final class RehearsalNotes: Sendable {
-    /// Amazon SNS looks for a region and keys before it renders the subject.
+    /// The environment variables that get a made-up value if they are not set. Without a region and keys, the
+    /// SNS integration would fail before it renders the subject.
     private static let madeUpVariables: Set = [
         "AWS_DEFAULT_REGION", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY",
     ]
@@ -44,7 +46,7 @@ private final class RehearsalNotes: Sendable {
     func observing(_ context: IntegrationContext, missingFilesHold content: String) -> IntegrationContext {
         var copy = context
         copy.reportTemplateFailure = { [self] _, failure in add(failure.description) }
-        // The log lines would only be about the canned responses.
+        // Discard log lines, because they would only be about the dry run's made-up responses.
         copy.log = { _ in }
         copy.readFile = { [self] path in
             if case .success(let bytes) = await context.readFile(path) { return .success(bytes) }

@@ -5,13 +5,13 @@ package import AMText
 package struct TestAlert: Sendable {
     /// The default `alertname`.
     package static let name = "AMServerTest"
-    /// The value of the `summary` and `mark` annotations. Only `summary` can be overridden.
+    /// The value of the `summary` and `amserver_test` annotations. Only `summary` can be overridden.
     package static let text = "This is a test, sent by amserver test-receiver. Nothing is wrong."
-    /// The annotation that every test has.
+    /// The name of the annotation that marks an alert as a test.
     package static let mark = "amserver_test"
 
     package let alert: NotifiedAlert
-    /// The group has no other alert, and no route creates it.
+    /// The labels of the made-up group, which contains only this alert and belongs to no route.
     private let groupLabels: LabelSet
     private let now: Timestamp
 

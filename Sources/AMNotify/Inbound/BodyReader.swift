@@ -51,7 +51,7 @@ final class BodyReader {
         return (Self.object(members), nil)
     }
 
-    /// For `fromJson`.
+    /// Parses JSON that is embedded in a string of the body, for the template function `fromJson`.
     func value(ofEmbedded text: TemplateText) throws(InboundFault) -> TemplateValue {
         let value = embedded[text] ?? value(ofJSON: text.bytes, named: "the text")
         embedded[text] = value

@@ -1,15 +1,16 @@
 internal import AMModel
 internal import AMText
 
-/// Reads the times that services put into their bodies.
+/// Parses the `event_time` of an inbound webhook, which is a Unix time or an ISO 8601 time.
 enum EventTime {
     static func parse(_ text: String) -> Timestamp? {
         guard (1...64).contains(text.utf8.count) else { return nil }
-        // A service may send a zero time if it has no timestamp.
+        // Ignore times up to 1970, because a service may send zero if it has no timestamp.
         return (unix(text) ?? iso(text)).flatMap { $0 > .epoch ? $0 : nil }
     }
 
-    /// Seconds, milliseconds, microseconds or nanoseconds: only one of them gives a year from 2001 to 2096.
+    /// Parses a Unix time in seconds, milliseconds, microseconds or nanoseconds. The unit is the one that
+    /// gives a year from 2001 to 2096.
     private static func unix(_ text: String) -> Timestamp? {
         guard let number = Double(text),
             let seconds = [1, 1e3, 1e6, 1e9].map({ number / $0 }).first(where: (1e9..<4e9).contains)

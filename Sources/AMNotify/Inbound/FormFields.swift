@@ -7,7 +7,7 @@ internal import AMText
 enum FormFields {
     typealias Field = (name: String, value: String)
 
-    /// A form may have as many fields as a query may have parameters.
+    /// The maximum number of fields in a form. URL queries have the same limit.
     private static let maxCount = 10_000
 
     static func isWhiteSpace(_ byte: UInt8) -> Bool { byte == 0x20 || (0x09...0x0D).contains(byte) }

@@ -2,7 +2,8 @@ internal import AMModel
 internal import AMTemplate
 internal import AMText
 
-/// Converts one request to alerts. All its templates share one set of limits.
+/// Converts one request to an inbound webhook into alerts. All templates that are rendered for the request
+/// share one set of `InboundLimits`.
 ///
 /// The service will not retry, so a body is rejected only if it is empty, is corrupt gzip or exceeds a limit.
 /// A body that cannot be parsed or does not match the templates becomes a firing alert, with a warning.
@@ -68,10 +69,12 @@ struct InboundConversion {
         }
     }
 
-    /// Handles a request without a `for_each` list or with an empty one. Some services list only what is
-    /// failing, so their recovery message has no elements.
+    /// Handles a request whose `for_each` list is missing, empty or not a list. Some services list only what
+    /// is failing, so their recovery message has no elements. The templates are therefore rendered once
+    /// without an element, to see whether the request resolves an alert.
     private mutating func addWithoutElements(isEmptyList: Bool, isMissing: Bool) throws(InboundFault) {
-        // A template that needs an element may fail now.
+        // Discard the warnings of this rendering, because templates that need an element are expected to
+        // fail.
         let warnings = post.warnings
         let (event, shape) = try event(of: .text(""))
         post.warnings = warnings
@@ -113,8 +116,8 @@ struct InboundConversion {
     /// How well the templates fit a body.
     private enum Shape {
         case known
-        /// The label templates found none of their fields, but other templates did. Those fields may be
-        /// optional.
+        /// The label templates found none of the fields that they read, but other templates found some. The
+        /// alert is still created, with a warning, because the missing fields may be optional.
         case doubtful
         case unknown
     }
@@ -144,8 +147,9 @@ struct InboundConversion {
         )
     }
 
-    /// Renders the labels for an empty body. A label can depend on an object without reading any of its
-    /// fields, which shows only in a comparison with this result.
+    /// Renders the labels as they would be for an empty body. If a request's labels differ from these, the
+    /// templates fit its body even if they found no field. For example, `{{ if .error }}` may test an object,
+    /// and objects do not count as found fields.
     private func labelsForEmptyBody() -> [Label] {
         webhook.labels.map {
             Label(

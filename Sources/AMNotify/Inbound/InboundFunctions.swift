@@ -15,7 +15,8 @@ enum InboundFunctions {
             preconditionFailure("The templates of an inbound webhook are rendered with the body's reader.")
         }
         if arguments[0].isEmpty { return .text("") }
-        // The JSON string itself does not count as a found field. Only fields found inside it count.
+        // The number of fields that the templates find decides whether they fit the body. Do not count the
+        // field that holds the JSON string, so that only fields inside the JSON count.
         context.fields.found = max(0, context.fields.found - 1)
         do throws(InboundFault) {
             return try reader.value(ofEmbedded: AlertmanagerFunctions.text(arguments, 0))

@@ -12,7 +12,7 @@ enum InboundLimits {
     static let alerts = 100_000
     /// The maximum total size of the resulting alerts, in bytes.
     static let alertBytes = 128 << 20
-    /// The bytes that each label or annotation counts in addition to its name and value.
+    /// The bytes that each label or annotation counts toward `alertBytes`, in addition to its name and value.
     static let pairOverhead = 32
     /// The step limit applies to the sum of all templates over all elements.
     static let rendering = RenderLimits(steps: 20_000_000, output: 16 << 20, depth: 1_000)

@@ -5,7 +5,7 @@ package import AMText
 
 /// An entry of `inbound_webhooks` with its templates compiled. It turns a body into alerts.
 package final class InboundWebhook: InboundConverter {
-    /// The template of one key.
+    /// The compiled template of one setting.
     struct Template: Sendable {
         /// The setting's key in error messages, such as `labels.alertname`.
         let key: String
@@ -26,7 +26,8 @@ package final class InboundWebhook: InboundConverter {
     let lasts: GoDuration
     private let identifiedBy: [String]
 
-    /// How long an alert fires if no recovery message is expected for it.
+    /// How long an alert fires if no request is expected to resolve it: its `notice` template is true, or its
+    /// body was not understood.
     var noticeLasts: GoDuration { min(lasts, .hours(1)) }
 
     /// Compiles the inbound webhooks of a configuration, keyed by name.
@@ -74,8 +75,8 @@ package final class InboundWebhook: InboundConverter {
         identifiedBy = settings.identifiedBy
     }
 
-    /// Returns the labels for `InboundEvent.identity`. If the alert has none of the labels in
-    /// `identified_by`, all its labels identify it.
+    /// Returns the labels by which later requests are matched to this alert: those in `identified_by`, or all
+    /// labels if the alert has none of them. Returns nil if neither `identified_by` nor `event_time` is set.
     /// - Parameter labels: All rendered labels, including empty ones.
     func identity(among labels: [Label]) -> LabelSet? {
         if identifiedBy.isEmpty, eventTime == nil { return nil }

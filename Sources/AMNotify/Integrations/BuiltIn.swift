@@ -1,7 +1,7 @@
 internal import AMTemplate
 internal import AMText
 
-/// Helps sections to use the template language.
+/// Template helpers for the default values and the validation of integration settings.
 enum BuiltIn {
     /// The text of a template that calls a built-in one with the notification's data.
     static func call(_ name: String) -> String { "{{ template \"\(name)\" . }}" }

@@ -18,9 +18,10 @@ enum EndingServices {
         [ReviewFinding(severity, "service-ends", at: ConfigPath().key(key), message, suggestion: suggestion)]
     }
 
+    /// Warns about a webhook of an Office 365 connector.
+    /// - Parameter file: `webhook_url_file` if an entry of `msteams_configs` sets it, and otherwise empty.
+    ///   The file is not read, because `msteams_configs` works only with connectors.
     /// Source: Microsoft 365 developer blog, "Retirement of Office 365 connectors within Microsoft Teams".
-    /// - Parameter file: The key of the URL file setting, if it is set in a section that only connectors use.
-    ///   Otherwise empty.
     fileprivate static func connector(_ url: WebURL?, file: String = "") -> [ReviewFinding] {
         let isConnector = isHost(
             url, below: "webhook.office.com", "outlook.office.com", "outlook.office365.com")
@@ -32,7 +33,8 @@ enum EndingServices {
                 + "address to msteamsv2_configs.")
     }
 
-    /// Azure Logic Apps still have such URLs, so this is only a note.
+    /// Reports a URL at `logic.azure.com`, which Teams retires for workflows. This is a note and not a
+    /// warning, because the URL may belong to an Azure Logic App, which still works.
     fileprivate static func oldWorkflow(_ url: WebURL?) -> [ReviewFinding] {
         guard isHost(url, below: "logic.azure.com") else { return [] }
         return ends(

@@ -1,7 +1,7 @@
 package import AMConfig
 
 extension IntegrationCatalogue where Integration == any AMNotify.Integration {
-    /// All kinds of integrations. A new one is a directory beside this file and a line at the end of this
+    /// All kinds of integrations. To add one, create a directory beside this file and append a line to this
     /// list.
     /// Source: config.Config.UnmarshalYAML, config.Receiver, config/receiver BuildReceiverIntegrations.
     package static let known = IntegrationCatalogue(

@@ -1,8 +1,9 @@
 import AMConfig
 import AMText
 
-// Entries with the same `destination` share a minimum interval (`pause`), and some kinds have a default
-// interval. If the destination is in a file, the file's path identifies it.
+// Services limit how often a bot or an account may post. So integrations of one kind with the same
+// `destination` share the minimum interval between messages (the `pause` setting), for which some kinds have
+// a default. If the destination is read from a file, the file's path identifies it.
 
 extension DingTalkSection {
     static let defaultPause = GoDuration.milliseconds(3_200)
@@ -32,13 +33,13 @@ extension MatrixSection {
 extension NtfySection {
     static let defaultPause = GoDuration.milliseconds(1_000)
     var destination: String? { serverURL?.text }
-    /// The configured priority relative to 4, the default for firing alerts.
+    /// The order in the queue of `pause`, highest first: `priority` minus 4, the default for firing alerts.
     var queuePriority: Int { Ntfy.priority(named: priority.trimmingWhiteSpace()).map { $0 - 4 } ?? 0 }
 }
 
 extension PushoverSection {
     package var destination: String? { userKeyFile.isEmpty ? userKey.revealed : userKeyFile }
-    /// The configured priority relative to 2, the default for firing alerts.
+    /// The order in the queue of `pause`, highest first: `priority` minus 2, the default for firing alerts.
     package var queuePriority: Int {
         Int(priority.trimmingWhiteSpace()).flatMap { (-2...2).contains($0) ? $0 - 2 : nil } ?? 0
     }
@@ -48,12 +49,13 @@ extension TwilioSection {
     /// A call rings for a minute, and listening to it takes more time. SMS are spaced out only so that an
     /// alert storm produces few of them.
     var defaultPause: GoDuration { isCall ? .minutes(2) : .seconds(15) }
-    /// Identifies the account and sender. An entry with a different one may be a fallback for this entry.
+    /// Identifies the account and the sending number. Waiting notifications are combined into one message
+    /// only if this is equal, because an integration with another account may be the fallback for this one.
     var sender: String? {
         [apiURL?.text ?? "", accountSID, apiKeySID, authToken.revealed, authTokenFile, from].joined(
             separator: "\n")
     }
-    /// An SMS does not wait for a call to the same telephone.
+    /// Calls and SMS to one number have separate queues, so that an SMS does not wait for a call.
     var destination: String? { (isCall ? "call " : "text ") + to }
 }
 

@@ -2,11 +2,12 @@ import AMBytes
 import AMConfig
 import AMText
 
-// Identifies the server for each kind of integration that can use more than one. If the URL is in a file, the
-// file's path identifies the server.
+// `server` identifies the host that an integration sends to. Integrations of one kind with the same value are
+// assumed to fail together. If the URL is read from a file, the file's path identifies the server.
 
 extension WebhookSection {
-    /// The URL may be a template, so it is not parsed.
+    /// The host and port of the URL. They are found by splitting, because the URL may be a template and so
+    /// cannot be parsed.
     package var server: String {
         guard urlFile.isEmpty else { return urlFile }
         let parts = url.revealed.split { $0 == "/" || $0 == "?" }
@@ -24,7 +25,8 @@ extension SNSSection {
 }
 
 extension SlackSection {
-    /// Other chat servers accept Slack's message format too.
+    /// Empty for Slack itself, whatever its subdomain. Otherwise the host of another chat server that accepts
+    /// Slack's message format.
     package var server: String {
         apiURL.host == "slack.com" || apiURL.host.hasSuffix(".slack.com") ? "" : apiURL.host
     }

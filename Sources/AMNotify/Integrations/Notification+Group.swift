@@ -2,8 +2,8 @@ internal import AMBytes
 internal import AMModel
 
 extension Notification {
-    /// Identifies the group at services: the digest of its key.
-    /// It has 64 lower-case hexadecimal digits. Source: notify/notify.go Key.Hash.
+    /// The SHA-256 of the group key, as 64 lowercase hexadecimal digits. Services such as PagerDuty use it to
+    /// recognize notifications of the same group. Source: notify/notify.go Key.Hash.
     var groupHash: String { Hex.encode(Digest.sha256(groupKey)) }
 
     /// Selects the colour for this notification's state.

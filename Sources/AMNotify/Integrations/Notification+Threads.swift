@@ -1,10 +1,11 @@
 internal import AMModel
 
-// The rules that the threads of Slack and Telegram share.
+// Slack and Telegram can post a group's later notifications as replies to its first message, which makes a
+// thread. These rules apply to both.
 
 extension Notification {
-    /// Whether this is the last message of its thread. The next notification is about another incident, even
-    /// if it is a resolved notification too, as with `notify_missed`.
+    /// Whether this is the last message of its thread. The group's next notification starts a new thread,
+    /// even if it only reports resolved alerts, as it can with `notify_missed`.
     var endsThread: Bool { reason == .allAlertsResolved }
 
     /// Returns a string that the integration stored in the notification log at its last successful delivery.

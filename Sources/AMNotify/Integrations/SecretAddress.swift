@@ -1,13 +1,14 @@
 internal import AMConfig
 internal import AMText
 
-/// A secret URL or token. It is in the configuration, or in a file that is read at each attempt. Whitespace
-/// around it is ignored. `SecretKey` adds the checks of its two keys, and `SecretText` makes it a template.
+/// A secret URL or token, given in the configuration or in a file that is read at each attempt. Whitespace
+/// around it is ignored. `SecretKey` and `SecretText` build on this type: the first also validates the two
+/// settings, and the second renders the secret as a template.
 enum SecretAddress: Sendable {
     case url(String)
     case file(String)
 
-    /// Exactly one of the two must be set.
+    /// Uses the URL, or the file if the URL is nil. `check` ensures that exactly one of them is set.
     init(_ url: WebURL?, file: String) {
         self = url.map { .url($0.text) } ?? .file(file)
     }
@@ -43,7 +44,8 @@ enum SecretAddress: Sendable {
         try await current(context, errorPrefix: "read \(key): ")
     }
 
-    /// - Parameter refusal: The beginning of the error message.
+    /// Returns the current value.
+    /// - Parameter errorPrefix: The beginning of the error message if the file cannot be read.
     func current(_ context: IntegrationContext, errorPrefix: String) async throws(DeliveryFailure) -> String {
         switch self {
         case .url(let url): url

@@ -16,12 +16,13 @@ struct SecretKey: Sendable {
 
     var isSet: Bool { !secret.isEmpty || !file.isEmpty }
 
-    /// The inline secret, or nil if there is none or it is the mask from a printed configuration.
+    /// The inline secret, or nil if there is none. Also nil if it is `<secret>`, which replaces secrets in
+    /// the configuration that a server shows.
     var written: String? {
         secret.isEmpty || secret.revealed == Secret.mask ? nil : SecretAddress(secret, file: "").written
     }
 
-    /// Rejects an entry that sets both keys, or neither of a required secret.
+    /// Throws if both `KEY` and `KEY_file` are set, or if the secret is required and neither is set.
     func check(isRequired: Bool = false) throws(ConfigError) {
         if isRequired && !isSet { throw ConfigError("one of \(key) or \(key)_file must be configured") }
         if !secret.isEmpty && !file.isEmpty {

@@ -5,7 +5,7 @@ internal import AMText
 /// A secret that is a template. It is in the configuration, or in a file that is read at each attempt.
 enum SecretText: Sendable {
     case text(MessageTemplate)
-    /// A path. Templates in the file may call those of the set.
+    /// The path of a file with the template, and the named templates that it may call.
     case file(String, TemplateSet)
 
     /// The text in the configuration takes precedence over the file.
@@ -17,7 +17,7 @@ enum SecretText: Sendable {
     }
 
     /// The current template.
-    /// - Parameter refusal: The beginning of the error message if the file cannot be read.
+    /// - Parameter errorPrefix: The beginning of the error message if the file cannot be read.
     /// - Throws: An error if the file cannot be read. Only a timeout is retryable.
     func template(_ context: IntegrationContext, errorPrefix: String) async throws(DeliveryFailure)
         -> MessageTemplate
@@ -33,7 +33,7 @@ enum SecretText: Sendable {
 
 extension IntegrationContext {
     /// Reads a secret from a file.
-    /// - Parameter refusal: The beginning of the error message.
+    /// - Parameter errorPrefix: The beginning of the error message.
     /// - Throws: An error if the file cannot be read. Only a timeout is retryable.
     func secret(of path: String, errorPrefix: String) async throws(DeliveryFailure) -> String {
         switch await readFile(path) {

@@ -12,7 +12,8 @@ enum TeamsCard {
     static func fitting(
         _ rendering: Rendering, title: String, text: MessageTemplate, _ body: (String, String) -> [UInt8]
     ) -> [UInt8] {
-        // A title is too large only if labels of the group are. It must leave space for the text.
+        // Very long group labels can make the title huge. If it takes more than half of the request, truncate
+        // it to leave space for the text.
         let short = body(title, "").count > maxRequestBytes / 2 ? Truncate.runes(title, 1_000).text : title
         let text = rendering.message(text, "text") { body(short, $0).count <= maxRequestBytes }
         // Teams rejects a card without any text.

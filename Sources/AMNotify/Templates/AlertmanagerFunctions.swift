@@ -5,7 +5,7 @@ internal import AMText
 /// The functions of the template language that Alertmanager adds.
 /// Source: template/template.go DefaultFuncs.
 enum AlertmanagerFunctions {
-    /// All of them; `tz` uses these zones.
+    /// Returns all functions. `zones` are the time zones that the function `tz` can use.
     static func table(zones: ZoneDatabase) -> FunctionTable {
         FunctionTable(
             texts + MarkupFunctions.all + patterns(PatternCache()) + collections + numbers
@@ -34,7 +34,8 @@ enum AlertmanagerFunctions {
             }
         },
         onText("base64encode") { text, limit in
-            // Encode only enough bytes to exceed the limit.
+            // Output beyond the size limit is an error anyway, so encode only enough input to exceed the
+            // limit.
             .text(Base64.url.encode(Array(text.bytes.prefix(limit / 4 * 3 + 3))))
         },
         TemplateFunction("base64decode", TemplateParameters([.string])) {
@@ -70,7 +71,7 @@ enum AlertmanagerFunctions {
                 (arguments, context) throws(TemplateCallError) in
                 let pattern = try RenderContext.pattern(text(arguments, 0))
                 let replacement = text(arguments, 1)
-                // A replacement with groups is parsed, like a pattern.
+                // A replacement with `$1` is parsed too, so apply the size limit of patterns to it.
                 if replacement.withBytes({ $0.contains(UInt8(ascii: "$")) }) {
                     _ = try RenderContext.pattern(replacement)
                 }
@@ -79,7 +80,8 @@ enum AlertmanagerFunctions {
                         try cache.regexp(pattern).replaceAll(
                             text(arguments, 2).string, with: replacement.string, limit: context.textLimit))
                 } catch {
-                    // Alertmanager compiles it with a function that panics, and reports the text of the panic.
+                    // Alertmanager uses Go's `regexp.MustCompile`, so its error message is the text of that
+                    // panic.
                     throw TemplateCallError("regexp: Compile(\(quoted(pattern.string))): \(error.text)")
                 }
             },
@@ -119,7 +121,8 @@ enum AlertmanagerFunctions {
         },
     ]
 
-    /// A function with one string argument, which also gets the limit of its result.
+    /// Makes a template function with one string argument. `body` also gets the size limit of the result, in
+    /// bytes.
     private static func onText(
         _ name: String, _ body: @escaping @Sendable (TemplateText, _ limit: Int) -> TemplateValue
     ) -> TemplateFunction {

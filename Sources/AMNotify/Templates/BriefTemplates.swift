@@ -3,9 +3,10 @@
 enum BriefTemplates {
     static let source = blocks + defaults
 
-    /// Paragraphs are separated by empty lines, because DingTalk joins single lines. `uid` is omitted,
-    /// because it is a pod's longest label and means nothing to a reader. Also omitted are labels whose names
-    /// begin with `__`, and long values that the alert's text already contains.
+    /// The helper templates. Paragraphs are separated by empty lines, because DingTalk ignores single line
+    /// breaks. The `uid` label is omitted, because it is a Kubernetes pod's longest label and means nothing
+    /// to a reader. Also omitted are labels whose names begin with `__`, and long values that the alert's
+    /// text already contains.
     private static let blocks = ##"""
 
         {{ define "__subject_brief" -}}

@@ -1,8 +1,9 @@
 internal import AMTemplate
 internal import AMText
 
-/// The templates that every configuration can use without defining them. Their names and results are part of
-/// the interface. Users replace the building blocks, and all templates that call them must follow.
+/// The templates that every configuration can use without defining them. Their names and output are a public
+/// interface. Users may redefine a helper such as `__subject`, so the other templates must keep calling the
+/// helpers instead of copying them.
 enum BuiltInTemplates {
     /// The files, in the order in which they are loaded.
     static let files = [texts, DefaultEmailTemplate.source]
@@ -10,7 +11,7 @@ enum BuiltInTemplates {
     /// All but the HTML page for emails.
     static let texts = blocks + chat + pagers + BriefTemplates.source + TelephoneTemplates.source
 
-    /// The building blocks of the others.
+    /// The helper templates, such as `__subject`, that the integrations' default templates call.
     private static let blocks = ##"""
         {{ define "__alertmanager" }}Alertmanager{{ end }}
         {{ define "__alertmanagerURL" -}}

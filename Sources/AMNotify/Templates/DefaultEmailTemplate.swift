@@ -1,6 +1,6 @@
-/// The default HTML page for emails. It uses tables and inline styles, which all email programs support,
-/// loads nothing, has one column that fits a phone, and follows a dark theme. Classes only serve dark themes
-/// and narrow screens: the page works without them.
+/// The default HTML page for emails. It uses tables and inline styles, which all email clients support. It
+/// loads no external resources, and has one column that fits a phone. CSS classes only adapt it to dark
+/// themes and narrow screens, so it also works in clients that remove them.
 enum DefaultEmailTemplate {
     static let source = rows + page
 

@@ -17,7 +17,7 @@ enum HumanDuration {
     }
 
     private static func long(_ seconds: Double, sign: String) -> String {
-        // Converts as Go does on amd64, where a number that does not fit becomes the lowest one.
+        // A number that overflows becomes `Int64.min`, as in Go on amd64.
         let whole = Int64(exactly: seconds.rounded(.towardZero)) ?? .min
         let second = whole % 60
         let minute = whole / 60 % 60

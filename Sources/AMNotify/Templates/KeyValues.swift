@@ -5,7 +5,6 @@ internal import AMText
 /// Labels and annotations as templates see them: `template.KV`, a map of names to values.
 /// Source: template/template.go KV.
 enum KeyValues {
-    /// `template.KV`.
     static let type = TemplateType(
         "template.KV", .map, element: .string,
         methods: [
@@ -39,7 +38,7 @@ enum KeyValues {
 
     private static let alertname: TemplateText = "alertname"
 
-    /// `a=b, c=d`.
+    /// Formats the labels as `a=b, c=d`.
     private static func text(_ value: TemplateValue) -> TemplateText { Pairs.text(sorted(value)) }
 
     private static func without(_ names: [TemplateText], _ value: TemplateValue) -> TemplateValue {
@@ -60,7 +59,6 @@ enum KeyValues {
 /// Lists of names and values: `template.Strings`, which is also a `[]string`.
 /// Source: template/template.go Strings.
 enum Strings {
-    /// `template.Strings`.
     static let type = TemplateType(
         "template.Strings", .list, element: .string,
         methods: [
@@ -74,7 +72,7 @@ enum Strings {
         .list(TemplateList(texts.map { .text($0) }, type))
     }
 
-    /// Joins strings with a separator. Stops soon after the limit.
+    /// Joins strings with a separator. Stops early once the result exceeds `limit` bytes.
     static func joined(_ texts: [TemplateText], _ separator: TemplateText, limit: Int) -> TemplateText {
         if texts.count == 1 { return texts[0] }
         var out: [UInt8] = []

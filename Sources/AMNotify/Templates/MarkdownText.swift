@@ -28,7 +28,8 @@ enum MarkdownText {
         return out
     }
 
-    /// Disables mentions, tags, images, and links that hide their URL. Emphasis is not disabled.
+    /// Inserts zero-width spaces to disable mentions, tags, images, and links that hide their URL. This is
+    /// for services that have no escape syntax. Bold and italic markup still works.
     static func inert(_ bytes: [UInt8]) -> [UInt8] {
         var out: [UInt8] = []
         var endOfLastURL = 0
@@ -46,7 +47,8 @@ enum MarkdownText {
                         : rest.first.map("([".utf8.contains) ?? false
                 // An unclosed code block would swallow the link and the mentions after it.
                 case UInt8(ascii: "`"), UInt8(ascii: "~"): rest.starts(with: [byte, byte])
-                // Chinese has no spaces between words.
+                // An `@` directly after a non-ASCII character may start a mention too, because Chinese has no
+                // spaces between words.
                 case UInt8(ascii: "@"):
                     place >= endOfLastURL
                         && (place == 0 || bytes[place - 1] >= 0x80 || !isWord(bytes[place - 1]))
@@ -57,7 +59,7 @@ enum MarkdownText {
         return out
     }
 
-    /// The text with its markup written as `&#N;`.
+    /// Returns the text with each markup character replaced by a numeric entity, such as `&#42;` for `*`.
     static func withEntities(_ bytes: [UInt8]) -> [UInt8] {
         var out: [UInt8] = []
         var endOfLastURL = 0

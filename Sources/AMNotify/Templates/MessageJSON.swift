@@ -12,7 +12,7 @@ struct MessageJSON {
     let externalURL: String
     /// The version of the format.
     var version = "4"
-    /// Only for incident.io.
+    /// The `metadata` field, which only the incident.io integration sets. It is omitted if empty.
     var metadata = LabelSet()
 
     init(_ notification: Notification, maxAlerts: Int, externalURL: String) {

@@ -10,7 +10,7 @@ package struct MessageTemplate: Sendable {
     /// Nil if the source is a literal that needs no rendering.
     let compiled: CompiledTemplate?
     package let engine: TemplateSet.Engine
-    /// Whether the result must not be shown.
+    /// Whether the rendered output is a secret, which is redacted in logs and error messages.
     private(set) var isSecret = false
 
     /// - Parameter set: The templates that it may call.
@@ -33,7 +33,7 @@ package struct MessageTemplate: Sendable {
         compiled = source.isEmpty || isPlain ? nil : compile(source, engine)
     }
 
-    /// A copy whose result must not be shown.
+    /// Returns a copy whose rendered output is treated as a secret.
     package func asSecret() -> MessageTemplate {
         var template = self
         template.isSecret = true
@@ -46,8 +46,8 @@ package struct MessageTemplate: Sendable {
     /// Renders the template with data that do not come from a notification.
     /// - Parameters:
     ///   - labels: The templates that route labels may call, or nil if the route labels are already rendered.
-    ///   - asPointer: Whether the template gets a pointer to the data, as in the server. Only type names
-    ///     differ.
+    ///   - asPointer: Whether the template gets a Go pointer to the data, as it does in the server. This only
+    ///     changes the type names that are printed, for example in error messages.
     /// - Throws: `TemplateError` with Go's error message.
     package func rendered(
         _ data: TemplateData, at moment: Timestamp, routeLabelsIn labels: TemplateSet?, asPointer: Bool

@@ -1,10 +1,9 @@
 internal import AMTemplate
 internal import AMText
 
-/// Names with their values, in the order in which people read them: `template.Pairs`.
+/// Go's `template.Pairs`: the list of names and values that `.SortedPairs` returns.
 /// Source: template/template.go Pairs.
 enum Pairs {
-    /// `template.Pairs`.
     static let type = TemplateType(
         "template.Pairs", .list, element: TemplatePair.type,
         methods: [
@@ -20,7 +19,7 @@ enum Pairs {
         .list(TemplateList(entries.map { .object(TemplatePair($0)) }, type))
     }
 
-    /// `a=b, c=d`.
+    /// Formats the pairs as `a=b, c=d`.
     static func text(_ entries: [TemplateMap.Entry]) -> TemplateText {
         var out: [UInt8] = []
         for (place, entry) in entries.enumerated() {
@@ -43,7 +42,6 @@ enum Pairs {
 
 /// One name with its value: `template.Pair`.
 final class TemplatePair: TemplateObject {
-    /// `template.Pair`.
     static let type = TemplateType(
         "template.Pair", .structure,
         fields: [TemplateField("Name", json: "Name"), TemplateField("Value", json: "Value")])

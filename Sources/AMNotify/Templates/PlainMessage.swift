@@ -15,7 +15,8 @@ struct PlainMessage {
         self.listed = listed ?? notification.alerts
     }
 
-    /// The status and the labels of the group on one line; without such labels, those that all alerts share.
+    /// The status and the values of the group labels, such as `[FIRING:2] DiskFull db1`. If there are no
+    /// group labels, the labels that all alerts share are used.
     var title: String {
         let firing = notification.alerts.count { !$0.isResolved }
         let usual = firing == 0 ? "RESOLVED" : "FIRING:\(firing)"

@@ -40,7 +40,7 @@ extension Rendering {
     /// The status and the group's labels, without a template.
     package var plainTitle: String { PlainMessage(notification, externalURL: context.externalURL).title }
 
-    /// A field that the message does not need.
+    /// Renders a field that the message can do without. A template error is reported, but not thrown.
     /// - Parameter other: The value if the template fails.
     package func optional(_ template: MessageTemplate, _ field: String, orElse other: String = "") -> String {
         do throws(DeliveryFailure) {

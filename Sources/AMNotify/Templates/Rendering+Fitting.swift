@@ -12,7 +12,8 @@ extension Rendering {
     }
 
     /// A rendered text with as many alerts as fit into `limit` Unicode scalars. Warns if it has to be cut.
-    /// - Parameter fields: The log fields before the limit, or nil for the group key.
+    /// - Parameter fields: The log fields of the warning, to which `max_runes` is added. If nil, the group
+    ///   key is logged.
     func cut(
         _ whole: String, of template: MessageTemplate, toRunes limit: Int, warning: String,
         fields: [LogField]? = nil
@@ -35,8 +36,8 @@ extension Rendering {
         fits(whole) ? whole : shortened(whole, of: template, fits: fits)
     }
 
-    /// The text with fewer alerts, and after them the number of those left out. If a single alert is
-    /// too long, its text is cut.
+    /// Renders the template again with as many alerts as fit, and adds a remark such as "3 more alerts are
+    /// not shown". If even one alert is too long, its text is truncated.
     /// - Parameter whole: The text with all alerts.
     func shortened(_ whole: String, of template: MessageTemplate, fits: (String) -> Bool) -> String {
         let count = notification.alerts.count
@@ -60,9 +61,10 @@ extension Rendering {
         return listed > 0 ? best : Self.cut(one, before: remark(leftOut: count - 1), fits: fits)
     }
 
-    /// Inserts `remark` before the footer, such as links, with which both `text` and `whole` end. An ending
-    /// that occurs more than once in `whole` is part of each alert, not a footer, so the remark goes after
-    /// it.
+    /// Inserts `remark` between the list of alerts and the footer, or appends it if there is no footer.
+    ///
+    /// The footer is the last paragraphs, such as links, that the shortened `text` and the `whole` text have
+    /// in common. If they also occur earlier in `whole`, they are the end of each alert and not a footer.
     private static func insert(_ remark: String, into text: String, shortenedFrom whole: String) -> String {
         let (bytes, all) = (Array(text.trimmingWhiteSpace().utf8), Array(whole.trimmingWhiteSpace().utf8))
         let shared = zip(bytes.reversed(), all.reversed()).prefix { $0 == $1 }.count
@@ -80,7 +82,7 @@ extension Rendering {
         var copy = self
         copy.data = data.listing(shown, localZone: context.localZone)
         copy.listed = shown
-        // Failures were reported for the whole message.
+        // Do not report template failures again. They were reported when all alerts were rendered.
         copy.context.reportTemplateFailure = { _, _ in }
         return copy
     }

@@ -3,7 +3,8 @@ internal import AMText
 
 // Services written in Java or JavaScript count characters in UTF-16 code units, so an emoji counts twice.
 extension Truncate {
-    /// Truncates a string to `limit` UTF-16 code units. Within the Basic Multilingual Plane, this equals `runes`.
+    /// Truncates a string to `limit` UTF-16 code units. The result differs from `Truncate.runes` only for
+    /// characters that take two units, such as emoji.
     static func utf16(_ text: String, _ limit: Int) -> (text: String, isCut: Bool) {
         guard text.utf16.count > limit else { return (text, false) }
         let ellipsis = limit > 3 ? "…" : ""
@@ -18,7 +19,8 @@ extension Truncate {
 
 extension Rendering {
     /// Truncates a string to `limit` UTF-16 code units, and logs Alertmanager's warning if it was too long.
-    /// - Parameter fields: The log fields before the limit, or nil for the group key.
+    /// - Parameter fields: The log fields of the warning, to which `max_runes` is added. If nil, the group
+    ///   key is logged.
     func cut(_ text: String, toUTF16 limit: Int, warning: String, fields: [LogField]? = nil) -> String {
         let result = Truncate.utf16(text, limit)
         if result.isCut {

@@ -3,7 +3,8 @@ package import AMModel
 internal import AMTemplate
 internal import AMText
 
-/// Renders the templates of one attempt. Make one for each attempt, since it computes the template data once.
+/// Renders the templates of one attempt. The template data is computed once and shared by all fields of the
+/// message.
 package struct Rendering: Sendable {
     @Indirect package private(set) var notification: Notification
     @Indirect var context: IntegrationContext
@@ -14,7 +15,7 @@ package struct Rendering: Sendable {
     var listed: [NotifiedAlert]?
 
     /// - Parameters:
-    ///   - notification: The labels of its route are already rendered.
+    ///   - notification: The notification, whose route labels must already be rendered.
     ///   - markup: The markup that the service reads. The built-in templates escape for it.
     package init(_ notification: Notification, over context: IntegrationContext, markup: TextMarkup = .none) {
         self.notification = notification
@@ -36,7 +37,7 @@ package struct Rendering: Sendable {
         try raw(template).string
     }
 
-    /// Renders a template, and keeps all bytes.
+    /// Renders a template like `text`, but keeps invalid UTF-8 unchanged.
     /// - Throws: The same errors as `text`.
     package func bytes(_ template: MessageTemplate) throws(DeliveryFailure) -> [UInt8] {
         try raw(template).bytes
@@ -73,7 +74,8 @@ extension Rendering {
     }
 
     /// The text with at most `limit` Unicode scalars. Warns if it has to be cut.
-    /// - Parameter fields: The log fields before the limit, or nil for the group key.
+    /// - Parameter fields: The log fields of the warning, to which `max_runes` is added. If nil, the group
+    ///   key is logged.
     package func cut(
         _ text: String, toRunes limit: Int, warning: String, fields: [LogField]? = nil
     ) -> String {

@@ -29,7 +29,7 @@ package struct RouteLabels: Sendable {
         /// The labels that define the group.
         package var groupLabels: LabelSet
         package var alerts: [NotifiedAlert]
-        /// The value of `now`.
+        /// The time that the template function `now` returns.
         package var moment: Timestamp
         package init(
             receiver: String, groupLabels: LabelSet, alerts: [NotifiedAlert], moment: Timestamp

@@ -6,7 +6,6 @@ internal import Synchronization
 /// An alert as templates see it: `template.Alert`.
 /// Source: template/template.go Alert.
 package final class TemplateAlert: TemplateObject {
-    /// `template.Alert`.
     package static let type = TemplateType(
         "template.Alert", .structure,
         fields: [
@@ -26,7 +25,7 @@ package final class TemplateAlert: TemplateObject {
             }
         ])
 
-    /// `template.Alerts`.
+    /// Go's `template.Alerts`: the type of `.Alerts`.
     package static let listType = TemplateType(
         "template.Alerts", .list, element: type,
         methods: [
@@ -41,7 +40,8 @@ package final class TemplateAlert: TemplateObject {
         /// An alert of a notification, and the server's time zone. Values are created when they are used:
         /// most templates use few of them.
         case notification(NotifiedAlert, GoLocation)
-        /// In the order of the type's fields.
+        /// An alert that was read from JSON: its field values in the order of `type`'s fields, and its
+        /// labels.
         case values([TemplateValue], LabelSet)
     }
 

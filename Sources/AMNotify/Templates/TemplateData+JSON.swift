@@ -53,7 +53,8 @@ extension TemplateAlert {
 }
 
 extension NotifiedAlert {
-    /// What a summary needs of an alert that `TemplateAlert` has checked.
+    /// Reads the fields of an alert that `.Summary` and the other methods need. `TemplateAlert` has already
+    /// validated the JSON.
     fileprivate init(json: JSONValue) {
         func time(_ key: String) -> Timestamp? { json[key]?.string.flatMap { Timestamp(rfc3339: $0) } }
         let (labels, start) = (LabelSet(json: json["labels"]), time("startsAt") ?? .zero)

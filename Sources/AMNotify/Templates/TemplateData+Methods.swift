@@ -5,7 +5,7 @@ internal import AMText
 /// AMServer's additions to the template data. As methods, they do not appear in JSON and cost nothing unless
 /// used.
 extension TemplateData {
-    /// What the methods read.
+    /// The values from which `.Summary`, `.SilenceURL` and the other methods are computed.
     struct Subject: Sendable {
         var alerts: [NotifiedAlert]
         var groupLabels: LabelSet
@@ -60,7 +60,8 @@ extension TemplateData.Subject {
         }
     }
 
-    /// The age of the newest unacknowledged firing alert. It is empty if any such alert is new.
+    /// How long the newest unacknowledged firing alert has been firing, such as `3 hours`. Empty if that
+    /// alert has only just started.
     fileprivate func firingFor(at now: Timestamp) -> String {
         let latest = alerts.lazy.filter { $0.state == .firing }.max { $0.startsAt < $1.startsAt }
         return latest.flatMap(AlertAge(at: now, reason: reason, groupingDelay: groupingDelay).words) ?? ""

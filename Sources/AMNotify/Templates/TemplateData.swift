@@ -6,7 +6,6 @@ import AMText
 /// The data of a notification for its templates: `template.Data`.
 /// Source: template/template.go Data.
 package final class TemplateData: TemplateObject {
-    /// `template.Data`.
     package static let type = TemplateType(
         "template.Data", .structure,
         fields: [
@@ -34,7 +33,8 @@ package final class TemplateData: TemplateObject {
     private let common: [Int: LazyValue<TemplateValue>]
     let subject: Subject
 
-    /// - Parameter fields: All but the last, in the order of the type's fields.
+    /// - Parameter fields: The values of `type`'s fields in order, without the last one,
+    ///   `routeLabelsRendered`.
     init(
         _ fields: [TemplateValue], about subject: Subject, routeLabelsAreRendered: Bool,
         common: [Int: LazyValue<TemplateValue>] = [:]
@@ -55,7 +55,7 @@ package final class TemplateData: TemplateObject {
         return TemplateData(fields, about: subject, routeLabelsAreRendered: true, common: common)
     }
 
-    /// The same data with other labels in `.Summary`.
+    /// Returns a copy in which `labels` selects which labels `.Summary` includes.
     func summarizing(_ labels: SummaryLabels) -> TemplateData {
         var subject = subject
         subject.summaryLabels = labels
@@ -81,7 +81,7 @@ package final class TemplateData: TemplateObject {
 extension TemplateData {
     /// What the data are made from.
     struct Sources {
-        /// As in the configuration.
+        /// The receiver's name, as it is written in the configuration.
         var receiver: String
         var alerts: [NotifiedAlert]
         var reason: NotifyReason

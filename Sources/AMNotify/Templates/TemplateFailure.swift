@@ -1,10 +1,10 @@
-/// A template that failed, although its message was sent.
+/// The error of one field's template. The message was still sent.
 package struct TemplateFailure: Sendable, Equatable, CustomStringConvertible {
     /// The field's key in the configuration, such as `details.job`.
     package let field: String
     /// The template's error, with Go's text.
     package internal(set) var error: String
-    /// Whether the plain facts replace the field; otherwise it is left out.
+    /// Whether a fallback text (`PlainMessage`) replaces the field. Otherwise the field is omitted.
     package let isReplaced: Bool
 
     package init(field: String, error: String, isReplaced: Bool = false) {

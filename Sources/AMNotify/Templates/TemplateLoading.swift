@@ -4,7 +4,8 @@ package import AMText
 
 /// The templates of a configuration: the built-in ones and those of its `templates` files.
 package struct TemplateLoading: Sendable {
-    /// Decides about a file that is not Unicode: throws, or lets it be read as Windows-1252.
+    /// Called for a file that is not Unicode. It throws to reject the file, or returns to have it read as
+    /// Windows-1252.
     package typealias EncodingCheck = (_ path: String, _ reason: FileText.InvalidEncoding) throws(TextFailure)
         -> Void
 

@@ -45,7 +45,8 @@ package struct TemplatedYAML: Sendable {
         }
     }
 
-    /// Renders the message itself. The plain facts replace a template that fails.
+    /// Renders a value that is the whole message. If a template fails, the fallback text (`PlainMessage`)
+    /// replaces its output.
     func message(_ rendering: Rendering, _ field: String, reading: Reading) -> JSONValue {
         Self.rendered(root, at: ConfigPath(), reading) { template in
             do throws(DeliveryFailure) {
@@ -61,7 +62,7 @@ package struct TemplatedYAML: Sendable {
     private enum Output {
         /// Output that is parsed as YAML.
         case text(String)
-        /// The plain facts, which stay a string.
+        /// The fallback text for a failed template, which is not parsed.
         case facts(String)
     }
 

@@ -15,7 +15,8 @@ package enum TextMarkup: Sendable, Equatable {
     case telegramMarkdownV2
     /// Jira's wiki markup: macros, links and mentions of people.
     case jira
-    /// Markup without a way to escape. Invisible characters break mentions, tags and links.
+    /// For services whose markup has no escape syntax. Zero-width spaces are inserted to disable mentions,
+    /// tags and links.
     case inert
     /// Markdown that is escaped with numeric entities.
     case entities
@@ -55,8 +56,8 @@ package enum TextMarkup: Sendable, Equatable {
         return out
     }
 
-    /// Jira reads macros and links inside a URL too, and a backslash would become part of it. So the path and the
-    /// query are percent-encoded instead.
+    /// Escapes `{` and `[` with a backslash. Jira also reads macros and links inside a URL, but a backslash
+    /// would change the URL. So special characters in a URL's path and query are percent-encoded instead.
     private static func jira(_ bytes: [UInt8]) -> [UInt8] {
         var out: [UInt8] = []
         var encoded = 0..<0
@@ -87,7 +88,7 @@ package enum TextMarkup: Sendable, Equatable {
     }
 }
 
-/// The markup of a message while its templates are rendered.
+/// Passes the service's markup to the template function `serviceEscape` while a template is rendered.
 final class MarkupScope {
     let markup: TextMarkup
     init(_ markup: TextMarkup) { self.markup = markup }

@@ -23,7 +23,7 @@ package enum ExportResult: Equatable, Sendable {
     /// The maximum size of a compressed response, in bytes.
     private static let maxResponseBytes = 1 << 20
 
-    /// - Parameter now: when the response came.
+    /// - Parameter now: When the response arrived.
     package init(_ outcome: Result<IncomingResponse, TransportFailure>, usesGRPC: Bool, at now: Timestamp) {
         switch outcome {
         case .failure(let failure):
@@ -49,7 +49,8 @@ package enum ExportResult: Equatable, Sendable {
                 ?? .refused("gRPC status missing")
         }
         if code == "0" {
-            // A message follows a byte that says whether it is compressed, and four bytes of length.
+            // Skip gRPC's five-byte prefix: one byte that says whether the message is compressed, and its
+            // length.
             let message = response.body.dropFirst(5)
             guard response.body.first == 1 else { return success(message) }
             return success(Gzip.decompress(Array(message), limit: maxResponseBytes)?[...] ?? [])

@@ -3,7 +3,8 @@ package import AMConfig
 package import AMModel
 package import AMText
 
-/// Where spans are sent: makes the requests of OTLP, over gRPC or HTTP, and reads their responses.
+/// The OpenTelemetry collector to which spans are sent. Builds the OTLP requests, over gRPC or HTTP, and
+/// reads their responses.
 package struct TraceCollector: Sendable {
     package let samplingFraction: Double
     private let usesGRPC: Bool
@@ -30,7 +31,7 @@ package struct TraceCollector: Sendable {
             options.unixSocket = String(settings.endpoint.dropFirst(scheme.count))
             address = "localhost"
         } else if !(usesGRPC && settings.insecure) {
-            // HTTP/2 without TLS cannot pass a proxy.
+            // Use the environment's proxy, except for gRPC without TLS, which cannot pass through a proxy.
             options.proxy = .environment
         }
         let timeout = settings.timeout > .zero ? settings.timeout : .seconds(10)

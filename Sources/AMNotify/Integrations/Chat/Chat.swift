@@ -3,7 +3,8 @@ import AMConfig
 import AMModel
 import AMText
 
-/// The templates and the HTTP client of an entry with `ChatKeys`.
+/// The compiled templates and HTTP client options that DingTalk, Feishu, WeCom, Google Chat, Matrix and ntfy
+/// have in common.
 struct Chat: Sendable {
     let title: MessageTemplate
     let message: MessageTemplate
@@ -19,7 +20,7 @@ struct Chat: Sendable {
     }
 }
 
-/// The message of one attempt to a chat.
+/// Renders and sends the message of one attempt to a chat service.
 struct ChatMessage {
     /// The maximum length of the title, in Unicode scalars.
     private static let maxTitleLength = 200
@@ -38,8 +39,8 @@ struct ChatMessage {
         title = rendering.cut(line, toRunes: Self.maxTitleLength, warning: "Truncated title")
     }
 
-    /// Whom the message mentions.
-    /// - Parameter isUsable: Whether the service can mention an id, or `all`.
+    /// Renders the `mentions` setting. Nobody is mentioned unless the notification `asksForAttention`.
+    /// - Parameter isUsable: Whether the service can mention this ID, which may be `all`.
     func mentions(where isUsable: (String) -> Bool = { _ in true }) -> Mentions {
         guard rendering.notification.asksForAttention else { return Mentions() }
         let mentions = Mentions(rendering.plain.optional(chat.mentions, "mentions"), where: isUsable)
@@ -61,7 +62,8 @@ struct ChatMessage {
         chat.title.isEmpty ? "" : bold + rendering.markup.escape(title) + bold
     }
 
-    /// The text with as many alerts as the service accepts, between two lines that are never left out.
+    /// Returns `heading`, the rendered message and `mentions` as paragraphs. If the result is too long, the
+    /// message lists fewer alerts. The heading and the mentions are always kept.
     /// - Parameter fits: Whether the service accepts a message with this text.
     func text(after heading: String = "", before mentions: String = "", fits: (String) -> Bool) -> String {
         func framed(_ text: String) -> String {
@@ -83,8 +85,8 @@ struct ChatMessage {
 }
 
 extension Notification {
-    /// Whether the notification has unacknowledged firing alerts and is not just a notice, such as a
-    /// handover.
+    /// Whether the recipient has to act: an alert is firing and unacknowledged, and the notification does not
+    /// just report an acknowledgement, a silence or a handover.
     var asksForAttention: Bool {
         !reason.isNotice && needsAcknowledgement
     }

@@ -19,7 +19,7 @@ struct ChatKeys: Sendable, Hashable {
     ]
 }
 
-/// The webhook URL of a group chat's robot.
+/// The webhook URL of a bot that posts to a group chat. DingTalk and WeCom call such a bot a robot.
 struct RobotKeys: Sendable, Hashable {
     /// The bot's webhook URL, as the service shows it. Required, unless `webhook_url_file` is set.
     var webhookURL: WebURL?
@@ -36,7 +36,7 @@ struct RobotKeys: Sendable, Hashable {
     func check() throws(ConfigError) { try SecretAddress.check(webhookURL, webhookURLFile) }
 }
 
-/// An entry with `ChatKeys`.
+/// The settings of an integration that has the common `ChatKeys`.
 protocol ChatSection: IntegrationSection {
     var chat: ChatKeys { get set }
 }

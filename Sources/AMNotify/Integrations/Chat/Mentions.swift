@@ -8,7 +8,7 @@ struct Mentions {
     /// The id that stands for everybody.
     static let everybody = "all"
 
-    /// In the order of the text, without duplicates, without characters that a service reads as markup.
+    /// The IDs in the order in which they were given. Duplicates and IDs with markup characters are omitted.
     private(set) var ids: [String] = []
     /// The number of ids that are invalid or beyond the limits.
     private(set) var leftOut = 0
@@ -34,7 +34,7 @@ struct Mentions {
     var hasEverybody: Bool { ids.contains(Self.everybody) }
     var people: [String] { ids.filter { $0 != Self.everybody } }
 
-    /// The line of a message that mentions them.
+    /// Returns the mentions as one line. `mention` formats one ID in the service's syntax.
     func line(_ mention: (String) -> String) -> String { ids.map(mention).joined(separator: " ") }
 
     /// Whether an id begins with `+`, or has the form of a mobile number in China.

@@ -5,8 +5,8 @@ import AMText
 /// Determines from the JSON body of a response whether a chat service accepted a message, even if the status
 /// is 2xx.
 struct VerdictRule: Sendable {
-    /// What the body of a 2xx response must contain. Without it, the response is assumed to come from a
-    /// proxy.
+    /// What the body of a 2xx response must contain to count as a success. If it is missing, the response may
+    /// come from a proxy instead of the service, so the attempt fails and is retried.
     enum SuccessMarker: Sendable {
         case none
         case codeZero
@@ -23,9 +23,9 @@ struct VerdictRule: Sendable {
     let keys: (code: String, words: String)
     let successMarker: SuccessMarker
     var rateLimitCodes: Set<String> = []
-    /// Ambiguous error codes, each with the lowercase message substring that indicates a rate limit.
+    /// Error codes that mean a rate limit only if the error message contains this lowercase substring.
     var rateLimitMessages: [String: String] = [:]
-    /// Codes for a wrong token, or a request that the robot's security settings reject.
+    /// Codes for a wrong token, or a request that the bot's security settings reject.
     var denied: Set<String> = []
     /// Codes for a temporary server error.
     var busy: Set<String> = []
@@ -74,7 +74,8 @@ struct VerdictRule: Sendable {
         }
     }
 
-    /// Older Matrix servers give the retry delay only in the body.
+    /// Returns the delay after a rate limit error: `retry_after_ms` in the body, or else `usualWait`. Older
+    /// Matrix servers send that field but no `Retry-After` header.
     private static func wait(_ json: JSONValue) -> GoDuration {
         guard let milliseconds = json["retry_after_ms"]?.integer, milliseconds > 0 else { return usualWait }
         let limit = DeliveryAttempt.maxPause.nanoseconds / 1_000_000

@@ -3,7 +3,7 @@ import AMConfig
 import AMModel
 import AMText
 
-/// Posts each notification as Markdown to a custom robot of DingTalk.
+/// Posts each notification as Markdown to a DingTalk group, through the webhook of a custom bot.
 /// Source: DingTalk, "Custom bot sends group messages" and "Custom bot security settings".
 struct DingTalk: Integration {
     /// The maximum size of the request, in bytes.

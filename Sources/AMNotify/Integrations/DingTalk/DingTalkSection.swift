@@ -1,6 +1,6 @@
 import AMConfig
 
-/// An entry of `dingtalk_configs`: alerts are posted by a custom robot of DingTalk.
+/// An entry of `dingtalk_configs`: alerts are posted by a custom bot of DingTalk.
 struct DingTalkSection: ChatSection {
     var chat = ChatKeys()
     var robot = RobotKeys()

@@ -18,8 +18,9 @@ package struct Discord: Integration {
 
     /// The maximum length of an embed's description, in Unicode scalars.
     private static let maxDescription = 4_096
-    /// The maximum size of a request, in bytes. Discord documents only limits in characters, but responds
-    /// with 500 to 4,096 Japanese ones. Source: discord/discord-api-docs, issues 7310 and 7628.
+    /// The maximum size of a request, in bytes. Discord documents only limits in characters, but a message of
+    /// 4,096 Japanese characters fails with status 500. Source: discord/discord-api-docs, issues 7310 and
+    /// 7628.
     private static let maxBodySize = 10_000
 
     init(_ section: DiscordSection, _ resources: IntegrationResources) throws(ConfigError) {
@@ -61,7 +62,7 @@ package struct Discord: Integration {
         let content = rendering.cut(
             rendering.message(content, "content"), toRunes: 2000, warning: "Truncated message")
         let groupKey = LogField("group_key", rendering.notification.groupKey)
-        // Checked for each message, so that each one logs the warning.
+        // Validate the URL here and not at load time, so that each message logs the warning.
         let isAvatarValid = avatarURL.isEmpty || (try? GoURL(parsing: avatarURL)) != nil
         if !isAvatarValid { rendering.warn("Bad avatar url", [groupKey]) }
         func request(_ text: String) -> [UInt8] {

@@ -3,7 +3,7 @@ package import AMConfig
 
 extension Email {
     package init(_ section: EmailSection, _ resources: IntegrationResources) throws(ConfigError) {
-        // Both are set once the entry has inherited: an entry without them is rejected.
+        // `smarthost` is never nil here: loading fails if neither the integration nor `global` sets it.
         host = section.smarthost?.host ?? ""
         port = section.smarthost?.port ?? ""
         smarthost = section.smarthost?.description ?? ""

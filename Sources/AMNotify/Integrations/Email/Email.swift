@@ -4,8 +4,8 @@ internal import AMText
 
 /// Sends each notification as an email, over a connection of its own.
 ///
-/// Errors of the connection and rejections by the server are retried; errors in a template or an address are
-/// not. If the server defers only some recipients, the retries go to these alone.
+/// Connection errors and rejections by the server are retried. Errors in a template or an address are not. If
+/// the server temporarily rejects (defers) only some recipients, the retries go only to them.
 /// Source: notify/email/email.go.
 package struct Email: Integration {
     /// How email clients join emails into threads.
@@ -32,8 +32,8 @@ package struct Email: Integration {
     let hello: String
     let username: String
     let identity: String
-    /// Given inline or in a file. Whitespace around a password in a file is ignored. For `secret`, only
-    /// trailing line endings are ignored.
+    /// The password for PLAIN and LOGIN, followed by the secret for CRAM-MD5. If they are read from files,
+    /// the password is trimmed of all surrounding whitespace, and the secret only of trailing line endings.
     let password: HTTPClientOptions.Secret
     let secret: HTTPClientOptions.Secret
     /// How tokens for XOAUTH2 are fetched, or nil if it is not used.
@@ -75,8 +75,8 @@ package struct Email: Integration {
         let waiting = progress.waiting(among: everybody)
         if !waiting.isEmpty, !progress.isOverdue(at: now) {
             var failure = session.partialFailure(waiting)
-            // If the progress cannot be stored, a retry would go to all recipients. So try only once per
-            // flush.
+            // Retry only if the list of recipients who have the email could be stored. Otherwise each retry
+            // would send them a duplicate, so wait for the next flush.
             failure.mayRetry = context.mail.unfinished.keep(progress, of: notification)
             throw failure
         }
@@ -261,7 +261,7 @@ extension Email {
     private func standard(_ header: String, _ rendering: Rendering) -> String? {
         switch header {
         case "Subject": rendering.plainTitle
-        // If these fail, the notification fails with their own errors.
+        // If the `from` or `to` template fails too, the attempt fails with that error when it is sent.
         case "From": try? rendering.text(from)
         case "To": try? rendering.text(to)
         default: nil

@@ -6,13 +6,13 @@ internal import AMText
 struct EmailMessage {
     struct Header {
         var name: String
-        /// Not encoded yet.
+        /// The plain value. `MailHeader` encodes it.
         var value: String
     }
 
-    /// In the order of writing.
+    /// The configured headers, in the order in which they are written.
     var headers: [Header]
-    /// By the sender's clock.
+    /// The time for the `Date` and `Message-Id` headers.
     var sentAt: Timestamp
     /// The time zone of the `Date` header.
     var zone: Zone

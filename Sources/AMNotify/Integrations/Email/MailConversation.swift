@@ -14,7 +14,8 @@ struct MailConversation {
         var isTimeout = false
     }
 
-    /// The email to send. A part may be a failure, which is thrown by the step that needs the part.
+    /// The email to send. If a part could not be rendered or parsed, it holds the error, which is thrown when
+    /// the session reaches the command that needs the part.
     struct Envelope {
         var from: Result<String, Failure>
         var recipients: Result<[String], Failure>
@@ -29,7 +30,8 @@ struct MailConversation {
     private(set) var accepted: [String] = []
     /// The recipients that the server rejected, temporarily or permanently, with its last reply.
     private(set) var refused: [RejectedRecipient] = []
-    /// The server's last response if that was an error, or nil. It explains a connection that then closes.
+    /// The server's last reply if it was an error, or nil. If the connection then breaks, this reply is added
+    /// to the error message, because it probably gives the reason.
     private var lastRejection: MailReply?
 
     struct RejectedRecipient: Sendable, Equatable {
@@ -37,8 +39,8 @@ struct MailConversation {
         var code: Int
         /// The server's reply, including the code.
         var reply: String
-        /// Whether this was the first recipient of a transaction in which all were rejected. In that case the
-        /// cause cannot be too many recipients.
+        /// Whether this was the first recipient of a transaction in which all were rejected. Code 552 can
+        /// mean "too many recipients", but not for the first one, so it is then a permanent rejection.
         var wasAlone = false
 
         /// Whether a later attempt may succeed. Source: RFC 5321 §4.2.1, §4.5.3.1.10.

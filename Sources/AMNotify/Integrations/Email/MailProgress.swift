@@ -3,10 +3,12 @@ internal import AMText
 
 /// Tracks which recipients have received the email about a group, across all attempts.
 ///
-/// A retry has newer annotations, and perhaps fewer alerts. It counts as the same email unless it has a
-/// change that the notification log would also treat as new, such as an added or resolved alert.
+/// A retry is rendered again, so it may have newer annotations or fewer alerts. It still counts as the same
+/// email, which goes only to the remaining recipients. After a change such as an added or resolved alert, it
+/// counts as a new email, which goes to all of them.
 struct MailProgress: Sendable {
-    /// How long deferred recipients are retried. Meanwhile the group keeps its resolved alerts.
+    /// How long recipients that the server rejects temporarily are retried. Until then the notification
+    /// counts as failed, so its resolved alerts stay in the group.
     static let maxWait = GoDuration.hours(4)
 
     /// What an email says about an alert.
@@ -22,10 +24,10 @@ struct MailProgress: Sendable {
     private(set) var lastAttempt: Timestamp
     private let firstAttempt: Timestamp
     private var facts: Set<Fact>
-    /// A reason, such as an escalation, that makes the email new even if its alerts are the same. Otherwise
-    /// nil.
+    /// The reason of the notification if it is a special one, such as an escalation, and otherwise nil. If it
+    /// changes, the email counts as new even if its alerts are the same.
     private var occasion: NotifyReason?
-    /// When the email last counted as new.
+    /// When sending to all recipients last started. `repeat_interval` is measured from this time.
     private var begun: Timestamp
 
     init(_ notification: Notification, at now: Timestamp) {

@@ -41,7 +41,7 @@ struct QuotedPrintable {
         line += [UInt8(ascii: "="), Self.digits[Int(byte >> 4)], Self.digits[Int(byte & 15)]]
     }
 
-    /// A space at the end of a line may get lost in transfer.
+    /// Escapes a space or tab at the end of the line, where mail servers may remove it.
     private mutating func protectLastBlank() {
         guard let last = line.last, last == 0x20 || last == 0x09 else { return }
         line.removeLast()

@@ -5,7 +5,8 @@ internal import Synchronization
 /// Tracks emails that have reached only some recipients, so that retries go only to the others. The state is
 /// in memory. If it is lost, some recipients get a duplicate.
 final class UnfinishedMails: Sendable {
-    /// An email is forgotten after this time without an attempt: its group is muted, or a peer has sent it.
+    /// An email is forgotten after this time without an attempt. Attempts stop if its group is muted or a
+    /// peer has sent the email.
     static let maxPause = GoDuration.minutes(10)
 
     private struct Key: Hashable {
@@ -69,7 +70,7 @@ final class UnfinishedMails: Sendable {
         state.withLock { $0.set(nil, for: Key(notification)) }
     }
 
-    /// Checks both directions, because the clock may have been set back.
+    /// Whether `moment` is within `maxPause` of `now`. It may be after `now` if the clock was set back.
     private static func isRecent(_ moment: Timestamp, at now: Timestamp) -> Bool {
         now < moment + maxPause && moment < now + maxPause
     }

@@ -49,14 +49,14 @@ struct Feishu: Integration {
         return Receipt(unreached: words)
     }
 
-    /// The members of the request beside the card.
+    /// Returns the request's JSON without the card: the message type and, if a secret is set, the signature.
     private func envelope(_ context: IntegrationContext) async throws(DeliveryFailure) -> JSONObject {
         var envelope = JSONObject()
         envelope.text("msg_type", "interactive")
         guard secret.isSet else { return envelope }
         let key = try await secret.current(context)
         let time = String(context.machine.now().seconds)
-        // Time and secret are the key, and the signed text is empty.
+        // Feishu's scheme uses the time and the secret as the HMAC key, and signs an empty message.
         let signature = Base64.standard.encode(
             Digest.hmacSHA256(key: Array("\(time)\n\(key)".utf8), message: []))
         context.recordSecret(signature)

@@ -27,7 +27,7 @@ struct GoogleChat: Integration {
         var query = [("requestId", notification.uuid)]
         var envelope = JSONObject()
         if hasThreads {
-            // Without this option the key is ignored.
+            // Google Chat ignores `threadKey` unless this option is set.
             query.append(("messageReplyOption", "REPLY_MESSAGE_FALLBACK_TO_NEW_THREAD"))
             envelope.map("thread", [("threadKey", notification.groupHash)])
         }

@@ -58,7 +58,7 @@ package struct Incidentio: Integration {
         return Receipt()
     }
 
-    /// The templates see the alerts that `max_alerts` leaves.
+    /// Renders `metadata`. Its templates get only the first `max_alerts` alerts.
     private func renderedMetadata(_ notification: Notification, _ context: IntegrationContext) -> LabelSet {
         guard !metadata.isEmpty else { return LabelSet() }
         var shown = notification

@@ -90,7 +90,8 @@ extension IncidentioSection: IntegrationSection {
         http = HTTPClientSettings.inherited(http, from: global.http)
     }
 
-    /// Settings of the entry itself keep their relative paths, as in Alertmanager.
+    /// Resolves relative paths only in an `http_config` that is inherited from `global`. As in Alertmanager,
+    /// paths in the entry's own `http_config` stay relative to the working directory.
     package mutating func resolvePaths(in folder: String) {
         if isHTTPInherited { http?.resolvePaths(in: folder) }
     }

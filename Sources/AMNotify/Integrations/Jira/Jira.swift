@@ -5,8 +5,9 @@ internal import AMText
 
 /// Keeps one Jira issue for each group of alerts: finds, creates, updates, closes and reopens it.
 ///
-/// 429 and 5xx are retried, beginning with the search; a broken connection is not. The notification log also
-/// keeps the group's issue, since the search finds a new one only after a while.
+/// After status 429 or 5xx, the retry starts again with the search. A broken connection is not retried. The
+/// issue's key is also stored in the notification log, because Jira's search finds a new issue only after a
+/// delay.
 package struct Jira: Integration {
     @Indirect private(set) var section: JiraSection
     let client: HTTPClientOptions
@@ -76,7 +77,7 @@ package struct Jira: Integration {
 
     // MARK: The issue of the last notification
 
-    /// The key of the issue in the notification log.
+    /// The name under which the notification log stores the issue's key.
     private static let issueKey = "jiraIssue"
 
     private static func kept(_ key: String) -> [LogEntry.ReceiverPair] {
@@ -102,7 +103,7 @@ package struct Jira: Integration {
         let issue = JiraIssue(json, key: key)
         let resolution = json["fields"]?["resolution"]?["name"]?.string ?? ""
         let isWontFix = !resolution.isEmpty && resolution == section.wontFixResolution
-        // Closed issues are left to the search, which knows which of them may be reopened.
+        // Ignore a closed issue here. If it may be reopened, the search has already found it.
         return issue.statusCategory == "done" || isWontFix ? nil : issue
     }
 

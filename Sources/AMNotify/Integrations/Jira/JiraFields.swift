@@ -23,12 +23,13 @@ struct JiraFields: Sendable {
     /// Without these, Jira creates no issue.
     private static let needed: Set<String> = ["issuetype", "project", "summary"]
 
-    /// Returns the sorted names of the rejected fields that a retry can omit. The result is empty if there
-    /// are none, or if a new issue's required field was rejected too.
+    /// Returns the sorted names of the fields to omit when a request that Jira rejected is sent again.
     ///
-    /// If the response names no field but reports a length limit, the result is the description. Otherwise,
-    /// if it names no field, the result is all optional fields except the labels, by which the next
-    /// notification finds the issue.
+    /// - If the response names fields, the result is those fields. It is empty if one of them is required to
+    ///   create the issue, because sending it again cannot help.
+    /// - If the response only reports a length limit, the result is the description.
+    /// - Otherwise the result is all optional fields except the labels, by which the next notification finds
+    ///   the issue.
     func dispensable(refusedBy answer: [UInt8], isUpdate: Bool) -> [String] {
         let errors = (try? JSONValue(parsing: answer))?["errors"]?.object ?? []
         let named = Set(errors.map { $0.0 })

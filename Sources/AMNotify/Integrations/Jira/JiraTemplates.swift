@@ -12,7 +12,7 @@ struct JiraTemplates: Sendable {
     private let labels: [MessageTemplate]
     private let priority: MessageTemplate
     private let issueType: MessageTemplate
-    /// Further fields. Their names are not templates.
+    /// The additional fields from the `fields` setting. Their names are not templates.
     private let fields: [(name: String, value: TemplatedYAML)]
 
     init(_ section: JiraSection, _ resources: IntegrationResources) {
@@ -88,8 +88,9 @@ struct JiraTemplates: Sendable {
 
 // The description.
 extension JiraTemplates {
-    /// Returns the description as a string, or as the document that version 3 of the API requires, or nil if
-    /// it is empty. A template may write that document itself. Any other output is converted.
+    /// Renders the description, or returns nil if it is empty. Version 2 of the API takes a string, and
+    /// version 3 a JSON document (Atlassian Document Format). For version 3, output that is already such a
+    /// document is sent as it is, and any other output is converted.
     private func describe(_ rendering: Rendering, isVersion3: Bool) -> JSONValue? {
         let rendering = isVersion3 ? rendering.plain : rendering
         let text = rendering.message(description, "description")
@@ -97,7 +98,7 @@ extension JiraTemplates {
             document["type"]?.string == "doc"
         {
             guard Truncate.utf16(text, Self.maxDescriptionLength).isCut else { return document }
-            // A document that is cut is no longer valid.
+            // Truncated JSON would be invalid, so send the fallback text (`PlainMessage`) instead.
             rendering.warn("Description is too long, the plain facts are sent instead")
             return facts(rendering, atMost: Self.maxDescriptionLength, isVersion3: true)
         }

@@ -14,7 +14,8 @@ package struct JiraText: Sendable, Hashable {
 }
 
 extension JiraText {
-    /// A scalar is the template; a mapping has both keys.
+    /// The setting is either a string, which is the template, or a mapping with `template` and
+    /// `enable_update`.
     /// Source: notify/jira/config.go JiraFieldConfig.UnmarshalYAML.
     static let type = FieldType<JiraText>(
         name: mapping.typeName, zero: JiraText(), isEmpty: mapping.isEmpty, print: mapping.print,

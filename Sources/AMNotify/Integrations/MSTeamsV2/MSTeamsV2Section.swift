@@ -45,8 +45,8 @@ extension MSTeamsV2Section: IntegrationSection {
         try SecretAddress.check(teams.webhookURL, teams.webhookURLFile)
     }
 
-    /// An entry with an `http_config` of its own inherits only the proxy's URL, if it has none.
-    /// (Alertmanager crashes when the global settings are null.)
+    /// If the entry has its own `http_config` without a proxy URL, it inherits only that URL from `global`. A
+    /// null `http_config` in `global` is then an error, where Alertmanager crashes.
     /// Source: config.Config.UnmarshalYAML.
     package mutating func inherit(from global: inout GlobalSettings) throws(ConfigError) {
         if let http, http.proxy.url != nil { return }

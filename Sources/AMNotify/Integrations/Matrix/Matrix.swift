@@ -14,7 +14,8 @@ struct Matrix: Integration {
         rateLimitCodes: ["M_LIMIT_EXCEEDED"])
 
     private let chat: Chat
-    /// The URL before the transaction id, and the query of `homeserver_url` after it.
+    /// The two parts of the request's URL, between which the transaction ID is inserted: everything up to the
+    /// ID, and the query of `homeserver_url`.
     private let url: (start: String, query: String)
     private let token: SecretKey
     private let html: MessageTemplate
@@ -59,14 +60,16 @@ struct Matrix: Integration {
 
     private static func body(_ text: String, html: String = "", _ mentions: Mentions) -> [UInt8] {
         var body = JSONObject()
-        // Clients do not alert the user for `m.notice` messages.
+        // Use `m.text` and not `m.notice`, the usual type for bots, because clients do not alert the user for
+        // `m.notice`.
         body.text("msgtype", "m.text")
         body.text("body", text)
         if !html.isBlank {
             body.text("format", "org.matrix.custom.html")
             body.text("formatted_body", html)
         }
-        // Without this member, `@room` or a name in the text of an alert would notify.
+        // Always send `m.mentions`, even if it is empty. Without it, `@room` or a user's name in the text of
+        // an alert would count as a mention.
         var mentioned = JSONObject()
         if !mentions.people.isEmpty { mentioned.texts("user_ids", mentions.people) }
         mentioned.boolIfTrue("room", mentions.hasEverybody)

@@ -14,7 +14,8 @@ package struct Mattermost: Integration {
     private let iconURL: MessageTemplate
     private let iconEmoji: MessageTemplate
     private let type: MessageTemplate
-    /// The text of the message itself, or nil if it is part of the only attachment.
+    /// The text above the attachments. Nil if `attachments` is not set: `text` then goes into the default
+    /// attachment.
     private let text: MessageTemplate?
     private let attachments: [MattermostCard]
     private let card: MessageTemplate?
@@ -24,7 +25,8 @@ package struct Mattermost: Integration {
     private static let maxText = 16_383
     /// The maximum size of a request, in bytes: the default of Mattermost's `MaximumPayloadSizeBytes`.
     private static let maxBodySize = 300_000
-    /// The sizes, in bytes, to which each field of an oversized request is shortened until the request fits.
+    /// If a request is too large, each field is shortened to these sizes in bytes, one after the other, until
+    /// the request fits.
     private static let fieldSizes = [32_768, 8_192, 2_048, 512]
 
     init(_ section: MattermostSection, _ resources: IntegrationResources) throws(ConfigError) {
@@ -81,7 +83,7 @@ package struct Mattermost: Integration {
         return result
     }
 
-    /// - Parameter fit: Shortens a rendered template to its share of the request.
+    /// - Parameter fit: Shortens the rendered text of one field, given its template.
     private func body(
         _ rendering: Rendering, _ channel: String, fit: (String, MessageTemplate) -> String
     ) -> [UInt8] {

@@ -4,16 +4,16 @@ internal import AMText
 /// An attachment with its templates compiled.
 struct MattermostCard: Sendable {
     private enum Part: Sendable {
-        /// Replaced by a plain title if its template fails.
+        /// If its template fails, the status and the group's labels replace it.
         case title(String, MessageTemplate)
-        /// Replaced by plain facts if its template fails.
+        /// If its template fails, the fallback text (`PlainMessage`) replaces it.
         case text(String, MessageTemplate)
         /// Left out if its template fails.
         case detail(String, MessageTemplate)
         case fields([(title: MessageTemplate, value: MessageTemplate, isShort: Bool?)])
     }
 
-    /// In the order of writing.
+    /// In the order in which they appear in the JSON.
     private let parts: [Part]
 
     init(_ attachment: MattermostAttachment, _ resources: IntegrationResources) {
@@ -36,7 +36,7 @@ struct MattermostCard: Sendable {
         ]
     }
 
-    /// - Parameter fit: Shortens a rendered template to its share of the request.
+    /// - Parameter fit: Shortens the rendered text of one field, given its template.
     func object(_ rendering: Rendering, fit: (String, MessageTemplate) -> String) -> JSONObject {
         func optional(_ template: MessageTemplate, _ key: String) -> String {
             fit(rendering.optional(template, key), template)

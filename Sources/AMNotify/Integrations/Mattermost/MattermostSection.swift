@@ -21,10 +21,11 @@ package struct MattermostSection: Sendable {
     package var iconEmoji = ""
     /// The type of the post.
     package var type = ""
-    /// The attachment that the keys of the section itself describe. If there are others, its text is the text
-    /// of the message itself.
+    /// The default attachment, made from the entry's top-level settings such as `title` and `text`. If
+    /// `attachments` is set, only its `text` is used, as the text of the message itself.
     package var own = MattermostAttachment()
-    /// Attachments instead of the one that the settings above describe. Nil: a null entry, which is skipped.
+    /// Attachments instead of the one that the settings above describe. Nil: stands for a `null` in the YAML
+    /// list, which is skipped.
     package var attachments: [MattermostAttachment?] = []
     /// Properties of the post.
     package var props: MattermostProps?

@@ -75,7 +75,8 @@ struct Ntfy: Integration {
                 "Used the default priority, since priority is no number from 1 to 5",
                 [LogField("receiver", rendering.notification.receiver)])
         }
-        // The notice of a handover makes a sound, since it also tests the telephone.
+        // A handover gets priority 3, which makes a sound, because it also tests that the phone of the person
+        // on call works.
         if rendering.notification.reason == .handover { return 3 }
         return rendering.notification.asksForAttention ? 4 : 2
     }
@@ -92,8 +93,8 @@ struct Ntfy: Integration {
         return needed
     }
 
-    /// Returns the action that makes the ntfy app submit the form of the acknowledgement link, or nil for no
-    /// button.
+    /// Returns the acknowledge button, or nil if the message has none. When it is pressed, the ntfy app sends
+    /// a POST request to the acknowledgement link.
     private func button(_ rendering: Rendering) -> JSONObject? {
         let notification = rendering.notification
         guard let ackDuration, notification.reason != .handover,

@@ -3,10 +3,10 @@ internal import AMConfig
 package import AMModel
 internal import AMText
 
-/// Each notification creates, updates or closes an OpsGenie alert. The digest of the group's key is its
-/// alias.
+/// Each notification creates, updates or closes an OpsGenie alert. The alert's `alias`, by which OpsGenie
+/// identifies it, is the hash of the group key.
 ///
-/// 5xx and 429 are retried, always from the first request.
+/// An attempt may send several requests. After 5xx or 429, the retry starts again with the first one.
 /// Source: notify/opsgenie/opsgenie.go.
 package struct OpsGenie: Integration {
     /// The templates of a responder.
@@ -86,8 +86,8 @@ package struct OpsGenie: Integration {
             let authorization = HTTPFields.Field("Authorization", "GenieKey \(key)")
             switch await sender.send(step.method, step.url, step.body, [authorization]) {
             case .success(let answer) where position > 0 && answer.status / 100 == 4 && answer.status != 429:
-                // The alert was created. Reporting a failure would create it again and again, and never close
-                // it.
+                // An update was rejected, but the first request has created the alert, so report a success.
+                // After a failure, each flush would create the alert again, and it would never be closed.
                 let words =
                     "the alert was created, but update_alerts was refused with status \(answer.status)"
                 rendering.warn(words, [LogField("receiver", notification.receiver)])
@@ -189,9 +189,9 @@ package struct OpsGenie: Integration {
         return ""
     }
 
-    /// The responders that are not empty. With type `teams`, each name between commas is a responder. One
-    /// whose template fails is left out if others remain.
-    /// - Throws: The first failure, if none remains.
+    /// Renders the responders, omitting empty ones. With type `teams`, each comma-separated name is a
+    /// responder. A responder whose template fails is omitted.
+    /// - Throws: The first template error, if no responder remains.
     private func responders(_ rendering: Rendering) throws(DeliveryFailure) -> [JSONObject] {
         var objects: [JSONObject] = []
         var failures: [TemplateFailure] = []

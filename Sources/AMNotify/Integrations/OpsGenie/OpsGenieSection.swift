@@ -126,8 +126,8 @@ extension OpsGenieSection: IntegrationSection {
         for responder in opsGenie.responders { try responder.check() }
     }
 
-    /// The key and the key file are inherited separately. An inherited URL gets its final slash in the
-    /// printed `global` section too.
+    /// The key and the key file are inherited separately. If the URL is inherited, its trailing slash is also
+    /// added in `global`, so the printed configuration shows it there too.
     package mutating func inherit(from global: inout GlobalSettings) throws(ConfigError) {
         http = HTTPClientSettings.inherited(http, from: global.http)
         if apiURL == nil {

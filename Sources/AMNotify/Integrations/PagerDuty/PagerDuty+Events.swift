@@ -2,7 +2,7 @@ internal import AMBytes
 internal import AMModel
 internal import AMText
 
-// The events as JSON.
+// Builds the JSON request bodies for both versions of PagerDuty's Events API.
 extension PagerDuty {
     /// The maximum length of the summary, in Unicode scalars.
     private static let maxSummaryLength = 1024
@@ -17,7 +17,7 @@ extension PagerDuty {
         Truncate.runes(rendering.optional(template, field), maxFieldLength).text
     }
 
-    /// An event of version 1.
+    /// Returns the request body for the Events API v1.
     func version1Body(
         _ rendering: Rendering, _ details: JSONValue, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> [UInt8] {
@@ -41,7 +41,7 @@ extension PagerDuty {
         }
     }
 
-    /// An event of version 2.
+    /// Returns the request body for the Events API v2.
     func version2Body(
         _ rendering: Rendering, _ details: JSONValue, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> [UInt8] {
@@ -53,7 +53,7 @@ extension PagerDuty {
         let component = Self.short(component, "component", rendering)
         let group = Self.short(group, "group", rendering)
         let clientText = Self.short(client, "client", rendering)
-        // By default the source is the client.
+        // `source` defaults to the template of `client`. If they are the same, render it only once.
         let source = source.source == client.source ? clientText : Self.short(source, "source", rendering)
         let clientURLText = Self.short(clientURL, "client_url", rendering)
         let images = images(rendering)
@@ -112,7 +112,8 @@ extension PagerDuty {
             fields: [LogField("key", rendering.notification.groupKey)])
     }
 
-    /// A severity that PagerDuty supports. It rejects events with others.
+    /// Returns the severity in lowercase, or `error` if PagerDuty does not support it and would reject the
+    /// event.
     private static func severity(_ text: String) -> String {
         let name = text.trimmingWhiteSpace().lowercased()
         return ["critical", "error", "warning", "info"].contains(name) ? name : "error"

@@ -6,8 +6,8 @@ internal import AMText
 /// Each notification triggers or resolves a PagerDuty incident, which the digest of the group's key
 /// identifies.
 ///
-/// A routing key uses version 2 of the Events API, a service key version 1. 5xx is retried, in version 2 also
-/// 429, in version 1 also 403.
+/// With a routing key, version 2 of the Events API is used, and with a service key, version 1. Server errors
+/// (5xx) and rate limits are retried. A rate limit has status 429 in version 2, and 403 in version 1.
 /// Source: notify/pagerduty/pagerduty.go.
 package struct PagerDuty: Integration {
     /// The templates of an image.

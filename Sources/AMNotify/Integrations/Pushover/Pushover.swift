@@ -16,7 +16,7 @@ package struct Pushover: Integration {
     private let isMonospace: Bool
     private let hasDefaultPriority: Bool
     private let base: String
-    /// Nil if the entry has no `ack_button`.
+    /// Asks Pushover whether a message was acknowledged. Nil if `ack_button` is not set.
     let receipts: PushoverReceipts?
 
     /// The maximum lengths that Pushover accepts, in Unicode scalars.
@@ -64,8 +64,9 @@ package struct Pushover: Integration {
         }
     }
 
-    /// Returns the values that store Pushover's receipt in the notification log, or nil if the response has
-    /// no receipt. The message counts as delivered either way.
+    /// Returns the notification log values that store the receipt, the ID with which Pushover is later asked
+    /// whether the message was acknowledged. Returns nil if the response has no receipt. The message counts
+    /// as delivered either way.
     private static func values(
         keeping answer: IncomingResponse, of notification: Notification, _ context: IntegrationContext
     ) -> [LogEntry.ReceiverPair]? {

@@ -3,14 +3,16 @@ internal import AMConfig
 package import AMModel
 package import AMText
 
-/// Reads and cancels the receipts of one entry's messages.
+/// Polls and cancels the receipts of one Pushover integration. A receipt is the ID that Pushover returns for
+/// a message of priority 2. Polling it shows whether the user has acknowledged the message, and cancelling it
+/// stops the message from repeating.
 /// Source: Pushover, "Receipts and Callbacks API".
 package struct PushoverReceipts: Sendable {
     package enum Answer: Sendable, Equatable {
         /// The receipt was cancelled as requested, or nobody has pressed the button yet.
         case unpressed
         case pressed
-        /// It has expired, or Pushover does not know it.
+        /// The receipt has expired, or Pushover does not know it.
         case over
         /// The error message contains no secrets.
         case failed(String, retryAfter: GoDuration)
@@ -61,7 +63,8 @@ package struct PushoverReceipts: Sendable {
     /// Parses a response. Returns nil if it is an error or does not come from Pushover.
     private static func answer(in response: IncomingResponse) -> Answer? {
         let json = response.verdictJSON
-        // Pushover names the parameter that it rejects. A bare 404 may be a proxy's.
+        // The receipt is unknown only if Pushover itself says so, with `"status": 0`, because a plain 404 may
+        // come from a proxy. The JSON has a key for the rejected parameter: `token` or `receipt`.
         if response.status / 100 == 4, json["status"]?.code == "0", json["token"] == nil,
             response.status == 404 || json["receipt"] != nil
         {

@@ -95,7 +95,8 @@ extension PushoverSection: IntegrationSection {
             throw ConfigError("at most one of monospace & html must be configured")
         }
         try pushover.button.check()
-        // The node that reads a receipt may never have seen its notification.
+        // Any node may ask Pushover whether the button was pressed, which needs the token. That node may not
+        // have the notification, so it could not render a template.
         if pushover.button.isOn, pushover.token.revealed.contains("{{") {
             throw ConfigError("with ack_button, token must not be a template")
         }

@@ -37,7 +37,7 @@ package struct Rocketchat: Integration {
     /// Files with tokens are read here, once.
     init(_ section: RocketchatSection, _ resources: IntegrationResources) throws(ConfigError) {
         guard let server = section.apiURL else {
-            // Alertmanager crashes here.
+            // Alertmanager crashes if the URL is null, so this error message is our own.
             throw ConfigError("rocketchat_configs: there is no api_url")
         }
         url = server.joined("api/v1/chat.postMessage").text

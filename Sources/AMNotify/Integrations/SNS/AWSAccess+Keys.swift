@@ -38,7 +38,7 @@ extension AWSAccess {
     enum CredentialSource {
         case keys(AWSKeys)
         case webIdentity(tokenFile: String, role: String)
-        /// The profile, then the container, then the instance.
+        /// Try the AWS profile, then the container's metadata service, then the EC2 instance's.
         case profile
     }
 
@@ -72,7 +72,7 @@ extension AWSAccess {
 
     // MARK: The token service
 
-    /// Assumes a role. Each attempt does so anew.
+    /// Gets temporary credentials for a role from AWS STS. They are not cached between attempts.
     private func keys(
         ofRole role: String, externalID: String, by own: AWSKeys
     ) async throws(DeliveryFailure) -> AWSKeys {

@@ -11,7 +11,7 @@ struct AWSForm: Sendable {
 
     mutating func add(_ name: String, _ value: String) { add(name, Array(value.utf8)) }
 
-    /// - Parameter value: It may end within a character.
+    /// - Parameter value: The raw bytes, which need not be valid UTF-8.
     mutating func add(_ name: String, _ value: [UInt8]) { pairs.append((name, value)) }
 
     /// The body. Its fields are sorted by name.

@@ -7,7 +7,7 @@ struct AWSProfile: Sendable {
     struct Role: Sendable {
         let name: String
         let externalID: String
-        /// The keys of the profile that may assume it.
+        /// The keys with which the role is assumed: those of `source_profile`, or nil if there are none.
         let source: AWSKeys?
         /// The path of a web identity token for assuming the role. May be empty.
         let tokenFile: String
@@ -98,7 +98,8 @@ struct AWSProfile: Sendable {
             accessKey: access, secretKey: secret, sessionToken: values["aws_session_token"] ?? "")
     }
 
-    /// The keys and values below `[name]`, in the configuration file below `[profile name]`.
+    /// Returns a profile's settings. Their heading is `[name]` in the credentials file, and `[profile name]`
+    /// in the configuration file.
     private static func values(of name: String, in text: String, isConfig: Bool) -> [String: String] {
         let headings = isConfig ? ["profile \(name)", name == "default" ? name : ""] : [name]
         var values: [String: String] = [:]

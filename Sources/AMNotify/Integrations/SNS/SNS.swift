@@ -5,8 +5,9 @@ internal import AMText
 
 /// Publishes each notification to a topic, a phone number or an endpoint of Amazon SNS.
 ///
-/// Like Amazon's SDK, one attempt sends up to three requests. The last response follows `StatusRule`. Without
-/// a response, and if the template of an address fails, the notification is retried.
+/// Like Amazon's SDK, one attempt sends up to three requests. `StatusRule` judges the last response. The
+/// notification is also retried if no response arrives, or if the template of `api_url` or of the target
+/// fails.
 /// Source: notify/sns/sns.go.
 package struct SNS: Integration {
     let http: HTTPClientOptions
@@ -19,7 +20,7 @@ package struct SNS: Integration {
     /// The maximum message sizes for an SMS and for all other targets, in bytes.
     private static let maxTextLength = 1600
     private static let maxMessageLength = 256 * 1024
-    /// The attribute of a message that was cut.
+    /// The message attribute that is added if the message was truncated.
     private static let cutMark = (name: "truncated", value: "true")
 
     init(_ section: SNSSection, _ resources: IntegrationResources) throws(ConfigError) {
@@ -140,8 +141,8 @@ package struct SNS: Integration {
         return (form, isFIFO)
     }
 
-    /// The attributes that are not empty, since Amazon rejects messages with empty ones. At least half of the
-    /// largest size remains for the text of the message.
+    /// Renders the attributes, omitting empty ones, which Amazon rejects. If they need more than half of
+    /// `maxMessageLength`, the last ones are dropped to leave space for the text.
     private func attributes(_ rendering: Rendering) -> [(name: String, value: String)] {
         var attributes: [(name: String, value: String)] = []
         for (nameTemplate, valueTemplate) in self.attributes {
@@ -156,7 +157,8 @@ package struct SNS: Integration {
         return attributes
     }
 
-    /// The name with other characters replaced: Amazon allows letters, digits, `_`, `-` and single periods.
+    /// Returns a name that Amazon accepts: ASCII letters, digits, `_`, `-` and single periods. Any other
+    /// character becomes `_`.
     private static func attributeName(_ text: String) -> String {
         let isName = { (character: Character) in
             character.isASCII && (character.isLetter || character.isNumber) || "_-.".contains(character)
@@ -169,11 +171,12 @@ package struct SNS: Integration {
         attributes.reduce(0) { $0 + $1.name.utf8.count + "String".utf8.count + $1.value.utf8.count }
     }
 
-    /// The key of the last deduplication id in the notification log.
+    /// The name under which the notification log stores the deduplication ID of the group's last message.
     private static let lastID = "snsDeduplicationId"
 
-    /// Amazon drops messages with the same id for five minutes. The id is the same for each attempt to send a
-    /// notification, from any peer, and a different one for the next notification of the group.
+    /// Returns the ID for a FIFO topic, which drops a message if it has seen the same ID within five minutes.
+    /// All attempts for a notification have the same ID, on every node. The group's next notification gets a
+    /// different one, because the previous ID is part of the hash.
     private static func deduplicationID(_ notification: Notification) -> String {
         var parts = notification.alerts.map { alert in
             let start = alert.startsAt

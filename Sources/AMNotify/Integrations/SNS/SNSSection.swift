@@ -25,7 +25,7 @@ package struct SNSSection: Sendable {
     /// Whether to use the defaults of the AWS library instead of `http_config`.
     package var usesAWSClient = false
 
-    /// `sigv4`
+    /// The `sigv4` settings: the region and the credentials with which requests are signed.
     package struct Signing: Sendable, Hashable {
         /// The AWS region. Default: the region of the environment or the profile.
         package var region = ""
@@ -105,8 +105,8 @@ extension SNSSection: IntegrationSection {
             Field("use_aws_http_client", \.usesAWSClient, .bool),
         ]
     ) { (sns, _) throws(ConfigError) in
-        // Alertmanager only checks that an even number of the three is empty, so it accepts all three being
-        // set.
+        // As in Alertmanager, the number of empty targets must be even. So one target is accepted, and so are
+        // all three, but not two.
         let empty = [sns.targetARN, sns.topicARN, sns.phoneNumber].filter(\.isEmpty).count
         if !empty.isMultiple(of: 2) {
             throw ConfigError("must provide either a Target ARN, Topic ARN, or Phone Number for SNS config")

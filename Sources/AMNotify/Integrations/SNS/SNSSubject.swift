@@ -24,8 +24,8 @@ struct SNSSubject {
             && text.unicodeScalars.allSatisfy { printable($0) == String($0) }
     }
 
-    /// Joins the pieces on one line, and cuts it if it is too long. A run of spaces, or of characters without
-    /// an ASCII equivalent, becomes one.
+    /// Joins the pieces and truncates the result to `maxLength`. Consecutive spaces become one space, and
+    /// consecutive `?` become one `?`.
     private static func fitting(_ pieces: [String]) -> String {
         var out = ""
         for piece in pieces {

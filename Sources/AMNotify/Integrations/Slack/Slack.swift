@@ -3,8 +3,8 @@ internal import AMConfig
 package import AMModel
 internal import AMText
 
-/// Posts each notification as an attachment to a Slack channel. Later ones of a group may update its first
-/// message, reply to it, or both. If Slack rejects that, a new first message is posted.
+/// Posts each notification as an attachment to a Slack channel. A group's later notifications may update its
+/// first message, reply to it, or both. If Slack rejects the update or reply, a new first message is posted.
 ///
 /// If the status is 2xx, the body says whether the message was accepted. The URL of an incoming webhook is a
 /// secret.
@@ -61,7 +61,8 @@ package struct Slack: ButtonIntegration {
         return keeping(try await sender.send(message, .inChannel))
     }
 
-    /// Makes a message the first one of its group, if later notifications need it.
+    /// Returns a `Receipt` that stores the message's ID in the notification log if `update_message` is set,
+    /// so that later notifications can update the message.
     private func keeping(_ posted: SlackResponse.Message?) -> Receipt {
         guard updatesMessage, let posted else { return Receipt() }
         return Receipt(keep: SlackFirstMessage(posted, meantFor: nil).values)

@@ -86,7 +86,7 @@ package struct SlackButton: Sendable {
 /// A press of the button in Slack.
 package struct SlackPress: Sendable, Equatable {
     package var press: ButtonPress
-    /// It is secret.
+    /// The URL to which the reply to this press is posted. It is a secret.
     package var responseURL: String
 
     /// Returns nil if the payload is not a press of the acknowledge button.

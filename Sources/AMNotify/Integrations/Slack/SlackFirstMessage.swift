@@ -1,13 +1,16 @@
 internal import AMModel
 
-/// The message with which an incident began in Slack, as the notification log keeps it.
+/// The Slack message that a group's later notifications update or reply to. It is stored in the notification
+/// log.
 struct SlackFirstMessage {
     let id: SlackResponse.Message
     /// The rendered `channel` for which it was posted, or nil if it is not known.
     private let destination: String?
-    /// Earlier first messages of the incident that still show it as firing. The oldest comes first.
+    /// The group's earlier first messages that still show it as firing, because updating them failed. They
+    /// are updated when the group is resolved. The oldest comes first.
     var outdated: [SlackResponse.Message] = []
-    /// The text of a first message that could not be copied to its thread. The next reply quotes it.
+    /// Updates overwrite the first message, so a copy of it is posted in its thread. If that failed, this is
+    /// the message's text, which the next reply quotes.
     var unsavedWords: String?
 
     /// Alertmanager uses the first two keys for `update_message`.
@@ -34,7 +37,7 @@ struct SlackFirstMessage {
         }
     }
 
-    /// Sorted by key.
+    /// The values to store in the notification log, sorted by key.
     var values: [LogEntry.ReceiverPair] {
         let list = outdated.map { $0.channel + "/" + $0.timestamp }.joined(separator: " ")
         return [

@@ -7,7 +7,7 @@ internal import AMText
 enum SlackResponse {
     /// Identifies a message.
     struct Message: Sendable, Equatable {
-        /// Its time, which is unique within the channel.
+        /// Slack's `ts`: the time of the message, which is its ID within the channel.
         var timestamp: String
         var channel: String
         /// Whether Slack has put it into a thread.

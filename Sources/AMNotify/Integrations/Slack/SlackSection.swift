@@ -36,7 +36,8 @@ package struct SlackSection: Sendable {
     package var text = ""
     /// The text of the message itself, besides its attachment.
     package var messageText = ""
-    /// Fields of the attachment, shown as a table. Nil: a null entry, which is skipped.
+    /// Fields of the attachment, shown as a table. Nil: stands for a `null` in the YAML list, which is
+    /// skipped.
     package var fields: [SlackFieldSection?] = []
     /// Whether fields without `short` are shown side by side.
     package var shortFields = false
@@ -58,7 +59,7 @@ package struct SlackSection: Sendable {
     package var linksNames = false
     /// The fields in which Slack interprets its markup. Default: `fallback`, `pretext`, `text`.
     package var markdownIn: [String] = []
-    /// Buttons below the attachment. Nil: a null entry, which is skipped.
+    /// Buttons below the attachment. Nil: stands for a `null` in the YAML list, which is skipped.
     package var actions: [SlackActionSection?] = []
     /// Whether to update the group's message instead of posting a new one. Needs `app_token`, or an `api_url`
     /// that ends in `/chat.postMessage`.
@@ -196,9 +197,9 @@ extension SlackSection: IntegrationSection {
         if updatesMessage { throw ConfigError(Self.refusal(of: "update_message")) }
     }
 
+    /// Rejects a `global` section that has both an app token and a webhook URL, unless that URL equals
+    /// `slack_app_url`. A token with `slack_api_url_file` is rejected too, where Alertmanager crashes.
     /// Source: config.Config.UnmarshalYAML.
-    /// A token and a webhook exclude each other, unless the webhook is the URL that tokens are used with.
-    /// (Alertmanager crashes if the webhook is in a file; here it is rejected like the rest.)
     package static func check(_ global: GlobalSettings) throws(ConfigError) {
         let url = global[Global.apiURL]
         guard !global[Global.appToken].isEmpty || !global[Global.appTokenFile].isEmpty,
@@ -219,12 +220,13 @@ extension SlackSection: IntegrationSection {
         {
             throw ConfigError("ack_button needs socket_token or socket_token_file, the app-level token")
         }
-        // An entry with other authorization does not inherit the token of `global`.
+        // Inherit the token of `global` only if the entry has neither its own authorization nor a webhook
+        // URL.
         if http?.authorization == nil && apiURL == nil {
             global.supply(&appToken, file: &appTokenFile, from: Global.appToken, Global.appTokenFile)
         }
         guard var http = HTTPClientSettings.inherited(http, from: global.http) else {
-            // Alertmanager crashes here.
+            // Alertmanager crashes if `http_config` of `global` is null, so this error message is our own.
             throw ConfigError("no global http_config set, which slack_configs needs")
         }
         if hasToken {

@@ -30,7 +30,8 @@ enum SlackMethod {
 
     static func url(of method: String, beside other: String) -> String {
         let segments = withoutQuery(other).split(separator: "/", omittingEmptySubsequences: false)
-        // The first three are the scheme, nothing, and the host.
+        // Replace the last path segment, but keep at least the first three pieces: `https:`, the empty string
+        // between the slashes, and the host.
         return (segments.prefix(max(3, segments.count - 1)) + [method[...]]).joined(separator: "/")
     }
 

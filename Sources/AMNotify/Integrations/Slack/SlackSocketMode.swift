@@ -6,7 +6,7 @@ package import AMText
 /// which stays open until its successor receives Slack's `hello`.
 package struct SlackSocketMode: Sendable {
     package enum Event: Sendable, Equatable {
-        /// Comes about once a second.
+        /// The caller sends this event about once a second.
         case tick
         case message(socket: Int, [UInt8])
         /// A ping or a pong.
@@ -44,9 +44,11 @@ package struct SlackSocketMode: Sendable {
     package static let trial = GoDuration.seconds(2)
     /// The maximum number of presses that wait for the engine.
     package static let maxPresses = 100
-    /// The maximum size of the id of an envelope, in bytes.
+    /// The maximum size of an `envelope_id`, in bytes. Slack wraps each event in an envelope, whose ID must
+    /// be sent back to confirm it.
     private static let maxIDBytes = 256
-    /// The reasons of `disconnect` with which Slack renews a socket that works.
+    /// The reasons in a `disconnect` message that mean a routine replacement of the socket, and not a
+    /// failure.
     private static let routine = ["warning", "refresh_requested"]
 
     private var current: Socket?
@@ -131,7 +133,8 @@ package struct SlackSocketMode: Sendable {
         var confirmation: [UInt8] = []
         JSONObject(sorting: [("envelope_id", id)]).append(to: &confirmation)
         guard let press = SlackPress(message["payload"]) else { return [.send(socket: number, confirmation)] }
-        // Without the confirmation, Slack shows the user that the press has failed.
+        // If too many presses are waiting, drop this one and do not confirm it, so that Slack shows the user
+        // that it has failed.
         guard presses < Self.maxPresses else { return [] }
         presses += 1
         return [.send(socket: number, confirmation), .acknowledge(press)]

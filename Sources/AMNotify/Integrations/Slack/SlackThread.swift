@@ -1,13 +1,15 @@
 internal import AMModel
 internal import AMText
 
-/// One attempt with `post_updates_to_thread`.
+/// Makes one attempt to deliver a notification with `post_updates_to_thread`. The group's first message
+/// starts a thread in the channel, and later notifications reply in it. With `update_message`, they also
+/// overwrite the first message.
 ///
 /// A notification that needs attention is posted as a reply that is also shown in the channel. With
 /// `ack_button` it begins a new thread instead, because the channel's copy of a reply has no buttons.
 ///
-/// Updates are idempotent, so they are sent before the reply and may fail the attempt. Once a message is
-/// posted, no later request fails the attempt.
+/// Updates are sent before the reply, so that a failed update can be retried without posting a duplicate.
+/// Once a message is posted, the attempt succeeds even if a later request fails.
 struct SlackThread {
     let notification: Notification
     let message: SlackMessage
@@ -16,8 +18,9 @@ struct SlackThread {
     let sender: SlackSender
     let context: IntegrationContext
 
-    /// The timeout of each of the two requests that follow a first message. Peers learn that the message was
-    /// sent only after these requests, and the next peer would send a duplicate after 15 seconds.
+    /// The timeout of each request that `adopt` sends after a new first message. It is short because peers
+    /// learn of the message only when the attempt ends, and the next peer would send a duplicate after 15
+    /// seconds.
     private static let followUpTime = GoDuration.seconds(3)
     /// The limit on `SlackFirstMessage.outdated`.
     private static let maxOutdated = 10
@@ -33,7 +36,9 @@ struct SlackThread {
         return try await reply(to: first)
     }
 
-    /// Shows the group as resolved wherever the channel shows it as firing.
+    /// Sends the resolved notification. With `update_message`, it first updates all messages that still show
+    /// the group as firing. If an update is rejected or the channel has changed, it posts a new message
+    /// instead of a reply.
     private func end(_ first: SlackFirstMessage) async throws(DeliveryFailure) -> Receipt {
         var isShown = try await update(first.id) && first.isMeant(for: message.channel)
         do throws(DeliveryFailure) {
@@ -41,8 +46,8 @@ struct SlackThread {
             _ = isShown ? try await reply(to: first) : try await begin(after: first)
             return Receipt(keep: [])
         } catch {
-            // A message may already show the group as resolved. If it fires again before a retry, notify the
-            // channel.
+            // An update may already show the group as resolved. Report a partial delivery, so that the
+            // channel is notified again if the group fires before the retry.
             var failure = error
             failure.hasReachedSome = updatesMessage
             throw failure
@@ -84,8 +89,9 @@ struct SlackThread {
         return await adopt(posted, after: previous)
     }
 
-    /// Makes `posted` the group's first message. If updates will overwrite it, a copy is posted in its
-    /// thread, and the previous first message is replaced by `pointer`.
+    /// Makes `posted` the group's first message. With `update_message`, later notifications will overwrite
+    /// it, so a copy is posted in its thread. The previous first message is then replaced by a note that
+    /// refers to the new one.
     private func adopt(_ posted: SlackResponse.Message, after previous: SlackFirstMessage?) async -> Receipt {
         if notification.endsThread { return Receipt(keep: []) }
         var first = SlackFirstMessage(posted, meantFor: message.channel)
@@ -118,7 +124,8 @@ struct SlackThread {
         return pointer
     }
 
-    /// Sends a message with a timeout well before the deadline, at which the whole attempt would fail.
+    /// Sends a message whose failure must not fail the attempt. Its timeout is at most a quarter of the
+    /// remaining time, because the whole attempt would fail at the deadline.
     /// - Returns: The error, or nil if Slack accepted the message.
     private func followUp(_ message: SlackMessage, _ place: SlackMessage.Place) async -> DeliveryFailure? {
         let share = GoDuration.milliseconds(Int64(max(1, context.millisecondsLeft(notification) / 4)))

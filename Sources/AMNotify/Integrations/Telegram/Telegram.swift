@@ -5,9 +5,9 @@ internal import AMText
 
 /// Sends each notification to a Telegram chat as a bot.
 ///
-/// The body of the response decides, not its status. Every error of sending is retried. A message whose
-/// markup Telegram rejects is sent without markup. If the chat was migrated, the message goes to the new one.
-/// With threads, a reply that Telegram rejects is sent as the new first message.
+/// The response's body, not its status, shows whether the message was accepted, and every failure to send is
+/// retried. Three errors are corrected within the attempt: a message with rejected markup is sent as plain
+/// text, a message to a migrated chat is sent to the new chat, and a rejected reply starts a new thread.
 package struct Telegram: ButtonIntegration {
     private let apiURL: String
     private let client: HTTPClientOptions
@@ -30,7 +30,8 @@ package struct Telegram: ButtonIntegration {
     private struct Draft {
         var text: TelegramText
         var chat: Int64
-        /// The group's first message in this topic, if any.
+        /// The message that started the group's thread, or nil if there is none in the configured forum
+        /// topic.
         var first: TelegramFirstMessage?
 
         /// The id of the message to which it replies.
@@ -118,7 +119,8 @@ package struct Telegram: ButtonIntegration {
         }
     }
 
-    /// Templates for HTML escape by themselves.
+    /// How values are escaped for `parse_mode`. HTML needs nothing here, because HTML templates escape their
+    /// values.
     private var markup: TextMarkup {
         switch parseMode {
         case "Markdown": .telegramMarkdown
@@ -127,8 +129,8 @@ package struct Telegram: ButtonIntegration {
         }
     }
 
-    /// The text with its markup and as many alerts as fit. If a single alert is too long, the text has no
-    /// markup, which a cut would break.
+    /// Renders the message with as many alerts as fit. If even one alert is too long, or HTML tags are left
+    /// open, the markup is removed, because Telegram rejects broken markup.
     private func text(_ rendering: Rendering) -> TelegramText {
         func marked(_ text: String) -> TelegramText { TelegramText(text: text, parseMode: parseMode) }
         let whole = rendering.mainText(message, "message")

@@ -1,7 +1,7 @@
 internal import AMModel
 
-/// The message with which an incident began in Telegram, as stored in the notification log. A message ID is
-/// valid only within its chat.
+/// The Telegram message that a group's later notifications reply to. It is stored in the notification log,
+/// together with its chat, because a message ID is valid only within that chat.
 struct TelegramFirstMessage {
     let id: Int64
     let chat: Int64
@@ -10,7 +10,7 @@ struct TelegramFirstMessage {
 
     private static let key = "amserver_thread"
 
-    /// Has the form `CHAT TOPIC ID`.
+    /// The value to store in the notification log, in the form `CHAT TOPIC ID`.
     var values: [LogEntry.ReceiverPair] { [.init(key: Self.key, value: .text("\(chat) \(topic) \(id)"))] }
 }
 

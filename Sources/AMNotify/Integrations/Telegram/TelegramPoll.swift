@@ -27,7 +27,8 @@ package struct TelegramPoll: Sendable {
     /// The next update ID to fetch, which confirms all earlier updates. It is reset after an empty response,
     /// because Telegram restarts the IDs after a week without updates.
     package private(set) var offset: Int?
-    /// Whether the next poll returns immediately. After a failure, this detects a recovery without delay.
+    /// Whether the next request asks Telegram to respond at once instead of waiting for updates. It is set
+    /// after a failure, so that a recovery is noticed without delay.
     private var isProbing = false
 
     package init(_ connection: AckConnection) { self.connection = connection }
@@ -43,8 +44,9 @@ package struct TelegramPoll: Sendable {
         if let offset { body.integer("offset", offset) }
         body.integer("limit", Self.maxUpdates)
         body.integer("timeout", isProbing ? 0 : Self.wait)
-        // Telegram keeps this list for the bot, also after the button is removed. An empty one restores the
-        // default, so that other programs get the bot's messages.
+        // Request the default kinds of updates, not only button presses. Telegram stores this list for the
+        // bot, so a narrower one would keep other programs from getting the bot's messages, even after
+        // `ack_button` is removed.
         body.texts("allowed_updates", [])
         var request = connection.post(body, to: url(of: "getUpdates"), within: Self.wait + 10)
         request.keptBodyLimit = Self.maxResponseBytes
@@ -54,8 +56,8 @@ package struct TelegramPoll: Sendable {
     package mutating func updates(in answer: Result<IncomingResponse, TransportFailure>, at now: Timestamp)
         throws(AckChannelFailure) -> [Update]
     {
-        // Do not probe after a conflict: an immediate poll would succeed even while another program is
-        // polling.
+        // Status 409 means that another program is polling this bot. Keep using long polls then, because a
+        // poll that returns at once would succeed and hide the conflict.
         let isConflict = (try? answer.get())?.status == 409
         isProbing = !isConflict
         let listed: [JSONValue]?
@@ -120,7 +122,8 @@ package struct TelegramPoll: Sendable {
         return Update(id: id, press: press, queryID: queryID)
     }
 
-    /// As many whole sentences as fit, or else the beginning of the first.
+    /// Shortens the reply to a button press to as many whole sentences as fit, or else truncates the first
+    /// sentence.
     private static func fitted(_ notice: AckNotice) -> String {
         var text = notice.text[...]
         while text.utf16.count > maxTextLength, let end = text.ranges(of: ". ").last {

@@ -1,14 +1,14 @@
 internal import AMModel
 internal import AMText
 
-/// Reads Telegram's response, and finds what can be corrected at once.
+/// Reads Telegram's response, and finds errors that can be corrected by sending a changed message at once.
 /// Source: gopkg.in/telebot.v3 errors.go, util.go extractOk, extractMessage.
 enum TelegramResponse {
     /// What to change about a message that was rejected.
     enum Remedy: Equatable {
         /// Send it without markup, which Telegram could not read or found too long.
         case plainText
-        /// Send it to this chat, to which the other one was migrated.
+        /// Send it to this chat ID, to which the configured chat was migrated.
         case chat(Int64)
         /// Send it as a message of its own, because the one that it replies to may be gone.
         case noReply
@@ -21,7 +21,8 @@ enum TelegramResponse {
         if let chat = json["parameters"]?["migrate_to_chat_id"]?.integer { return .chat(Int64(chat)) }
         let words = description(body).lowercased()
         if aboutMarkup.contains(where: { words.contains($0) }) { return .plainText }
-        // Telegram has changed the words of this error several times.
+        // Treat any error 400 for a reply as "the original message is gone", because Telegram has changed the
+        // wording of that error several times.
         return isReply && json["error_code"]?.integer == 400 ? .noReply : nil
     }
 
@@ -49,7 +50,7 @@ enum TelegramResponse {
             throw DeliveryFailure("telebot: \(error.text)", mayRetry: true)
         }
         if json["ok"]?.bool == true {
-            // Alertmanager crashes for `{"ok":true}` alone; here it is a success.
+            // `{"ok":true}` without a `result` counts as a success, although Alertmanager crashes on it.
             if json["result"]?.bool == true {
                 throw DeliveryFailure("telebot: result is True", mayRetry: true)
             }
@@ -62,7 +63,8 @@ enum TelegramResponse {
         )
     }
 
-    /// The description without the part before its only colon, if telebot knows the error.
+    /// Returns the error message as telebot, Alertmanager's Telegram library, words it. For errors that
+    /// telebot knows, it omits a prefix such as `Bad Request: `.
     private static func words(_ description: String, _ code: Int) -> String {
         if description == "Bad Request: IMAGE_PROCESS_FAILED" { return "Image process failed" }
         guard let colon = description.firstRange(of: ": ") else { return description }

@@ -1,7 +1,7 @@
 /// The text of a Telegram message, with its parse mode.
 /// Source: Telegram Bot API, "Formatting options", "sendMessage".
 struct TelegramText: Sendable, Equatable {
-    /// With its markup.
+    /// The text, including its markup.
     var text: String
     /// `HTML`, `Markdown`, `MarkdownV2` or empty.
     var parseMode: String
@@ -18,7 +18,8 @@ struct TelegramText: Sendable, Equatable {
     /// Whether Telegram accepts its length.
     var fits: Bool {
         guard text.utf8.count <= Self.maxBytesWithMarkup, markupBytes <= Self.maxMarkup else { return false }
-        // Markup only adds to the length.
+        // The limit applies to the text without markup. That is never longer, so remove the HTML tags only if
+        // the text with them is too long.
         return text.utf16.count <= Self.maxLength
             || parseMode == "HTML" && plain.text.utf16.count <= Self.maxLength
     }

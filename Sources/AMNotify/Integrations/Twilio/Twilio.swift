@@ -61,9 +61,10 @@ struct Twilio: Integration {
         return receipt
     }
 
-    /// Renders a notification that may bundle several groups. The built-in template gets all their alerts as
-    /// one group. A user's template may rely on what a group's alerts have in common, so it gets only the
-    /// most urgent group, and an overview of all groups is prepended.
+    /// Renders the text. Notifications of several groups that waited in the queue may be bundled into one.
+    /// The built-in template then gets all their alerts as one group. A user's template may rely on what a
+    /// group's alerts have in common, so it gets only the most urgent group, and an overview of all groups is
+    /// prepended.
     private func text(_ rendering: Rendering) -> String {
         // Count distinct groups: the same group can be bundled twice if several receivers have this number.
         guard Set(rendering.notification.bundled.map(\.groupKey)).count > 1 else { return filled(rendering) }
@@ -76,8 +77,8 @@ struct Twilio: Integration {
         return filled(rendering, after: overview.shortText + " First: ")
     }
 
-    /// Renders the message. In an SMS, `.Summary` includes as many labels as fit beside the rest of the
-    /// message.
+    /// Renders the message. An SMS is rendered twice: first with only the required labels in `.Summary`, to
+    /// measure the remaining space, and then with as many labels as fit.
     private func filled(_ rendering: Rendering, after prefix: String = "") -> String {
         guard call == nil else { return prefix + render(message, rendering) }
         var rendering = rendering
@@ -85,10 +86,10 @@ struct Twilio: Integration {
         let short = prefix + render(message, rendering)
         guard SMSLength(short).isWithinLimit else { return short }
         rendering.data = rendering.data.summarizing(.filling(SMSLength(short)))
-        // Failures were reported for the short message.
+        // Do not report template failures a second time.
         rendering.context.reportTemplateFailure = { _, _ in }
         let long = prefix + render(message, rendering)
-        // A user's template may use the summary twice.
+        // The result can still be too long if a user's template uses `.Summary` twice.
         return SMSLength(long).isWithinLimit ? long : short
     }
 
@@ -124,7 +125,8 @@ extension Notification {
         var listed = Set<LabelSet>()
         all.alerts = parts.flatMap(\.alerts).filter { listed.insert($0.labels).inserted }
         all.groupLabels = LabelSet(commonTo: parts.map(\.groupLabels))
-        // If a page is bundled with a notice, use the page's reason, so that it does not look like a notice.
+        // Prefer the reason of a group that needs attention. Otherwise a message that also reports an
+        // acknowledgement, a silence or a handover could look as if no action were needed.
         all.reason = parts.first { $0.needsAcknowledgement && !$0.reason.isNotice }?.reason ?? reason
         return all
     }

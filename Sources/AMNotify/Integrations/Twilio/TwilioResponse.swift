@@ -49,7 +49,8 @@ struct TwilioResponse {
         }
     }
 
-    /// Twilio's errors have `message`, or `detail` and `title` as in RFC 9457.
+    /// Describes a failed response. Twilio gives the reason in `message`, or in `detail` and `title` as in
+    /// RFC 9457.
     private var errorMessage: String {
         guard let code = json["code"]?.code else {
             let body = String(decoding: answer.body, as: UTF8.self)

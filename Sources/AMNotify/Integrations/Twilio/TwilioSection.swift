@@ -91,7 +91,8 @@ extension TwilioSection: IntegrationSection {
     /// Source: ITU-T E.164.
     private static func check(number: String, _ key: String) throws(ConfigError) {
         if number.isEmpty { throw ConfigError("\(key) must be configured") }
-        // `amtool config routes` reads the configuration that a server shows.
+        // Accept a masked number, because `amtool config routes` loads the configuration that a server shows,
+        // in which phone numbers are masked.
         if number.hasPrefix(TelephoneNumber.mask) { return }
         let digits = number.utf8.dropFirst()
         guard number.hasPrefix("+"), (2...15).contains(digits.count), digits.first != UInt8(ascii: "0"),

@@ -2,19 +2,21 @@ import AMBytes
 import AMModel
 import AMText
 
-/// The body of an SMS, or the TwiML of a call, within Twilio's limits.
+/// The body of an SMS, or the TwiML (Twilio's XML instructions) of a call, truncated to Twilio's limits.
 struct TwilioText {
     /// The maximum lengths that Twilio accepts, in UTF-16 code units (the stricter meaning of "characters").
     static let maxLength = (message: 1_600, call: 4_000)
     /// The maximum length that Polly voices speak, in UTF-16 code units. Source: Twilio's error 13521.
     private static let maxSpokenLength = 3_000
-    /// One character outside GSM-7, such as `…`, would more than double the segments that are billed.
+    /// Marks truncated text. It is not `…`, because one character outside the GSM-7 alphabet would more than
+    /// double the number of billed SMS segments.
     private static let omission = "..."
 
     let value: String
     let isCut: Bool
 
-    /// A link at the end of the text stays, unless it is too long by itself. No URL is cut.
+    /// Truncates an SMS, but never inside a URL. A link at the end of the text is kept, unless it is too long
+    /// by itself.
     init(message whole: String) {
         isCut = whole.utf16.count > Self.maxLength.message
         guard isCut else {
@@ -35,7 +37,8 @@ struct TwilioText {
         value = kept + tail
     }
 
-    /// - Parameter call: With an action, the prompt follows the text.
+    /// - Parameter prompt: Tells the listener which key to press. It is spoken after the text if `call` has
+    ///   an `action`, the URL that receives the key.
     init(saying whole: String, in call: TwiML, prompt: String) {
         func xml(_ text: String) -> String {
             var call = call

@@ -3,8 +3,8 @@ internal import AMConfig
 package import AMModel
 internal import AMText
 
-/// Posts each notification to VictorOps (Splunk On-Call). The digest of the group's key identifies the
-/// entity.
+/// Posts each notification to VictorOps (Splunk On-Call). The hash of the group key is the `entity_id`, by
+/// which VictorOps identifies the incident.
 ///
 /// Responses follow `StatusRule`. The URL contains the key, and is never printed.
 /// Source: notify/victorops/victorops.go.

@@ -45,7 +45,7 @@ extension VictorOpsSection: IntegrationSection {
         return section
     }
 
-    /// Fields that every message has. In the order in which they are checked.
+    /// The names that `custom_fields` must not use. The first one that is used appears in the error message.
     private static let reserved = [
         "routing_key", "message_type", "state_message", "entity_display_name", "monitoring_tool", "entity_id",
         "entity_state",
@@ -80,7 +80,8 @@ extension VictorOpsSection: IntegrationSection {
         }
     }
 
-    /// An inherited URL gets its final slash in the printed `global` section too.
+    /// If the URL is inherited, its trailing slash is also added in `global`, so the printed configuration
+    /// shows it there too.
     package mutating func inherit(from global: inout GlobalSettings) throws(ConfigError) {
         http = HTTPClientSettings.inherited(http, from: global.http)
         if apiURL == nil {

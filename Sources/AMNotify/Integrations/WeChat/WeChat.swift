@@ -6,9 +6,9 @@ internal import Synchronization
 
 /// Sends each notification to members of a WeChat Work corporation.
 ///
-/// A token is used for up to two hours, and dropped when WeChat rejects it. Any status other than 200 is
-/// retried; of the errors in a response, only a bad token and a busy system are. URLs contain secrets, and
-/// are never printed.
+/// An access token is cached for up to two hours, or until WeChat rejects it. Any HTTP status other than 200
+/// is retried. An error code in the body is retried only if it means a bad token or a busy system. URLs
+/// contain secrets, and are never printed.
 /// Source: notify/wechat/wechat.go.
 package final class WeChat: Integration {
     private let base: GoURL
@@ -114,7 +114,7 @@ package final class WeChat: Integration {
         }
     }
 
-    /// The status is ignored here.
+    /// Returns the access token in a response. Only the body is checked, not the HTTP status.
     private func readToken(_ answer: IncomingResponse) throws(DeliveryFailure) -> String {
         let body: JSONValue
         do throws(JSONError) {
@@ -144,7 +144,8 @@ package final class WeChat: Integration {
         if code == 0 { return body }
         let isTokenBad = Self.badToken.contains(code)
         if isTokenBad {
-            // Another delivery may have fetched a new token meanwhile.
+            // Drop the cached token only if it is the rejected one. Another delivery may have fetched a new
+            // one.
             token.withLock { token in
                 if token?.text == used { token = nil }
             }

@@ -75,7 +75,8 @@ extension WeChatSection: IntegrationSection {
             [!weChat.apiSecret.isEmpty, !weChat.apiSecretFile.isEmpty], "api_secret & api_secret_file")
     }
 
-    /// An inherited URL gets its final slash in the printed `global` section too.
+    /// If the URL is inherited, its trailing slash is also added in `global`, so the printed configuration
+    /// shows it there too.
     package mutating func inherit(from global: inout GlobalSettings) throws(ConfigError) {
         http = HTTPClientSettings.inherited(http, from: global.http)
         if apiURL == nil {

@@ -3,7 +3,8 @@ import AMConfig
 import AMModel
 import AMText
 
-/// Posts each notification to a group robot of WeCom. `WeChat` uses the API for applications.
+/// Posts each notification to a WeCom group chat, through the webhook of a bot. The `WeChat` integration
+/// sends to the same service, but through its API for applications.
 /// Source: WeCom, "Group robot configuration".
 struct WeCom: Integration {
     /// The maximum size of the content, in bytes.

@@ -1,7 +1,7 @@
 import AMConfig
 import AMText
 
-/// An entry of `wecom_configs`: alerts are posted by a group robot of WeCom.
+/// An entry of `wecom_configs`: alerts are posted by a bot in a group chat of WeCom.
 struct WeComSection: ChatSection {
     var chat = ChatKeys()
     var robot = RobotKeys()

@@ -11,7 +11,7 @@ package struct Webhook: Integration {
     /// The URL, which is a template.
     package enum Address: Sendable {
         case url(MessageTemplate)
-        /// Read at each attempt. Templates in the file may call those of the set.
+        /// The path of a file that is read at each attempt, and the named templates that its URL may call.
         case file(String, TemplateSet)
     }
     private let address: Address
@@ -66,7 +66,7 @@ package struct Webhook: Integration {
         if let successPattern {
             try WebhookVerdict.check(answer, matches: successPattern)
         } else if answer.followsDroppedBody, warned.isFirst("redirect") {
-            // Google Apps Script reports success in this way.
+            // Only warn, and do not fail: Google Apps Script reports success with such a redirect.
             context.log(
                 .warn,
                 "A redirect turned the request into a GET, which counts as a success; set success_pattern",

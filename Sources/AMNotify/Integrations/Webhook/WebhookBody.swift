@@ -7,9 +7,9 @@ enum WebhookBody: Sendable {
     /// - Parameter asText: The value of `payload_as_text`, or nil if it is not set.
     case payload(TemplatedYAML, asText: Bool?)
     case text(MessageTemplate, contentType: String)
-    /// Sorted by name.
+    /// The fields of a URL-encoded form, sorted by name.
     case form([(name: String, value: MessageTemplate)])
-    /// For `GET`.
+    /// No body, for the method `GET`.
     case absent
 
     static let json = "application/json"
@@ -46,7 +46,7 @@ enum WebhookBody: Sendable {
         }
     }
 
-    /// The body. The plain facts replace a template that fails.
+    /// Renders the body. If a template fails, the fallback text (`PlainMessage`) replaces its output.
     func bytes(_ rendering: Rendering, _ warned: WarnedOnce) -> [UInt8] {
         var bytes: [UInt8] = []
         switch self {

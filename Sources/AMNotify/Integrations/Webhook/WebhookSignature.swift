@@ -30,7 +30,8 @@ struct WebhookSignature {
         let time = String(context.machine.now().seconds)
         let signed = Array("\(id).\(time).".utf8) + body
         let signatures = keys.map { key in
-            // Register each key, because the configuration knows multiple keys only as one string.
+            // Register each key for redaction. If `signing_secret` has several keys, the redactor otherwise
+            // knows only the whole string.
             context.recordSecret(key.text)
             return "v1," + Base64.standard.encode(Digest.hmacSHA256(key: key.bytes, message: signed))
         }

@@ -1,7 +1,7 @@
 import AMBytes
 import AMText
 
-/// Reads what a webhook's response with status 2xx says.
+/// Detects errors that a webhook reports in the body of a 2xx response.
 enum WebhookVerdict {
     /// The maximum length of a quoted response, in Unicode scalars.
     private static let maxQuotationLength = 200
@@ -27,7 +27,7 @@ enum WebhookVerdict {
         if let code = json["errcode"]?.code, !["", "0"].contains(code) {
             facts = ["errcode " + code]
         } else if let flag {
-            // The flag is more reliable than `code`, whose values differ from service to service.
+            // If the body has `ok` or `success`, ignore `code`, whose values differ from service to service.
             if json[flag]?.bool == false { facts = [flag + " is false"] }
         } else if words != nil, let code = json["code"]?.code.flatMap({ Int($0) }), code != 0, code / 100 != 2
         {

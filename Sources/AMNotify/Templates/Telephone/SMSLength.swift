@@ -3,10 +3,11 @@
 struct SMSLength {
     /// Optional labels are added to an SMS until it has this many segments.
     private static let maxSegments = 3
-    /// A segment of a long message has 153 or 67 characters, and one less from a toll-free number.
+    /// The characters in one segment of a long SMS. The usual sizes are 153 and 67, but a message from a
+    /// toll-free number has one less.
     private static let segment = (gsm: 152, ucs2: 66)
     private static let gsmBasic = Set("\n\r£¥èéùìòÇØøÅåΔΦΓΛΩΠΨΣΘΞÆæßÉ¤¡ÄÖÑÜ§¿äöñüà".unicodeScalars)
-    /// Each of these takes two characters.
+    /// The characters that count twice in GSM-7.
     private static let gsmExtension = Set("^{}\\[~]|€".unicodeScalars)
 
     private var gsm = 0
@@ -28,7 +29,8 @@ struct SMSLength {
         isGSM ? gsm <= Self.maxSegments * Self.segment.gsm : ucs2 <= Self.maxSegments * Self.segment.ucs2
     }
 
-    /// The length after a part of the text has been extended.
+    /// Returns the length that the text has if a substring of length `part` is replaced by one of length
+    /// `longer`.
     func extending(_ part: SMSLength, to longer: SMSLength) -> SMSLength {
         var length = self
         length.gsm += longer.gsm - part.gsm

@@ -1,8 +1,12 @@
 internal import AMModel
 
-/// A `PageSummary` as sentences for an SMS or a call. It describes the most urgent kind of alerts and where
-/// they fire, and then gives the names and locations of the other kinds. It does not list each alert, because
-/// an SMS is billed by length and nobody listens to a list at night.
+/// Summarizes alerts as sentences for an SMS or a call. It does not list each alert, because an SMS is billed
+/// by length and nobody listens to a list at night.
+///
+/// A *kind* is the set of alerts with the same state, name and severity. The most urgent kind, the *lead*, is
+/// described with its annotations. The other kinds get only their name and *location*: the labels, such as
+/// `instance`, that tell their alerts apart. The remaining labels are *further labels*, which an SMS includes
+/// if there is space.
 struct TelephoneText {
     private typealias Kind = PageSummary.Kind
 
@@ -21,13 +25,14 @@ struct TelephoneText {
     private let groupLabels: LabelSet
     private let reason: NotifyReason
     private let isSpoken: Bool
-    /// How long the leading alert has been firing, or nil if it is new.
+    /// How long the most urgent alert has been firing, or nil if it is new.
     private let age: String?
-    /// The kind that is described. An overview has none.
+    /// The most urgent kind. Nil in an overview, which describes no kind.
     private let lead: Kind?
-    /// The descriptions of the leading kind's named alerts.
+    /// The distinct descriptions of the first `PageSummary.maxNamed` alerts of `lead`.
     private var leadTexts: [String] = []
-    /// The indices of the other kinds: the new ones, and then those of each state.
+    /// The other kinds as indices in `kinds`, with one list for each sentence: first the kinds that are new
+    /// to the receiver, and then one list for each state.
     private var sections: [[Int]] = []
     /// The locations of each kind, by index. Nil if the kind is only named or counted.
     private var places: [AlertPlaces?] = []
@@ -52,8 +57,8 @@ struct TelephoneText {
         choosePlaces(pageLabels: summary.sharedLabels)
     }
 
-    /// The full summary. The written form has all labels, and omits the group labels and common name, which
-    /// the subject before it shows. The spoken form has no subject, so it begins with them.
+    /// The full summary. An SMS has all labels except the group labels and the common alert name, which its
+    /// subject already shows. A call has no subject, so it begins with those, and has no further labels.
     var text: String {
         guard !isSpoken else { return shortText }
         var whole = self
@@ -61,7 +66,8 @@ struct TelephoneText {
         return whole.shortText
     }
 
-    /// Returns the text with as many further labels as fit. They are added round-robin across the kinds.
+    /// Returns the text with as many further labels as fit. Each kind gets its first one before any kind gets
+    /// its second.
     func text(fitting fits: (String) -> Bool) -> String {
         let further = places.enumerated().flatMap { kind, places in
             (places?.furtherLabels ?? []).enumerated().map { (rank: $0, kind: kind, name: $1) }
@@ -95,8 +101,8 @@ struct TelephoneText {
     /// Whether some alerts are new and others are not.
     private var marksNews: Bool { kinds.contains(where: \.isNew) && !kinds.allSatisfy(\.isNew) }
 
-    /// Whether the leading kind is called new. An alert whose acknowledgement has expired is new to the
-    /// receiver, but the page gives its age instead.
+    /// Whether the text says "new" about `lead`. After its acknowledgement expires, an old alert also counts
+    /// as new to the receiver. The text then gives the alert's age instead.
     private var marksLeadAsNew: Bool { marksNews && lead?.isNew == true && age == nil }
 
     private mutating func choosePlaces(pageLabels: LabelSet) {
@@ -125,8 +131,9 @@ struct TelephoneText {
         }
     }
 
-    /// The state of the alerts whose change caused this notification, or nil if there are new alerts. A call
-    /// about a partial resolution begins with "Firing", so it cannot list the resolved alerts first.
+    /// The state whose alerts are listed first, because their change caused this notification. Nil if there
+    /// are new alerts. Also nil for a call about some resolved alerts: it begins with "Firing", so the firing
+    /// alerts must follow.
     private var changedState: PageSummary.State? {
         if kinds.contains(where: \.isNew) { return nil }
         return switch reason {
@@ -147,7 +154,7 @@ struct TelephoneText {
             .joined(separator: ", ") + "."
     }
 
-    /// What the page says about each named alert of the leading kind.
+    /// Returns a function that gives the description of one alert of `kind`, from its annotations.
     private func texts(of kind: Kind) -> (NotifiedAlert) -> String {
         if kind.alerts[0].labels.isManualPage {
             return { [self] in
@@ -176,8 +183,7 @@ struct TelephoneText {
         ])
     }
 
-    /// Returns the age and descriptions of a kind's alerts, and their locations unless those are already
-    /// given.
+    /// Returns the sentences about the most urgent kind: its age, its descriptions and its location.
     private func describe(_ kind: Kind) -> String {
         let (shared, each) = (places[0]?.shared ?? "", places[0]?.each ?? "")
         let unnamed = kind.alerts.count - PageSummary.maxNamed
@@ -189,17 +195,18 @@ struct TelephoneText {
         return Self.join(start + leadTexts + end)
     }
 
-    /// Returns the kinds of a section that are named. A single extra kind is named too, which is shorter than
-    /// counting it.
+    /// Returns the kinds of a section that are listed by name. The rest are only counted. If just one kind
+    /// would remain, it is listed too, because its name is shorter than the count.
     private static func named(of section: [Int]) -> ArraySlice<Int> {
         section.prefix(maxKinds + (section.count == maxKinds + 1 ? 1 : 0))
     }
 
-    /// Returns the headline of a kind that does not lead the page, if it is a manual page or the new alert
-    /// that caused this page. Otherwise returns an empty string.
+    /// Returns the one-line description to add after a kind other than `lead`, or an empty string. Only two
+    /// cases get one: a manual page, and the first new kind if `lead` is not new, because that kind caused
+    /// this notification.
     private func addedHeadline(at index: Int) -> String {
         let first = kinds[index].alerts[0]
-        // A manual page has nothing but its text.
+        // A manual page is always described, because its name and labels do not say what is broken.
         let isPage = lead != nil && first.labels.isManualPage
         guard isPage || index == sections.first?.first && kinds[index].isNew && lead?.isNew == false else {
             return ""
