@@ -2,7 +2,7 @@ package import AMText
 
 /// The next page that one integration will send about a group, if the alerts keep firing and nobody acts.
 public struct APIComingPage: Sendable, Hashable {
-    /// The receiver as the route or the step names it.
+    /// The receiver that the route or the escalation step names. It may be a schedule.
     public var receiver: String
     /// The participant who is on call at that time, or empty if the receiver is not a schedule.
     public var member: String
@@ -10,7 +10,8 @@ public struct APIComingPage: Sendable, Hashable {
     public var integration: String
     /// `call` or `text message`, or empty for other integrations.
     public var medium: String
-    /// When it is due. A pause or the wait for other nodes can delay it.
+    /// When the page is due. The integration's minimum interval (`pause`), or the wait for other nodes of the
+    /// cluster, can delay it.
     public var at: APITime
     /// Why it is sent, such as `repeat interval elapsed`.
     public var reason: String
@@ -22,7 +23,7 @@ public struct APIComingPage: Sendable, Hashable {
     public var isRetry: Bool
     /// Whether it waits in the queue of the integration.
     public var isQueued: Bool
-    /// Whether it pages only for other alerts of the group.
+    /// Whether the page is only about other alerts of the group, and not about the alert that was requested.
     public var isForOtherAlerts: Bool
 
     init(_ members: ResponseMembers) throws(ClientError) {

@@ -5,7 +5,7 @@ extension APIHistoryRecord {
         public var labels: APILabels
         /// The receiver of the alert's route.
         public var receiver: String
-        /// If it is true, one of the causes below is set.
+        /// Whether the alert was muted, as opposed to unmuted. If true, one of the causes below is set.
         public var isMuted: Bool
         /// The silence that mutes it.
         public var silence: MutingSilence?

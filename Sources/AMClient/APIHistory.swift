@@ -14,7 +14,7 @@ public struct APIHistoryQuery: Sendable, Hashable {
     public var fingerprint = ""
     /// A regular expression for the receiver of notifications. Empty means any.
     public var receiver = ""
-    /// The key of the group of notifications. Empty means any.
+    /// Selects the notifications of the group with this key. Empty means any group.
     public var groupKey = ""
     /// `delivered`, `failed`, or `partial` for delivered notifications that missed a recipient. Empty means
     /// any.
@@ -82,9 +82,9 @@ public struct APIHistoryRecord: Sendable {
         public var attempt: Int
         /// How long the attempt took. It is 0 if a peer sent the notification.
         public var seconds: Double
-        /// How many firing alerts it contained, listed or not.
+        /// How many firing alerts it contained, including those that `alerts` omits.
         public var firing: Int
-        /// How many resolved alerts it contained, listed or not.
+        /// How many resolved alerts it contained, including those that `alerts` omits.
         public var resolved: Int
         public var alerts: [Alert]
     }
@@ -111,12 +111,12 @@ public struct APIHistoryRecord: Sendable {
     public let isByPeer: Bool
     /// The user or `token:NAME` who changed the silence or requested the reload. Empty if unknown.
     public let changedBy: String
-    /// Whether the server itself ended, changed or renewed the silence, following the silence's own rules.
+    /// Whether the server changed the silence automatically, for example to renew a recurring silence.
     public let isByServer: Bool
     public let content: Content
     /// The content of a record of the kind `mute`.
     public let mute: Mute?
-    /// The content of a record of the kind `turn`.
+    /// The content of a record of the kind `turn`, which is a handover between on-call shifts.
     public let turn: Turn?
     /// The record as the server sent it.
     package let json: JSONValue

@@ -6,10 +6,9 @@ public struct APIOnCall: Sendable, Hashable {
     public struct Shift: Sendable, Hashable {
         /// The name of the participant's receiver. Empty for a past period of which the server has no record.
         public var member: String
-        /// When the shift starts, or nil if that is further before the requested range than the server
-        /// searches.
+        /// When the shift starts, or nil if it starts more than 90 days before the requested range.
         public var startsAt: APITime?
-        /// When the shift ends, or nil if that is further after the requested range than the server searches.
+        /// When the shift ends, or nil if it ends more than 90 days after the requested range.
         public var endsAt: APITime?
         /// The override that assigns the shift, or nil if the configuration assigns it.
         public var override: Override?
@@ -79,8 +78,8 @@ public struct APIEscalation: Sendable, Hashable {
         public var at: APITime
         /// `unacknowledged` or `failed`.
         public var condition: String
-        /// The integration with `after` that is due, such as `webhook[1]`. Empty if the whole receiver is
-        /// notified.
+        /// For the delayed notification of one integration (its `after` setting), that integration, such as
+        /// `webhook[1]`. Empty if the step notifies the whole receiver.
         public var integration = ""
         /// `call` or `text message`, if the integration is one of these; otherwise empty.
         public var medium = ""

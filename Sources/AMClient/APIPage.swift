@@ -16,12 +16,13 @@ public struct APIPageOutlook: Sendable, Hashable {
 
     /// The schedule.
     public var receiver: String
-    /// The labels that the server has derived.
+    /// The labels that the server gives the page's alert, so that it is routed to the schedule.
     public var labels: APILabels
     /// The next page of each integration, in the order in which they are due.
     public var forecast: [APIComingPage]
     public var obstacles: [Obstacle]
-    /// Whether the node does not share alerts with its cluster, so that the page depends on this node.
+    /// Whether the node is in a cluster but does not share its alerts, so that no other node can send the
+    /// page.
     public var isOnlyOnThisNode: Bool
 
     init(_ members: ResponseMembers) throws(ClientError) {
@@ -59,7 +60,7 @@ public struct APIPageOutlook: Sendable, Hashable {
 
 /// A page that a person has sent to a schedule.
 public struct APIPage: Sendable, Hashable {
-    /// The last notification of one integration that listed the page, or its last attempt if that has failed.
+    /// One integration's last notification that contained the page, or its last attempt if that failed.
     public struct Delivery: Sendable, Hashable {
         public var receiver: String
         /// Such as `webhook[0]`.
@@ -86,7 +87,7 @@ public struct APIPage: Sendable, Hashable {
     public var deliveries: [Delivery]
     /// Empty if nobody has acknowledged it.
     public var acknowledgedBy: String
-    /// Empty if it fires or has timed out.
+    /// Who resolved the page. Empty if the page still fires or has timed out.
     public var resolvedBy: String
     /// Whether the caller may resolve it.
     public var isResolvable: Bool

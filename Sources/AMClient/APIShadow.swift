@@ -1,8 +1,9 @@
 package import AMText
 
-/// Where a shadow and its peers differ. Only an AMServer with `--shadow` provides it.
+/// The comparison between the notifications that a shadow node would have sent and those that its peers did
+/// send. Only an AMServer with `--shadow` provides it.
 public struct APIShadow: Sendable, Hashable {
-    /// A notification in which they differ.
+    /// A notification that only one side (the shadow or its peers) sent, or that differs between the sides.
     public struct Difference: Sendable, Hashable {
         /// One of `APIShadow.kinds`.
         public var kind: String
@@ -14,12 +15,12 @@ public struct APIShadow: Sendable, Hashable {
         public var integration: String
         /// The key of its group.
         public var groupKey: String
-        /// What the shadow decided.
+        /// The shadow's reason for sending or not sending the notification.
         public var reason: String
         /// The name of one of `APIShadow.causes`.
         public var cause = ""
-        /// The labels of an alert that the other side has not reported, or empty if the shadow does not know
-        /// it.
+        /// The labels of an alert that only one side has reported. Empty if there is none, or if the shadow
+        /// knows only its hash.
         public var alert = ""
         /// The fingerprint of that alert.
         public var fingerprint = ""
@@ -27,13 +28,15 @@ public struct APIShadow: Sendable, Hashable {
 
     /// The counts of compared notifications for one receiver.
     public struct Totals: Sendable, Hashable {
-        /// The name of the receiver. Empty for the row that sums up all receivers beyond the row limit.
+        /// The name of the receiver. The number of entries is limited, and the entry with an empty name sums
+        /// up all further receivers.
         public var name: String
         /// How many the peers have sent.
         public var theirs: Int
         /// How many the shadow would have sent.
         public var ours: Int
-        /// How many notifications of either side have no counterpart, but do not count as a difference.
+        /// How many notifications only one side sent, but that do not count as differences: duplicates, and
+        /// effects of timers that began at different moments.
         public var excused: Int
     }
 
@@ -45,7 +48,8 @@ public struct APIShadow: Sendable, Hashable {
         public var heading: String
         /// The number of differences with this cause.
         public var count: Int
-        /// Whether such differences are expected, and therefore do not count.
+        /// Whether such differences are expected even with the same configuration and alerts. They are listed
+        /// in `apart`, and not in `differences`.
         public var standsApart: Bool
 
         package init(name: String, heading: String, count: Int, standsApart: Bool) {
@@ -68,19 +72,20 @@ public struct APIShadow: Sendable, Hashable {
     public var counts: [String: Int] = [:]
     /// The names of the peers that the shadow reaches now.
     public var peers: [String]
-    /// When the warm-up ends or has ended, or nil if it has not begun.
+    /// When the warm-up ends or has ended, or nil if it has not begun. Notifications are compared only after
+    /// the warm-up.
     public var warmUpEndsAt: APITime?
     /// The addresses of `peers`.
     public var peerAddresses: [String] = []
     /// How long the shadow has been comparing, or nil if the server (version 0.3.0) does not report it.
     public var comparedSeconds: Int?
-    /// Whether an alert has ever reached it.
+    /// Whether the shadow has ever received an alert.
     public var hasAlerts = true
     /// The totals of each receiver, by name.
     public var receivers: [Totals] = []
     /// The causes of `differences` and `apart`.
     public var causes: [Cause] = []
-    /// The latest differences that do not count, the oldest first.
+    /// The latest expected differences (see `Cause.standsApart`), the oldest first.
     public var apart: [Difference] = []
 
     init(_ json: ResponseMembers) throws(ClientError) {

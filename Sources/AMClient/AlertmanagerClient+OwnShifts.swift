@@ -5,7 +5,7 @@ public struct APIOwnShifts: Sendable, Hashable {
     public struct Shift: Sendable, Hashable {
         /// The schedule.
         public var receiver: String
-        /// Nil if it is more than 90 days ago.
+        /// Nil if the shift began more than 90 days ago.
         public var startsAt: APITime?
         /// Nil if no later handover was found.
         public var endsAt: APITime?
@@ -21,7 +21,7 @@ public struct APIOwnShifts: Sendable, Hashable {
 
     /// The name of the user or the token. Without authentication, it is the name given in the request.
     public var user: String
-    /// The caller's receiver, or empty if they have none.
+    /// The receiver that stands for the caller in schedules, or empty if the caller has none.
     public var member: String
     /// The current shifts and the shifts of the next 90 days, sorted by start time.
     public var shifts: [Shift]
@@ -68,7 +68,7 @@ public struct APISwap: Sendable, Hashable {
 
     /// The two shifts, each with its new participant. Parts that are already in the past are cut off.
     public var shifts: [Shift]
-    /// Whole sentences, for example that the backup is now the same person.
+    /// Warnings as whole sentences, for example that one person is now both on call and their own backup.
     public var warnings: [String]
 }
 

@@ -4,8 +4,8 @@ extension Operation {
 }
 
 extension AlertmanagerClient {
-    /// The matchers of each grant to which the caller's right `silence` is confined. Empty if it is not
-    /// confined, or if the caller lacks it.
+    /// Returns which alerts the caller may silence, as one list of matchers for each grant in the access
+    /// file. Empty if the caller may silence all alerts, or none.
     package func silenceScopes() async throws(ClientError) -> [[APIMatcher]] {
         let response = try ResponseMembers(try await sendJSON(.bootstrap), place: "")
         return try response.object("confinedTo").objects("silence").map { (scope) throws(ClientError) in

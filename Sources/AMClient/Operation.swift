@@ -1,6 +1,6 @@
 import AMText
 
-/// One operation of the API, with the data for its error messages.
+/// One endpoint of the API, with the names and statuses that its error messages are built from.
 /// Source: api/v2/openapi.yaml.
 struct Operation {
     let method: String
@@ -48,7 +48,7 @@ struct Operation {
         let reason = (try? JSONValue(parsing: body))?.string
         let message = reason ?? GoUTF8.string(body)
         guard documented.contains(status) else {
-            // AMServer says which right is missing.
+            // For 401 and 403 the message is shown, because AMServer names the missing right in it.
             let shown = [401, 403].contains(status) ? reason : nil
             return ClientError(
                 .refused(status: status), message,

@@ -14,8 +14,8 @@ package struct ClusterTLSSettings: Sendable, Hashable {
         var client: TLSClientSettings? = TLSClientSettings()
     }
 
-    /// - Throws: The message that follows `unable to initialize TLS transport configuration for gossip mesh:
-    ///   `.
+    /// - Throws: The cause of the failure. The caller adds Alertmanager's prefix, "unable to initialize TLS
+    ///   transport configuration for gossip mesh".
     package init(path: String, files: FileAccess) throws(ConfigError) {
         try self.init(try files.bytes(of: path), folder: FilePath.folder(of: path))
     }

@@ -28,8 +28,8 @@ package struct ConfigError: Error, Sendable, Equatable {
 
     package init(_ text: String) { self.text = text }
 
-    /// Returns the error with these secrets redacted. Plain words are kept: `password` may be a secret, but
-    /// it is also the name of a key.
+    /// Returns the error with these secrets redacted. A secret that is a plain word is not redacted:
+    /// `password` may be a secret, but it is also the name of a key.
     func hiding(_ secrets: [Secret]) -> ConfigError {
         let long = secrets.filter(\.canBeRedacted).map(\.revealed).filter(text.contains)
         if long.isEmpty { return self }
@@ -82,7 +82,7 @@ package struct ConfigError: Error, Sendable, Equatable {
     static func yaml(_ text: String) -> ConfigError { ConfigError("yaml: " + text) }
 }
 
-// Errors of a configuration with additions.
+// Errors that name their file, for a configuration that uses `--config.dir` or `--config.expand-env`.
 extension ConfigError {
     /// Whether each line of the message begins with `FILE:LINE:COLUMN: `.
     package var namesFiles: Bool { unplacedText != nil }

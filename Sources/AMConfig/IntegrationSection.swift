@@ -1,16 +1,19 @@
 package import AMText
 
-/// One entry of a receiver's `…_configs`: the settings of one integration, as a value.
+/// The settings of one integration: one *entry* of a list such as `slack_configs` in a receiver. Each *kind*
+/// of integration (Slack, email, …) has one conforming type.
 ///
-/// A section is decoded from the file, inherits from `global`, and is checked again. Its relative paths are
-/// then resolved against the file's directory. It is completed if a route uses its receiver, and printed as
-/// part of the configuration in the status. A reload compares hashes to find the entries that have changed.
+/// An entry is decoded from the file, inherits from `global`, and is checked again. Its relative paths are
+/// then resolved against the file's directory. If a route uses its receiver, `completeForUse` fills in the
+/// last defaults. The status shows the result. A reload compares hashes to find the entries that have
+/// changed.
 package protocol IntegrationSection: Sendable, Hashable {
     /// The integration's name in keys (`NAME_configs`), metrics and log lines.
     static var kind: String { get }
     /// The name of an entry's type in error messages, e.g. `webhook.WebhookConfig`.
     static var typeName: String { get }
-    /// The error for a null entry. If nil, such an entry is checked as an empty one and rejected afterwards.
+    /// The error message for an entry that is a YAML null. If nil, such an entry is first checked like an
+    /// empty entry, and then rejected with a generic message.
     static var nullError: String? { get }
     static var section: Section<Self> { get }
     /// The keys that this kind adds to `global`, in the order of printing.
@@ -19,44 +22,48 @@ package protocol IntegrationSection: Sendable, Hashable {
     static var opensIncidents: Bool { get }
     /// Whether this kind of integration exists only in AMServer.
     static var isOwn: Bool { get }
-    /// Whether the key `timeout` exists only in AMServer. It applies to kinds that get the key from
-    /// `SharedKeys`.
+    /// Whether Alertmanager lacks the key `timeout` for this kind. It matters only if `section` does not
+    /// declare that key, so that `SharedKeys` adds it.
     static var isTimeoutOwn: Bool { get }
     /// Whether notifications about resolved alerts are sent.
     var sendResolved: Bool { get }
-    /// Identifies the service, so entries of one kind with equal values fail together. It may be secret, and
-    /// is only compared.
+    /// Identifies the server that the entry sends to, such as its host name. Entries of one kind with the
+    /// same server are assumed to fail together. The value may be secret, and is only compared.
     var server: String { get }
     /// The minimum interval between messages if the entry does not set `pause`.
     static var defaultPause: GoDuration { get }
     /// The default pause, for kinds where it depends on the entry's settings.
     var defaultPause: GoDuration { get }
-    /// Entries of one kind with equal values share one pause. Nil if the pause is not shared. It may be
-    /// secret.
+    /// Identifies the recipient, such as a chat's webhook URL. Entries of one kind with the same destination
+    /// share one minimum interval (`pause`). Nil if the pause is not shared. The value may be secret.
     var destination: String? { get }
     /// Queued messages with a higher priority are sent first. The default is 0.
     var queuePriority: Int { get }
-    /// Queued groups of entries with equal values may be combined into one message. Nil if each group gets
-    /// its own message. It may be secret.
+    /// Identifies the sending account, such as a Twilio account and number. Queued notifications of entries
+    /// with the same sender may be combined into one message. Nil if they are never combined. The value may
+    /// be secret.
     var sender: String? { get }
     /// The duration of an acknowledgement made with the button in a message, or nil if messages have no
     /// button.
     var ackDuration: GoDuration? { get }
-    /// See `IntegrationRef.medium`.
+    /// What users call this entry's messages, such as `call`. Empty if `kind` is descriptive enough.
     var medium: String { get }
 
-    /// Checks the kind's keys of `global` together.
+    /// Checks that this kind's keys in `global` are consistent with each other.
     static func check(_ global: GlobalSettings) throws(ConfigError)
     /// Inherits missing settings from `global`, and checks that the required ones are set.
     mutating func inherit(from global: inout GlobalSettings) throws(ConfigError)
     /// Resolves relative paths against the directory of the configuration file.
     mutating func resolvePaths(in folder: String)
-    /// Fills in the defaults that the printed configuration shows only for receivers that a route uses.
+    /// Fills in the remaining defaults, such as an email's `Subject` header. The printed configuration shows
+    /// these only for receivers that a route uses.
     mutating func completeForUse()
-    /// Returns findings about the entry alone. Their paths are relative to the entry.
+    /// Returns the warnings and notes of `check-config` that depend only on this entry. Their paths are
+    /// relative to the entry.
     func review() -> [ReviewFinding]
-    /// Returns the problems that would lose notifications or button presses. The server reports these too.
-    /// Their paths are relative to the entry.
+    /// Returns the conflicts with server-wide settings that would lose notifications or button presses.
+    /// Unlike those of `review`, they are also reported by the running server. Their paths are relative to
+    /// the entry.
     func problems(on server: ServerFacts) -> [ReviewFinding]
 }
 
@@ -158,7 +165,8 @@ package final class IntegrationKind<Integration: Sendable>: Sendable {
     }
 }
 
-/// All kinds of integrations, with each ordering of them that is visible to users.
+/// All kinds of integrations. Alertmanager orders the kinds differently in different places, so the catalogue
+/// stores each of these orders.
 package struct IntegrationCatalogue<Integration: Sendable>: Sendable {
     /// In the order in which a receiver's entries inherit and are checked.
     package let kinds: [IntegrationKind<Integration>]
@@ -169,7 +177,8 @@ package struct IntegrationCatalogue<Integration: Sendable>: Sendable {
     /// The order of the keys in the printed `global`. The elements are indices of `kinds`.
     let global: [Int]
 
-    /// Each order names the kinds that come first. The others follow as in `kinds`.
+    /// `printing`, `building` and `global` each list the names of the kinds that come first in that order.
+    /// The remaining kinds follow in the order of `kinds`.
     package init(
         _ kinds: [IntegrationKind<Integration>], printing: [String] = [], building: [String] = [],
         global: [String] = []

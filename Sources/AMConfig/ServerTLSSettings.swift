@@ -6,7 +6,7 @@ package struct ServerTLSSettings: Sendable, Hashable {
     package enum ClientPolicy: Sendable, Hashable {
         /// None.
         case none
-        /// None, but it is asked for one.
+        /// The client is asked for a certificate, but need not present one.
         case request
         /// Any certificate.
         case requireAny
@@ -25,7 +25,7 @@ package struct ServerTLSSettings: Sendable, Hashable {
     package var certificateFile = ""
     package var keyFile = ""
     package var clientCAFile = ""
-    /// As it is written; `policy` parses it.
+    /// `client_auth_type` as written in the file. `policy` parses it.
     package var clientAuthType = ""
     /// Go's names of the suites for TLS 1.2 and below. If empty, the TLS library chooses.
     package var cipherSuites: [String] = []
@@ -115,7 +115,7 @@ extension ServerTLSSettings {
             throw ConfigError("client CA's have been configured without a Client Auth Policy")
         }
         if clientAllowedNames != nil && policy == .none {
-            // No client would be asked for the certificate whose names are to be checked.
+            // Without a policy, clients are never asked for a certificate, so its names could not be checked.
             throw ConfigError(
                 "client_allowed_sans has been configured without a Client Auth Policy (client_auth_type)")
         }

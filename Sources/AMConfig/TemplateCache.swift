@@ -2,8 +2,8 @@ package import AMTemplate
 internal import Synchronization
 
 /// Caches the templates that are compiled while one configuration is loaded, so each is compiled once,
-/// however many receivers use it. Nothing is evicted, so templates that appear later are compiled by `set`
-/// directly.
+/// however many receivers use it. The cache never evicts, so code that compiles templates after loading must
+/// use `set` directly.
 package final class TemplateCache: Sendable {
     package let set: TemplateSet
     private let linker: Mutex<TemplateLinker>
@@ -13,7 +13,7 @@ package final class TemplateCache: Sendable {
         linker = Mutex(TemplateLinker(set))
     }
 
-    /// The number of programs that were compiled.
+    /// The number of template programs that were compiled so far.
     package var programCount: Int { linker.withLock { $0.programCount } }
 
     package func compile(_ source: String, as engine: TemplateSet.Engine) -> CompiledTemplate {

@@ -7,7 +7,8 @@ package import AMText
 package struct AccessFile: Sendable {
     /// The maximum size of the file, in bytes.
     package static let maxBytes = 1 << 20
-    /// The limit on the entries of each list and mapping. Each request is compared with all grants.
+    /// The maximum number of entries in each list and mapping. It is limited because every HTTP request is
+    /// checked against all grants.
     package static let maxEntries = 1_000
     /// The maximum size of the name of a token, in bytes.
     package static let maxNameLength = 32

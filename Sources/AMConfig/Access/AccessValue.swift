@@ -16,7 +16,8 @@ struct AccessValue {
 
     var isMissing: Bool { content == nil }
 
-    /// Whether the value is a string short enough to quote in errors. Tokens from `amtool token` are longer.
+    /// Whether the value is a string that errors may quote. A longer string could be a token from `amtool
+    /// token`, and must not be shown.
     var isQuotable: Bool {
         if case .scalar(let text)? = content { text.utf8.count <= AccessFile.maxNameLength } else { false }
     }

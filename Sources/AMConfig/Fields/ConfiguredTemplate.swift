@@ -24,7 +24,8 @@ package struct ConfiguredTemplates: Sendable {
     package private(set) var found: [ConfiguredTemplate] = []
     /// The path of the current value.
     private var path: ConfigPath
-    /// The engine that an enclosing field requires. It overrides the engine of the field type.
+    /// The engine that overrides the one passed to `add`, while a field declared with `Field.executed(as:)`
+    /// is walked. Otherwise nil.
     private var engine: ConfiguredTemplate.Engine?
     /// Whether strings without a `{`, such as most email addresses, are collected too.
     private let includesPlainText: Bool
@@ -64,7 +65,7 @@ extension FieldType where Value == String {
     /// A string that is executed as an HTML template for each notification.
     package static let htmlTemplate = FieldType.template(executedAs: .html)
 
-    /// A template whose type has its own name in error messages.
+    /// A template. Type errors call its type `name`.
     package static func template(
         named name: String = "string", executedAs engine: ConfiguredTemplate.Engine = .text
     ) -> FieldType {
@@ -76,7 +77,7 @@ extension FieldType where Value == Secret {
     /// A secret that is executed as a text template for each notification.
     package static let secretTemplate = FieldType.secretTemplate()
 
-    /// A secret template whose type has its own name in error messages.
+    /// A secret template. Type errors call its type `name`.
     package static func secretTemplate(named name: String = "config.plain") -> FieldType {
         FieldType.secret(named: name).walked { $1.add($0.revealed, .text, isSecret: true) }
     }

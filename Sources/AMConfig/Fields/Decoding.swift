@@ -8,12 +8,14 @@ package final class Decoding {
     let document: YAMLDocument
     let environment: DecodingEnvironment
     private(set) var typeErrors: [ConfigError.Part] = []
-    /// The keys of the enclosing sections, outermost first.
+    /// For each section that is being decoded, the keys that it allows, outermost section first. They are
+    /// used to suggest corrections for unknown keys.
     private var openSections: [[String]] = []
     /// Log lines to write once the configuration is in force.
     private(set) var warnings: [LogLine] = []
 
-    /// Keys that Alertmanager rejects. In the order in which they were found.
+    /// The AMServer-only keys in the file, which Alertmanager would reject. In the order in which they were
+    /// found.
     private(set) var ownKeys: [OwnKey] = []
 
     /// The secrets in the file. In the order in which they were found.
@@ -57,7 +59,8 @@ package final class Decoding {
         ownKeys.append(OwnKey(name: name, typeName: type, place: SourceLocation(node)))
     }
 
-    /// Records whether Alertmanager accepts this use of a `Field.partlyOwn` key of the current section.
+    /// Records whether Alertmanager would accept a key of the current section that it rejects only in some
+    /// uses (`Field.partlyOwn`). An accepted key is removed from `ownKeys`.
     /// - Parameter refusal: Alertmanager's error message, or nil if it accepts the key as it is used here.
     package func settleOwnKey(_ name: String, refusal: String?) {
         while let last = ownKeys.lastIndex(where: { $0.name == name && $0.refusal == nil }) {
@@ -120,7 +123,7 @@ package final class Decoding {
         }
     }
 
-    /// Decodes a section that has these keys.
+    /// Runs `body`, which decodes a section, with the section's allowed keys added to `openSections`.
     func within(_ keys: [String], _ body: () throws(ConfigError) -> Void) throws(ConfigError) {
         openSections.append(keys)
         defer { openSections.removeLast() }
@@ -193,7 +196,8 @@ package struct YAMLScalarTag: Sendable {
 
 // Mappings and merges.
 extension Decoding {
-    /// Visits the children of a mapping in pairs; `merge` decodes a mapping that is merged in here.
+    /// Calls `pair` for each key and value of a mapping, and `merge` for each mapping that is merged into it
+    /// with `<<`.
     func pairs(
         in children: [Int32], merge: (Int32) throws(ConfigError) -> Void,
         pair: (_ key: Int32, _ value: Int32) throws(ConfigError) -> Void

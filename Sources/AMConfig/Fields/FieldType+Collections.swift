@@ -71,8 +71,8 @@ extension FieldType {
     }
 
     /// A mapping with user-defined keys. Keys must be unique, including those that are merged in with `<<`.
-    /// Specialisation is allowed here: there are few element types, and generic code sorts a dictionary
-    /// slowly.
+    /// Unlike the functions above, this one may be specialised by the compiler: there are few element types,
+    /// and unspecialised code sorts a dictionary slowly.
     package static func map<Element: Sendable>(
         _ type: FieldType<Element>, key: FieldType<String> = .string, named name: String? = nil
     ) -> FieldType where Value == [String: Element] {
@@ -108,7 +108,8 @@ extension FieldType {
 }
 
 extension FieldType where Value == [String: String] {
-    /// A mapping of strings. This overload gives other modules the specialised code.
+    /// A mapping of strings. This non-generic overload lets other modules call the faster, specialised
+    /// version of `map`.
     package static func map(_ type: FieldType<String>) -> FieldType { map(type, key: .string) }
 }
 

@@ -1,5 +1,5 @@
-/// Types whose keys are declared only when a file uses them. Declaring all keys would take longer than
-/// reading most files.
+/// Field types that are built only when a file uses them. Building the types of all sections up front would
+/// take longer than reading most files.
 extension FieldType {
     /// Wraps an optional type, and creates it on first use.
     @_semantics("optimize.sil.specialize.generic.never")
@@ -9,7 +9,8 @@ extension FieldType {
         deferred(type, zero: nil, printedZero: .null) { $0 == nil }
     }
 
-    /// Wraps a list type, and creates it on first use. Specialisation is allowed: only this module uses it.
+    /// Wraps a list type, and creates it on first use. The compiler may specialise this overload, because
+    /// only this module calls it.
     static func deferred<Element>(_ type: @autoclosure @escaping @Sendable () -> FieldType) -> FieldType
     where Value == [Element] {
         deferred(type, zero: [], printedZero: .list([])) { $0.isEmpty }

@@ -85,7 +85,8 @@ enum LabelName {
         value = text
     }
 
-    /// Rejects a name that is not of the classic form. The deprecated keys require it in every dialect.
+    /// Rejects a name that does not match `[a-zA-Z_][a-zA-Z0-9_]*`. The deprecated keys `match` and
+    /// `match_re` require this form even if UTF-8 names are enabled.
     static func checkClassic(_ name: String) throws(ConfigError) {
         guard MatcherDialect.isClassicLabelName(name) else {
             throw ConfigError("invalid label name \(Quote.quote(name))")
@@ -119,7 +120,7 @@ struct MatcherKeys: Sendable {
         return all.sorted()
     }
 
-    /// Rejects names in the deprecated equality keys that are not of the classic form.
+    /// Rejects label names in `equal` that do not match `[a-zA-Z_][a-zA-Z0-9_]*`.
     func checkNames() throws(ConfigError) {
         for name in equal.keys.sorted() { try LabelName.checkClassic(name) }
     }

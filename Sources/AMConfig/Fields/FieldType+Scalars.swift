@@ -4,7 +4,7 @@ extension FieldType where Value == String {
     /// Any plain or quoted scalar, kept as it is written.
     package static let string = FieldType.string(named: "string")
 
-    /// A string whose type has its own name in error messages.
+    /// A string. Type errors call its type `name`, to match the Go type in Alertmanager's message.
     package static func string(named name: String) -> FieldType {
         .scalar(name, zero: "", isEmpty: \.isEmpty, print: { .text($0) }) { scalar, text in
             if case .binary(let decoded) = scalar { return decoded }
@@ -17,7 +17,7 @@ extension FieldType where Value == Secret {
     /// A secret: any string, shown as `<secret>`, or as null when empty.
     package static let secret = FieldType.secret(named: "config.plain")
 
-    /// A secret whose type has its own name in error messages.
+    /// A secret. Type errors call its type `name`.
     package static func secret(named name: String) -> FieldType {
         FieldType(
             name: name, zero: Secret(), isEmpty: \.isEmpty,

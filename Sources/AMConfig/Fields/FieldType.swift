@@ -1,8 +1,8 @@
 /// How values of one type are decoded, tested for emptiness and printed.
 ///
 /// `FieldType`, `Field` and `Section` are classes, because closures capture them: as structs they would be
-/// copied whole. Most of their generic functions forbid specialising, since copies for each type of value
-/// make the module compile much more slowly.
+/// copied whole. Most of their generic functions have a `@_semantics` attribute that forbids specialisation,
+/// because a copy of each function for each value type makes the module compile much more slowly.
 package final class FieldType<Value: Sendable>: Sendable {
     /// Decodes a node that is neither an alias nor null. Returns false if a type error was recorded.
     package typealias Decode = @Sendable (Int32, inout Value, Decoding) throws(ConfigError) -> Bool
@@ -70,7 +70,8 @@ package final class FieldType<Value: Sendable>: Sendable {
     }
 
     /// A scalar type. `convert` returns nil for a scalar of the wrong type.
-    /// Specialisation is allowed here: there are few scalar types, and every key of a file is decoded by one.
+    /// The compiler may specialise this function, because there are few scalar types and it runs for every
+    /// key of a file.
     static func scalar(
         _ name: String, zero: Value, isEmpty: @escaping @Sendable (Value) -> Bool,
         print: @escaping @Sendable (Value) -> YAMLOutput,
@@ -78,7 +79,7 @@ package final class FieldType<Value: Sendable>: Sendable {
     ) -> FieldType {
         FieldType(name: name, zero: zero, isEmpty: isEmpty, print: print) {
             (index, value, decoding) throws(ConfigError) in
-            // A variable would copy the whole node.
+            // Computed on each access, because a stored variable would copy the whole node.
             var node: YAMLNode { @inline(always) get { decoding.document.nodes[Int(index)] } }
             guard node.kind == .scalar else { return decoding.addTypeMismatch(node, into: name) }
             let scalar = try YAMLScalar(node)
@@ -115,7 +116,8 @@ extension FieldType {
         }
     }
 
-    /// Another type, looked up when it is needed; for types that contain themselves.
+    /// A type that calls `type` each time it is used. This allows recursive types, such as a route that
+    /// contains routes.
     @_semantics("optimize.sil.specialize.generic.never")
     package static func lazy(
         zero: Value, _ type: @escaping @Sendable () -> FieldType

@@ -37,8 +37,9 @@ package final class Section<Value: Sendable>: Sendable {
         Section(typeName, zero, nil, fields, nil, isWhole: false)
     }
 
-    /// - Parameter base: For a section that extends another: the number of inherited fields, and a function
-    ///   that collects their templates while copying the inner value only once.
+    /// - Parameter base: Used by `extended`. The first `count` fields come from the embedded section, and
+    ///   `templates` collects the templates of all of them. Walking these fields one by one would copy the
+    ///   embedded value once per field.
     private init(
         _ typeName: String, _ zero: Value, _ defaults: Value?, _ fields: [Field<Value>], _ check: Check?,
         isWhole: Bool, base: (count: Int, templates: FieldType<Value>.TemplateWalk?) = (0, nil)
@@ -47,7 +48,8 @@ package final class Section<Value: Sendable>: Sendable {
         var walk = base.templates
         for field in fields.dropFirst(base.count) {
             guard let next = field.templates else { continue }
-            // A chain of closures: generic code needs longer to loop over an array than most walks take.
+            // Chain the closures instead of storing them in an array: in unspecialised generic code, the loop
+            // over an array would cost more than most of the closures do.
             walk = { [earlier = walk] value, texts in
                 earlier?(value, &texts)
                 next(value, &texts)
@@ -204,7 +206,7 @@ package final class Field<Owner: Sendable>: Sendable {
     package let key: String
     let isAlwaysPrinted: Bool
     let isFlow: Bool
-    /// Whether Alertmanager does not know the key.
+    /// Whether the key exists only in AMServer, and not in Alertmanager.
     let isOwn: Bool
     let decode: @Sendable (Int32, inout Owner, Decoding) throws(ConfigError) -> Void
     let isEmpty: @Sendable (Owner) -> Bool
@@ -263,7 +265,8 @@ package final class Field<Owner: Sendable>: Sendable {
     @_semantics("optimize.sil.specialize.generic.never")
     package func partlyOwn() -> Field { own() }
 
-    /// The same field, with an engine for its templates that depends on the rest of the section.
+    /// Returns the same field, with `engine` choosing between text and HTML templates from the other settings
+    /// of the section.
     @_semantics("optimize.sil.specialize.generic.never")
     package func executed(as engine: @escaping @Sendable (Owner) -> ConfiguredTemplate.Engine) -> Field {
         guard let walk = templates else { return self }

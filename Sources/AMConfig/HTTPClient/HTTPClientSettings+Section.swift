@@ -281,7 +281,8 @@ extension OAuth2Settings {
         try check()
     }
 
-    /// Checks what must hold wherever the section is used.
+    /// Checks the required and the mutually exclusive keys of `oauth2`, independently of the section that
+    /// contains it.
     package func check() throws(ConfigError) {
         if clientID.isEmpty { throw ConfigError("oauth2 client_id must be configured") }
         if tokenURL.isEmpty { throw ConfigError("oauth2 token_url must be configured") }

@@ -1,8 +1,9 @@
 internal import AMModel
 internal import AMText
 
-/// The entries of a joined document that come from `--config.dir`. Their paths are relative to that
-/// directory. Paths that they inherit from `global` are relative to the directory of the main file.
+/// Records which receivers and template patterns come from files of `--config.dir`. Their file paths are
+/// relative to that directory, except that paths inherited from `global` are relative to the directory of the
+/// main file.
 struct AddedEntries: Sendable {
     private(set) var folder = ""
     private(set) var mainFolder = ""
@@ -25,8 +26,8 @@ struct AddedEntries: Sendable {
     }
 
     /// Resolves the relative paths in added files against their directory. Returns nil if no path changes.
-    /// - Parameter printed: The decoded document. It distinguishes the keys of sections from user-defined
-    ///   keys, such as a label `log_file`.
+    /// - Parameter printed: The document after decoding. It is used to distinguish settings such as
+    ///   `password_file`, which are paths, from user-defined keys such as a label `log_file`.
     func resolvingPaths(in document: YAMLDocument, printed: YAMLOutput) -> YAMLDocument? {
         let places = SourceLocations(document)
         var found: Set<Int32> = []
@@ -48,8 +49,8 @@ struct AddedEntries: Sendable {
         return resolved
     }
 
-    /// The added receivers that nothing refers to. Such a receiver may have been meant to replace a
-    /// placeholder, which then notifies nobody.
+    /// Returns the receivers of `--config.dir` that nothing refers to. Such a receiver may be misspelled: it
+    /// was meant to replace a name-only receiver of the main file, which now notifies nobody.
     func unused(_ all: [ReceiverSettings], used: Set<String>, _ places: SourceLocations) -> [UnusedReceiver] {
         receivers.sorted().filter { !used.contains(all[$0].name) }.compactMap { index in
             places.place(of: ConfigPath().key("receivers").index(index)).map {

@@ -13,7 +13,7 @@ package struct ConfigAdditions: Sendable {
         self.variable = variable
     }
 
-    /// Whether the main file is read as Alertmanager reads it.
+    /// Whether neither flag is set, so that the main file is the whole configuration, as in Alertmanager.
     package var isEmpty: Bool { folder.isEmpty && !expandsVariables }
 
     /// The flags of every command that reads a configuration.

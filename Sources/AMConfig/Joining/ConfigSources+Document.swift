@@ -16,8 +16,8 @@ extension ConfigSources {
         guard !additions.folder.isEmpty else { return document }
         var join = DocumentJoin(document)
         for file in added {
-            // Alertmanager ignores further documents in the main file. In an added file, that would lose
-            // routes.
+            // Reject a second YAML document in an added file, because ignoring it would lose routes. In the
+            // main file it is ignored, as Alertmanager does.
             if let line = SourceNode.secondDocument(in: FileText.guessedLines(file.bytes).text) {
                 var error = ConfigError("a second document; a file has one")
                 error.place = SourceLocation(file: file.path, line: line, column: 1)
@@ -33,7 +33,7 @@ extension ConfigSources {
         return references.document
     }
 
-    /// The limit on the names in one finding.
+    /// The maximum number of file names that one warning lists.
     private static let maxNamed = 5
 
     private func unreadFiles(addsNothing: Bool) -> [ReviewFinding] {
@@ -57,7 +57,8 @@ extension ConfigSources {
         return [ReviewFinding(.warning, "file-skipped", at: ConfigPath(), text, suggestion: rule)]
     }
 
-    /// The findings about an error of these files. Grouped by file, in the order of reading.
+    /// Converts a load error into findings for `check-config`, grouped by file, in the order in which the
+    /// files were read.
     package func findings(about error: ConfigError) -> [ReviewFinding] {
         guard main.path != nil else { return ErrorReview(of: error, in: main.bytes).findings }
         let documents = all.compactMap { try? $0.parsed() }

@@ -15,7 +15,8 @@ package struct ConfigSources: Sendable {
     let folder: String
     /// The files of `--config.dir`. In the order of their names.
     private(set) var added: [File] = []
-    /// The paths of the other files and directories there, except hidden ones. In the order of their names.
+    /// The paths of the entries of `--config.dir` that are not YAML files, except hidden ones. Sorted by
+    /// name.
     private(set) var skipped: [String] = []
     let additions: ConfigAdditions
 

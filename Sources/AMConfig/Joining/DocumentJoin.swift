@@ -3,7 +3,7 @@ internal import AMText
 /// Joins the files of `--config.dir` into the document of the main file. The result is decoded, checked and
 /// reviewed as one file would be; each node keeps its own file and line.
 struct DocumentJoin {
-    /// What happens to the value of a top-level key.
+    /// How the value of a top-level key in an added file is merged into the main file.
     enum Rule {
         /// Its entries follow those of the main file.
         case appended
@@ -36,7 +36,8 @@ struct DocumentJoin {
     private var nodes: [YAMLNode]
     /// The top-level members of the added files, by key. In the order of the files.
     private var members: [String: [Member]] = [:]
-    /// The entries of `AlertmanagerConfig` objects that an added entry has replaced.
+    /// One warning for each entry of the main file that an added file has replaced, and that
+    /// prometheus-operator had generated from a Kubernetes `AlertmanagerConfig` object.
     private(set) var conflicts: [ReviewFinding] = []
 
     init(_ main: YAMLDocument, keys: KeyValuePairs<String, Rule> = Self.keys) {
@@ -124,9 +125,11 @@ struct DocumentJoin {
         set(append(name), to: copy, in: root)
     }
 
-    /// Merges the entries of all files by name. An added entry replaces a placeholder with the same name. It
-    /// also replaces an entry of an `AlertmanagerConfig` object, because the owner of an object must not be
-    /// able to keep the server from starting.
+    /// Merges the entries of the main file (`own`) and of the added files. A repeated name is an error, with
+    /// two exceptions in which the added entry replaces the entry of the main file:
+    /// - That entry is a *placeholder*, a receiver that has only a name.
+    /// - That entry comes from an `AlertmanagerConfig` object, whose owner must not be able to keep the
+    ///   server from starting.
     private mutating func unique(
         _ own: [Int32], _ added: [Int32], _ word: String, hasPlaceholders: Bool
     ) throws(ConfigError) -> [Int32] {

@@ -1,10 +1,11 @@
 internal import AMText
 
-/// Handles references from files of `--config.dir` to names in `AlertmanagerConfig` objects.
+/// Removes references from files of `--config.dir` to receivers and time intervals of missing Kubernetes
+/// `AlertmanagerConfig` objects.
 ///
-/// prometheus-operator omits a deleted or invalid object from the main file. That must not keep the server
-/// from starting, so references to the object are removed from the joined document, in a way that still pages
-/// somebody.
+/// prometheus-operator generates the main file from such objects, and omits an object that is deleted or
+/// invalid. That must not keep the server from starting, so references to the object are removed from the
+/// merged document, in a way that still pages somebody.
 struct ObjectReferences {
     private(set) var document: YAMLDocument
     /// One for each missing name, at its first use.
@@ -15,7 +16,7 @@ struct ObjectReferences {
         case interval = "time interval"
     }
 
-    /// The document as it was joined.
+    /// The merged document before any reference was removed.
     private let joined: SourceLocations
     private let main: String?
     private var defined: [Kind: Set<String>] = [:]
@@ -50,7 +51,8 @@ struct ObjectReferences {
 
     /// Returns whether to keep a route. If its receiver is missing, the route is removed, so its alerts go to
     /// the next route. If it has child routes or escalation steps, it is kept and uses the parent's receiver.
-    /// - Parameter isReplacing: Whether the parent's receiver stands in for a missing one.
+    /// - Parameter isReplacing: Whether `parent` is itself a substitute for the missing receiver of an
+    ///   ancestor route.
     private mutating func keeps(
         route: Int32, below parent: String, isReplacing: Bool = false, depth: Int = 0
     ) -> Bool {
@@ -94,7 +96,8 @@ struct ObjectReferences {
             clear("remind_before", in: receiver)
             return clear("announce", in: receiver)
         }
-        // Somebody must be on call at all times.
+        // The last rotation was removed. Make the new last one always active, because somebody must be on
+        // call at all times.
         clear("active_time_intervals", in: last)
     }
 
@@ -114,7 +117,8 @@ struct ObjectReferences {
         return !intervals.isEmpty || entries("active_time_intervals", in: rotation).isEmpty
     }
 
-    /// Whether a node refers to a name of an object that is not defined. Each such name is reported once.
+    /// Whether a node has a name of the form `NAMESPACE/OBJECT/NAME` that the configuration does not define.
+    /// Each such name is reported once.
     private mutating func isMissing(_ kind: Kind, _ index: Int32) -> Bool {
         let name = node(index)
         guard Self.isOfObject(name.value), defined[kind]?.contains(name.value) == false else { return false }

@@ -30,7 +30,8 @@ extension VariableExpansion {
             listing.place = error.place
             return listing
         }
-        // A check across keys may quote a value from another line. A plain word matches only inside quotes.
+        // An error about several keys may quote a value from another line, so search it for the values of all
+        // variables. A value that is short or a plain word counts only if it appears in quotes.
         let quoted = Set(uses.map(\.value)).filter { value in
             error.text.contains(Quote.quote(value))
                 || Secret(value).canBeRedacted && Self.forms(of: value).contains(where: error.text.contains)
@@ -46,7 +47,9 @@ extension VariableExpansion {
         [value, String(Quote.quote(value).dropFirst().dropLast())]
     }
 
-    /// Errors also quote pieces of a value: the unit of a duration, the scheme of a URL in lower case.
+    /// Redacts the values of `near` in an error message, and appends the variables' names. Quoted parts of a
+    /// value are redacted too, because errors may quote the unit of a duration, or a URL scheme in lower
+    /// case.
     private static func hidden(_ text: String, near: [Use]) -> String {
         guard !near.isEmpty else { return text }
         let values = Set(near.map(\.value)).sorted()

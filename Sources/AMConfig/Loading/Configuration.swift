@@ -2,7 +2,7 @@ package import AMBytes
 package import AMModel
 package import AMText
 
-/// A configuration that was read, checked and completed.
+/// A loaded configuration: parsed, validated, and with all defaults filled in.
 package struct Configuration<Integration: Sendable>: Sendable {
     /// What the engine needs.
     package let settings: Settings
@@ -19,13 +19,13 @@ package struct Configuration<Integration: Sendable>: Sendable {
     package let source: [UInt8]
     /// Log lines about the file. In the order of the file.
     package let warnings: [LogLine]
-    /// Sentences for the status of the server.
+    /// Warnings that the server shows in its status, as whole sentences.
     package let statusWarnings: [String]
     /// The tracing settings, or nil if tracing is off.
     @Indirect package private(set) var tracing: TracingSettings?
     /// The secrets in the file, for code that must hide them in its output.
     package let secrets: [Secret]
-    /// The file as it is written, for the review.
+    /// The parsed file with its source locations, which `review` needs to report problems.
     @Indirect var written: WrittenConfiguration
 
     package var original: String { printed.value }

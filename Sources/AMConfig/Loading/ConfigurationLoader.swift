@@ -1,7 +1,7 @@
 internal import AMModel
 package import AMText
 
-/// Reads configurations with the integrations of a catalogue.
+/// Loads configurations. The catalogue lists the kinds of integrations that receivers may use.
 package struct ConfigurationLoader<Integration: Sendable>: Sendable {
     private let environment: DecodingEnvironment
     private let catalogue: IntegrationCatalogue<Integration>
@@ -26,8 +26,8 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         try load(ConfigSources(bytes, folder: folder))
     }
 
-    /// - Throws: Alertmanager's error message, with all type errors together or the first invalid value. If
-    ///   the main file has additions, each problem begins with its file and line.
+    /// - Throws: Alertmanager's error message, with all type errors together or the first invalid value. With
+    ///   `--config.dir` or `--config.expand-env`, each problem begins with its file and line.
     package func load(_ sources: ConfigSources) throws(ConfigError) -> Configuration<Integration> {
         var variables = VariableExpansion(sources.additions.variable)
         do throws(ConfigError) {
@@ -161,7 +161,8 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         for entry in entries {
             whole += text(of: .fields([entry]))
             guard entry.key == "receivers", document.receivers.count > 1 else { continue }
-            // A list is not indented below its key, so further elements look like a list of their own.
+            // List items are not indented below their key, so each further receiver can be printed as a
+            // top-level list with one item, and appended.
             let receiver = ReceiverSettings.section(catalogue)
             for each in document.receivers.dropFirst() { whole += text(of: .list([receiver.print(each)])) }
         }

@@ -123,8 +123,8 @@ struct DocumentSettings: Sendable {
         return names
     }
 
-    /// Resolves relative paths against the file's directory. Each path is resolved once, even a shared one
-    /// that Alertmanager resolves repeatedly.
+    /// Resolves relative paths against the file's directory. A path that several receivers inherit from
+    /// `global` gets the directory prefixed only once, whereas Alertmanager prefixes it repeatedly.
     mutating func resolvePaths(in folder: String) {
         templates = templates.enumerated().map { index, pattern in
             FilePath.join(added.templates.contains(index) ? added.folder : folder, pattern)

@@ -46,7 +46,8 @@ struct RotationOwners {
             advice: part.advice)
     }
 
-    /// Prefers the error's path to its location, which may be an anchor that other receivers use too.
+    /// Returns the receiver whose `on_call` the error is about. The error's path is preferred to its
+    /// location, because the location may be in a YAML anchor that other receivers use too.
     private func owner(of error: ConfigError, at place: SourceLocation) -> String? {
         guard let steps = error.path?.steps else { return names[place] }
         guard steps.count > 2, steps[0] == .key("receivers"), steps[2] == .key("on_call") else { return nil }

@@ -1,15 +1,17 @@
 internal import AMModel
 
-/// One of two entries of a time interval that were probably meant to be combined with AND: each restricts a
-/// single, different field. Entries are combined with OR, as in `weekends or nights`.
+/// Detects a common mistake in a time interval: `weekdays` in one list entry and `times` in another. Entries
+/// are combined with OR, although the author probably meant AND. A value describes one entry of such a pair.
 struct AlternativeEntries {
     let index: Int
     /// The field that the entry restricts.
     let field: String
 
-    /// The first such pair.
+    /// Returns the first two entries that restrict different fields and were probably meant as AND. Nil if
+    /// there are none, or if any entry does not restrict exactly one field.
     static func found(in elements: [TimeInterval]) -> (AlternativeEntries, AlternativeEntries)? {
-        // Nights, weekends and holidays are times off, and a list of them is meant as alternatives.
+        // A pair is not reported if both entries describe free time, because "nights or weekends" is meant as
+        // OR.
         var single: [(one: AlternativeEntries, isFree: Bool)] = []
         for (index, element) in elements.enumerated() {
             guard let field = onlyField(of: element) else { return nil }
@@ -17,7 +19,8 @@ struct AlternativeEntries {
             if let other = single.first(where: { $0.one.field != field && !areFree($0, one) }) {
                 return (other.one, one.0)
             }
-            // One of each sort is enough to find a pair.
+            // Keep only the first entry for each combination of field and `isFree`, which is enough to find a
+            // pair.
             if !single.contains(where: { $0.one.field == field && $0.isFree == one.1 }) { single.append(one) }
         }
         return nil
@@ -27,7 +30,7 @@ struct AlternativeEntries {
         -> Bool
     {
         let fields: Set<String> = [a.one.field, b.0.field]
-        // Days, months and years are parts of one date.
+        // Days, months and years are parts of one date, so such a pair is reported even if it is free time.
         let isDate = fields.isSubset(of: ["days_of_month", "months", "years"])
         return a.isFree && b.1 && !isDate
     }
@@ -43,7 +46,7 @@ struct AlternativeEntries {
 
     private static func isFreeTime(_ element: TimeInterval) -> Bool {
         if let times = element.times {
-            // A night touches midnight.
+            // A time range counts as a night if it begins or ends at midnight.
             return times.contains { $0.begin == 0 || $0.end >= 24 * 60 - 1 }
         }
         return element.weekdays == nil || Set(element.allowedWeekdays).isSubset(of: [0, 6])

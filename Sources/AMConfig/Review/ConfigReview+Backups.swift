@@ -27,7 +27,7 @@ private struct EscalationChain {
     let steps: [EscalationStep]
     /// The route's receiver, then its steps.
     let schedules: [Schedule]
-    /// Without duplicates, in order.
+    /// The distinct combinations, in the order in which they first occur.
     let lineups: [Lineup]
 }
 
@@ -63,7 +63,8 @@ extension ConfigReview {
         return all
     }
 
-    /// Times at which the route is muted do not count.
+    /// Returns the distinct combinations of participants who are on call together in the coming years. Times
+    /// at which the route is muted are skipped.
     private func lineups(of schedules: [Schedule], on route: Route) -> [Lineup] {
         let names = route.activeTimeIntervals + route.muteTimeIntervals
         let intervals = settings.timeIntervals.filter { names.contains($0.name) }.flatMap(\.elements)
@@ -102,8 +103,8 @@ extension ConfigReview {
         return found
     }
 
-    /// Creates the finding. If a rotation for specific dates (a swap) is the cause, it points at that
-    /// rotation.
+    /// Creates the finding that one participant is on call at both `levels`. If a rotation for specific dates
+    /// (a shift swap) is the cause, the finding points at that rotation.
     private func ownBackup(levels: [Int], of lineup: Lineup, in chain: EscalationChain) -> ReviewFinding {
         func rotation(_ level: Int) -> Rotation {
             chain.schedules[level].rotations[lineup.levels[level].rotation]
@@ -117,7 +118,8 @@ extension ConfigReview {
         let participant = Quote.quote(lineup.levels[levels[1]].participant)
         let names = onCall.map { Quote.quote(chain.schedules[$0].name) }.joined(separator: " and for ")
         return ReviewFinding(
-            // A team lead who also has shifts is their own backup by design.
+            // Only a note if a fixed receiver, such as a team lead, also has regular shifts: that is usually
+            // intended.
             swap == nil && onCall.count == 1 ? .note : .warning, "own-backup",
             at: path(ofRotation: lineup.levels[cause].rotation, in: chain.schedules[cause]),
             "\(participant) is their own backup: they are on call for \(names) on "
@@ -140,7 +142,7 @@ extension ConfigReview {
             let used = Set(fallbacks.flatMap { services[lineup.levels[$0 + 1].participant] ?? [] })
             guard used.count == 1, let service = used.first, own.contains(service) else { return nil }
             return ReviewFinding(
-                // With a second service, the receiver itself is still reached.
+                // Only a note if the receiver also uses a second service, through which it is still reached.
                 own.count == 1 ? .warning : .note, "fallback-same-service",
                 at: chain.path.key("escalate").index(first),
                 "the fallback \(Quote.quote(chain.steps[first].receiver)) uses only the \(service.kind) service "

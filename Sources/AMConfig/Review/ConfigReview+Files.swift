@@ -15,7 +15,8 @@ extension ConfigReview {
                 continue
             }
             if key.hasSuffix("url") && !SecretInURL.isLikely(text, isForChat: key != "url") { continue }
-            // A placeholder is filled in later: the file does not contain the secret.
+            // Skip a placeholder such as `${TOKEN}`: a tool fills it in later, so the file does not contain
+            // the secret.
             if Placeholder.first(in: text, of: KeyPurpose(of: path)) != nil { continue }
             if let index = written.places.node(at: path), written.places.document.nodes[Int(index)].isExpanded
             {
@@ -28,8 +29,8 @@ extension ConfigReview {
         }
     }
 
-    /// The Helm charts kube-prometheus-stack and alertmanager name these, even if the user has no template
-    /// files.
+    /// The template patterns that the Helm charts kube-prometheus-stack and alertmanager configure even if
+    /// the user has no template files. If they match nothing, that is only a note.
     private static let patternsOfCharts = ["/etc/alertmanager/config/*.tmpl", "/etc/alertmanager/*.tmpl"]
 
     /// Finds files that do not exist.

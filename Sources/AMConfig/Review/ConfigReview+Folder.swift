@@ -3,7 +3,8 @@ internal import AMText
 
 // Checks of how the main file and the files of `--config.dir` fit together.
 extension ConfigReview {
-    /// Finds placeholders that routes use and no file fills.
+    /// Finds placeholders (receivers of the main file that have only a name) that a route uses, but that no
+    /// file of `--config.dir` replaces.
     mutating func reviewPlaceholders() {
         guard !written.sources.additions.folder.isEmpty else { return }
         for (index, receiver) in silentReceivers where isPlaceholder(index) {
@@ -24,9 +25,9 @@ extension ConfigReview {
         return written.places.document.nodes[Int(node)].children.count == 2
     }
 
-    /// Finds routes of `--config.dir` that intercept alerts meant for `AlertmanagerConfig` objects. The
-    /// operator puts the objects' routes first, with `continue`, so that they see all alerts of their
-    /// namespace.
+    /// Finds routes of `--config.dir` that intercept alerts meant for Kubernetes `AlertmanagerConfig`
+    /// objects. prometheus-operator puts the objects' routes first, with `continue`, so that they see all
+    /// alerts of their namespace. But routes of `--config.dir` are inserted before them.
     mutating func reviewRoutesBeforeObjects() {
         guard !written.sources.added.isEmpty else { return }
         let routes = settings.route.children.enumerated().map { index, route in

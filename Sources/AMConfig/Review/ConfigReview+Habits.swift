@@ -41,7 +41,7 @@ extension ConfigReview {
         return nil
     }
 
-    /// Reports a matcher that the two parsers read differently.
+    /// Reports a matcher that the UTF-8 parser rejects, or reads differently from the classic parser.
     private mutating func reviewReading(_ line: LogLine, of input: String, at path: ConfigPath) {
         let better = Self.text(line, "suggestion").map { "Write it as \($0)" } ?? "Quote the value."
         add(

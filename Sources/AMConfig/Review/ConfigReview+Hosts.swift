@@ -20,7 +20,7 @@ extension ConfigReview {
         }
     }
 
-    /// A host in a URL may be percent-encoded.
+    /// Whether a value has a byte outside ASCII, or a `%`, which may encode such a byte in a URL's host.
     private static func mayBeBeyondASCII(_ value: String) -> Bool {
         let bytes = value.utf8.span
         for at in bytes.indices where bytes[at] >= 0x80 || bytes[at] == UInt8(ascii: "%") { return true }

@@ -53,7 +53,8 @@ extension ConfigReview {
             settings.receivers.reachedByHandovers(of: settings.schedules).map { Array($0.name.utf8) })
         for (place, receiver) in settings.receivers.enumerated()
         where !reached.contains(Array(receiver.name.utf8)) {
-            // An entry that is shared through an alias may have the key only for another receiver.
+            // Skip an integration that another receiver shares through a YAML alias, because
+            // `notify_handover` may be meant for that receiver.
             let paths = receiver.handoverIntegrations.map { path(of: $0, in: place).key("notify_handover") }
             guard let first = paths.first(where: { !isRepeated($0, outside: place) }) else { continue }
             add(

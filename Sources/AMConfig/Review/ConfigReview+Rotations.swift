@@ -11,7 +11,8 @@ extension ConfigReview {
             let outlook = ScheduleOutlook(settings.asSchedule(receiver.name), in: options.year)
             for (index, rotation) in rotations.enumerated() {
                 reviewShifts(ofRotation: index, outlook)
-                // Later ones are reported as unreachable.
+                // Stop at a rotation that is always active. `reviewOnCall` reports the rotations after it as
+                // unreachable.
                 if rotation.activeTimeIntervals.isEmpty { break }
                 // A rotation with one participant needs no location, so assume the time zone of the others.
                 let place =
@@ -86,7 +87,8 @@ extension ConfigReview {
                     + "before it",
                 suggestion: "Put it in front of the rotations that it is to replace.")
         case .covered?:
-            // The last rotation is required even if the others leave no gap.
+            // The last rotation is required even if the others leave no gap, so report only the participants
+            // who never get a shift.
             let participants = outlook.ownParticipants(of: index)
             if participants.isEmpty { break }
             add(

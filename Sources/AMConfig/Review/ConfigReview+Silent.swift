@@ -2,7 +2,8 @@ internal import AMModel
 internal import AMText
 
 extension ConfigReview {
-    /// The receivers that notify nobody although routes use them, unless their names show the intention.
+    /// The receivers that routes use but that have no integration, except those whose name, such as `null`,
+    /// shows that this is intended.
     var silentReceivers: [(offset: Int, element: Receiver)] {
         var used: Set<[UInt8]> = []
         walk(settings.route, at: ConfigPath().key("route")) { route, _ in
@@ -30,7 +31,8 @@ extension ConfigReview {
             let line = written.places.place(of: path).flatMap { place in
                 comments[place.file]?.line(behind: place.line, before: ends[place] ?? Int.max)
             }
-            // Without a trace of an integration it may be intended.
+            // An empty or commented-out list of integrations suggests a mistake. Otherwise the empty receiver
+            // may be intended, so it gets only a note.
             let (severity, why): (ReviewFinding.Severity, String) =
                 if let key = emptyList(at: path) {
                     (.warning, "its \(key) is empty")

@@ -5,11 +5,12 @@ package import AMText
 package struct Timetable: Sendable, Hashable {
     /// From the first alert to the first notification.
     package let first: GoDuration
-    /// Between two flushes of the group: changes are sent with the next one.
+    /// `group_interval`, the time between two flushes. A change in the group is sent with the next flush.
     package let change: GoDuration
     /// `repeat_interval`, the configured time between two notifications without a change.
     package let written: GoDuration
-    /// The real time between them: a repetition is sent with the first flush after `written`.
+    /// The actual time between two notifications without a change. A repeat is sent with the first flush
+    /// after `repeat_interval`.
     package let repetition: GoDuration
 
     package init(_ route: Route) {
@@ -28,7 +29,8 @@ package struct Timetable: Sendable, Hashable {
 }
 
 extension ConfigReview {
-    /// Finds intervals that do not fit together. Routes that inherit all of them are skipped.
+    /// Finds routes whose `repeat_interval` does not fit their `group_interval` or the retention. Routes that
+    /// inherit both intervals are skipped.
     mutating func reviewTimes() {
         guard let root = written.document.route else { return }
         reviewTimes(settings.route, root, at: ConfigPath().key("route"))

@@ -65,10 +65,11 @@ extension Configuration {
             .map(\.element)
     }
 
-    /// The keys that Alertmanager rejects. In the order of reading.
+    /// The AMServer-only keys in the files, which Alertmanager would reject. In the order of reading.
     package var ownKeys: [OwnKey] { written.ownKeys }
 
-    /// The files of `--config.dir`, then the values that `--config.expand-env` has changed.
+    /// The parts of the configuration that need a flag that Alertmanager lacks: the files of `--config.dir`,
+    /// then the values that `--config.expand-env` has changed.
     package var ownInputs: [OwnInput] {
         let files = written.sources.added.map { SourceLocation(file: $0.path, line: 1, column: 1) }
         let values = Set(places.document.nodes.filter(\.isExpanded).map { SourceLocation($0) }).sorted()
@@ -79,7 +80,7 @@ extension Configuration {
     /// The templates that contain a `{`, with their paths, inherited ones and defaults included.
     package var templateTexts: [ConfiguredTemplate] { written.templates.value }
 
-    /// The same, and also the templates that are plain text.
+    /// Like `templateTexts`, but including the templates that are plain text.
     package var allTemplateTexts: [ConfiguredTemplate] { written.section.templates(of: written.document) }
 
     /// Where the values of the configuration are in its file.
@@ -102,7 +103,8 @@ extension Configuration {
     }
 }
 
-/// Collects findings about a configuration. Each group of checks has its own file.
+/// A *review* checks a valid configuration for probable mistakes, like a linter, and each result is a
+/// *finding*. Each group of checks has its own file.
 struct ConfigReview {
     @Indirect private(set) var written: WrittenConfiguration
     @Indirect private(set) var settings: Settings
@@ -131,7 +133,7 @@ struct ConfigReview {
         reviewHostNames()
     }
 
-    /// A path with its line, for a message about another value.
+    /// Formats a path with its line number, for a message that refers to a second place in the file.
     func describeWithLine(_ path: ConfigPath) -> String {
         written.places.nearest(to: path).map { "\(path) (\($0.words))" } ?? "\(path)"
     }

@@ -1,4 +1,5 @@
-/// Visits the values of a YAML document as written: a value with aliases is visited once, at its anchor.
+/// Visits the values of a YAML document as written. Aliases are not followed, so a shared value is visited
+/// once, at its anchor.
 struct DocumentWalk {
     private let document: YAMLDocument
 

@@ -48,7 +48,8 @@ enum ErrorLocation {
             }
     }
 
-    /// Checks across sections quote the invalid value; its last occurrence is the best guess.
+    /// Finds the last scalar in the file that equals the quoted text in an error message. This is the best
+    /// guess for an error that has no path and no node, but quotes the invalid value.
     private static func named(by text: String, in document: YAMLDocument) -> SourceLocation? {
         guard let start = text.firstIndex(of: "\""),
             let end = text[text.index(after: start)...].lastIndex(of: "\"")

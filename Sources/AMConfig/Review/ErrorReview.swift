@@ -7,14 +7,14 @@ package struct ErrorReview {
     package private(set) var findings: [ReviewFinding] = []
 
     private let error: ConfigError
-    /// Without line ends.
+    /// The lines of the file, without line endings.
     private let lines: [ArraySlice<UInt8>]
     private let doubt: FileText.InvalidEncoding?
     /// The parsed file, or nil if it is not valid YAML.
     private let document: YAMLDocument?
-    /// All files of the configuration that are YAML.
+    /// All files of the configuration that could be parsed as YAML.
     private let documents: [YAMLDocument]
-    /// Whether variables are filled in.
+    /// Whether `--config.expand-env` is set.
     private let expands: Bool
     /// The secrets on each line.
     private let secrets: [Int: [String]]
@@ -40,7 +40,8 @@ package struct ErrorReview {
         let others = (document.map { TextReview($0).findings } ?? []).filter {
             !expands || $0.code != "placeholder"
         }
-        // A hidden character in a rejected line is reported with the error.
+        // Drop a `hidden-character` finding in a line that has an error, because the error's message already
+        // mentions the character.
         findings =
             rejected
             + others.filter { finding in
@@ -113,8 +114,9 @@ package struct ErrorReview {
         lines.indices.contains(number - 1) ? String(decoding: lines[number - 1], as: UTF8.self) : ""
     }
 
-    /// A hidden character in a line or, where the parser stopped, in the line before. Tabs count only in the
-    /// indentation and where the parser stopped at one.
+    /// Finds an invisible or lookalike character in the line of an error. After a YAML syntax error, the
+    /// previous line is searched too, and a tab also counts if it is in the indentation or exactly where the
+    /// parser stopped.
     private func hiddenCharacter(near place: SourceLocation) -> (words: String, line: Int, column: Int)? {
         let isStopped = error.stop != nil
         if isStopped, line(place.line).unicodeScalars.dropFirst(place.column - 1).first == "\t" {

@@ -7,8 +7,9 @@ struct HiddenCharacter {
 
     /// The first such character of a string.
     /// - Parameters:
-    ///   - countsTabs: Whether tabs count.
-    ///   - countsWide: Whether full-width forms of ASCII count, which names and strings may contain.
+    ///   - countsTabs: Whether a tab is reported.
+    ///   - countsWide: Whether full-width forms of ASCII characters are reported. By default they are not,
+    ///     because names and strings may contain them on purpose.
     static func first(
         in text: some StringProtocol, countsTabs: Bool = true, countsWide: Bool = false
     ) -> HiddenCharacter? {
@@ -17,7 +18,8 @@ struct HiddenCharacter {
         var before: UInt32 = 0
         for (offset, scalar) in text.unicodeScalars.enumerated() {
             defer { before = scalar.value }
-            // Some scripts, and emoji, need their joiners.
+            // Skip a zero-width joiner or non-joiner after a character from U+0600 on, because emoji and
+            // scripts such as Arabic need them.
             if (0x200C...0x200D).contains(scalar.value) && before >= 0x0600 { continue }
             guard let name = name(of: scalar, countsWide), countsTabs || scalar != "\t" else { continue }
             return HiddenCharacter(words: name, offset: offset)

@@ -51,7 +51,8 @@ struct KeyAdvice {
         return (relative(of: key) ?? nearest(to: key)).map { "is it \($0)?" } ?? ""
     }
 
-    /// `smtp_smarthost` for `smarthost`, and the other way round; `repeat_interval` for `repeat`.
+    /// Returns the only known key that differs from `key` by a prefix or suffix, such as `smtp_smarthost` for
+    /// `smarthost` (or the reverse), or `repeat_interval` for `repeat`.
     private func relative(of key: String) -> String? {
         guard key.utf8.count > 2 else { return nil }
         let found = known.filter {

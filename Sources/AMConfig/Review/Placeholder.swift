@@ -1,9 +1,10 @@
 internal import AMText
 
-/// A string that a tool should have replaced before the file is used.
+/// A string such as `${TOKEN}` or `CHANGEME`, which a tool or a person should have replaced before the file
+/// is used.
 ///
-/// `$` also occurs in passwords and regular expressions, and `<` in HTML. Possible uses of that kind are
-/// ignored.
+/// `$` also occurs in passwords and regular expressions, and `<` in HTML. A string that could be such a use
+/// is not reported.
 struct Placeholder {
     /// The part that is safe to show. In a secret, that is only the name of the variable.
     let shown: String
@@ -19,11 +20,11 @@ struct Placeholder {
         return reader.variable() ?? reader.sample()
     }
 
-    /// Every form that names a variable contains one of these.
+    /// Each variable syntax that `PlaceholderReader` recognises contains one of these characters.
     private static let marks = Set("$%{@_#([<".utf8)
 }
 
-/// Searches one string.
+/// Searches one string for a placeholder.
 private struct PlaceholderReader {
     private let bytes: [UInt8]
     private let purpose: KeyPurpose
@@ -108,7 +109,7 @@ private struct PlaceholderReader {
             case .matcher where !isBraced: return nil
             default: guard isBraced || isCapital else { return nil }
             }
-            // The text after the colon may be a secret.
+            // Omit the default in `${NAME:-default}`, because it may be a secret.
             return Placeholder(
                 shown: String(decoding: bytes[at..<end], as: UTF8.self) + (isBraced ? "}" : ")"),
                 isVariable: true)
@@ -153,13 +154,14 @@ private struct PlaceholderReader {
     }
 
     private func framed(_ at: Int) -> Placeholder? {
-        // `#{{ .GroupLabels.team }}` is a channel.
+        // `#{{ .GroupLabels.team }}` is not a variable, but a template for a chat channel.
         guard purpose != .prose && purpose != .matcher, !bytes[at...].starts(with: "#{{".utf8),
             let frame = Self.frames.first(where: { bytes[at...].starts(with: $0.open) }),
             let end = bytes.indices.dropFirst(at + 3).first(where: { bytes[$0...].starts(with: frame.close) })
         else { return nil }
         let range = at..<end + frame.close.count
-        // A password may contain nearly anything.
+        // A password may contain these delimiters by chance, so in a secret they must enclose the whole
+        // value.
         return purpose == .secret && range != bytes.indices ? nil : found(range)
     }
 
@@ -201,7 +203,8 @@ private struct PlaceholderReader {
         let isForeign =
             words.count > 1 && Self.foreignWords.contains(first)
             || words.contains { word in roots.contains { word.hasPrefix($0) } }
-        // A single name is not a useful function here, but a variable of Ansible or Jinja.
+        // A lone name, as in `{{ token }}`, makes no sense in an Alertmanager template, so it is taken for a
+        // variable of Ansible or Jinja.
         let isAlone = words.count == 1 || words[1].hasPrefix("|")
         let isBare =
             isAlone && first.utf8.allSatisfy(Self.isPart) && first.utf8.first.map(Self.isLetter) == true
@@ -209,7 +212,7 @@ private struct PlaceholderReader {
         return isForeign || isBare ? Placeholder(shown: whole, isVariable: true) : nil
     }
 
-    // Samples.
+    // Sample values from documentation, and references to secret managers.
 
     /// Prefixes of strings that Ansible Vault, SOPS, 1Password, vals and Bank-Vaults replace by a secret.
     private static let references = [
@@ -238,7 +241,7 @@ private struct PlaceholderReader {
             return !sign.hasSuffix("here") || found.upperBound == text.endIndex
         }
         guard isYours || isSigned || hasRunOfX else { return nil }
-        // The rest of the text may be a real secret.
+        // Show nothing, because the rest of the string may be a real secret.
         return Placeholder(shown: "", isVariable: false)
     }
 
@@ -255,8 +258,8 @@ private struct PlaceholderReader {
         return nil
     }
 
-    /// `<…>` as the whole text or as a part of a URL, but neither a email address nor chat markup such as
-    /// `<!channel>`.
+    /// Finds `<…>` as the whole string or as a part of a URL. An email address, or chat markup such as
+    /// `<!channel>`, does not count.
     private func bracketed() -> Placeholder? {
         guard let start = bytes.firstIndex(of: UInt8(ascii: "<")),
             let end = bytes[start...].firstIndex(of: UInt8(ascii: ">")), end > start + 1

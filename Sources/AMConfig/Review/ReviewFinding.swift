@@ -22,7 +22,7 @@ package struct ReviewFinding: Sendable, Hashable {
     }
 
     package let severity: Severity
-    /// The kind of finding, the same in every version.
+    /// An identifier for the kind of finding, such as `route-shadowed`. It does not change between versions.
     package let code: String
     /// The value that it is about.
     package let path: ConfigPath
@@ -58,7 +58,7 @@ package struct ReviewFinding: Sendable, Hashable {
 
 // How a server reports a finding.
 extension ReviewFinding {
-    /// For the status.
+    /// The message with its location and suggestion, as the server's status shows it.
     package var sentence: String {
         let start = message.prefix(1).uppercased() + message.dropFirst()
         return start + (place.map { " (\($0.words))" } ?? "") + "."

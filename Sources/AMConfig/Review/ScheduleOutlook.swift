@@ -52,8 +52,8 @@ struct ScheduleOutlook {
         firstYear = year ?? CivilDate(daysSinceEpoch: schedule.rotations.map(\.start.day).max() ?? 0).year
     }
 
-    /// The first two years, and the first two of each rotation that lies further ahead. In chronological
-    /// order.
+    /// Returns the years to simulate, in order: the first two years of the outlooks, and the first two years
+    /// of each rotation that is limited to later years.
     static func years(of outlooks: [ScheduleOutlook]) -> [Range<Timestamp>] {
         let first = outlooks.map(\.firstYear).max() ?? 0
         var years: Set = [first, first + 1]
@@ -73,8 +73,9 @@ struct ScheduleOutlook {
     /// Returns the problem of a rotation, or nil if it has none or its intervals are never active.
     func problem(of index: Int) -> RotationProblem? {
         let rotation = schedule.rotations[index]
-        // A weekly rotation is judged by an ordinary week. A rotation for a few days cannot use the whole
-        // team, so only the participants that no other rotation lists are checked.
+        // For a weekly rotation, ignore earlier rotations for specific dates, so that an ordinary week is
+        // simulated. A rotation for specific dates may be too short to give everybody a shift, so only its
+        // participants that no other rotation lists are checked.
         let earlierRotations = schedule.rotations[..<index].filter { $0.isWeekly || !rotation.isWeekly }
         let simulated = Schedule(name: schedule.name, rotations: earlierRotations + [rotation])
         var waiting = Set(rotation.isWeekly ? rotation.participants : ownParticipants(of: index))
@@ -106,8 +107,8 @@ struct ScheduleOutlook {
         let start = Self.beginning(of: firstYear)
         switch rotation.recurrence {
         case .weekly:
-            // Within seven rounds, a shift has begun on every weekday on which it ever will. The extra year
-            // covers daylight saving changes, and shifts that are not whole days.
+            // A round gives each participant one shift. After seven rounds, the pattern of weekdays repeats.
+            // The extra year covers daylight saving changes, and shifts that are not whole days.
             let round = min(
                 rotation.usualLength * rotation.participants.count, 100 * 366 * LocalTime.secondsPerDay)
             return (start, Timestamp(seconds: Self.beginning(of: firstYear + 1).seconds + Int64(7 * round)))
@@ -115,7 +116,7 @@ struct ScheduleOutlook {
             return (start, Self.beginning(of: firstYear + Self.calendarCycle))
         case .within(let years):
             guard years.upperBound >= firstYear else { return (start, start) }
-            // The margins are for time zones.
+            // Add a day at both ends, because the rotation's time zone may differ from UTC.
             let end = min(years.upperBound, max(years.lowerBound, firstYear) + Self.calendarCycle) + 1
             return (Self.beginning(of: years.lowerBound) - .hours(24), Self.beginning(of: end) + .hours(24))
         }

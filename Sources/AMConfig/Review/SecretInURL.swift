@@ -31,8 +31,9 @@ enum SecretInURL {
         }
     }
 
-    /// Whether letters and digits look generated: names such as `k8sprod` or `teamDatabase2` are shorter, and
-    /// change less often between letters and digits, or to a capital.
+    /// Whether a run of letters and digits looks like a generated token: it is long, has many digits, or
+    /// often switches between digits, lowercase and uppercase. Names such as `k8sprod` or `teamDatabase2` do
+    /// not.
     private static func isToken(_ run: [UInt8]) -> Bool {
         let kinds = run.compactMap { Kind($0) }
         let changes = zip(kinds, kinds.dropFirst()).count { $0 != $1 && !($0 == .upper && $1 == .lower) }

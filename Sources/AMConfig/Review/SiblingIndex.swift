@@ -1,8 +1,7 @@
 internal import AMModel
 
-/// Sibling routes, indexed by the values that their matchers require, so that a route need not be compared
-/// with all others. Routes that the index leaves out cannot match the same alerts, as far as
-/// `LabelConditions` can tell.
+/// Sibling routes, indexed by the label values that their matchers require, so that the review need not
+/// compare each route with all others. A lookup skips the routes that require other values.
 struct SiblingIndex {
     private struct Key: Hashable {
         var name: String
@@ -29,7 +28,8 @@ struct SiblingIndex {
     mutating func add(_ clauses: [Clause]) {
         let place = lists.count
         lists.append(clauses)
-        // Sibling routes often have a matcher in common; the one with the fewest routes distinguishes them.
+        // Index the route under the matcher whose values the fewest routes use so far. A matcher that all
+        // siblings share would not narrow down a lookup.
         let choices = clauses.compactMap { clause in
             clause.namedValues.map { values in
                 values.map { Key(name: clause.matcher.name, text: Array($0.utf8)) }

@@ -100,7 +100,8 @@ package struct SourceLocations: Sendable {
         }
     }
 
-    /// The last value of a key wins, written here or merged in; in a list of merges the first one wins.
+    /// Looks up a key in a mapping, including mappings that are merged in with `<<`. The last occurrence
+    /// wins, except that within a list such as `<<: [*a, *b]` the first one wins.
     private func value(of key: String, in index: Int32, _ hops: inout Int) -> (value: Int32, shown: Int32)? {
         hops -= 1
         guard hops > 0, let target = resolved(index), let mapping = node(target) else { return nil }

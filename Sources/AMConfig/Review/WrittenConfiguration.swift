@@ -1,13 +1,13 @@
 internal import AMBytes
 internal import AMModel
 
-/// A configuration as it is written, for the review.
+/// The decoded sections of a configuration with their source files and locations, which `ConfigReview` needs.
 struct WrittenConfiguration: Sendable {
     /// The sections, after inheritance and path resolution.
     @Indirect private(set) var document: DocumentSettings
     @Indirect private(set) var places: SourceLocations
     @Indirect private(set) var sources: ConfigSources
-    /// What was found while the files were joined.
+    /// The warnings from merging the files of `--config.dir`.
     var folderProblems: [ReviewFinding] = []
     /// The keys that Alertmanager does not know.
     let ownKeys: [OwnKey]

@@ -128,7 +128,8 @@ extension EventRecorderSettings.WebhookOutput {
         url.map { "\($0.url.scheme)://\($0.url.host)\($0.url.escapedPath)" } ?? ""
     }
 
-    /// The defaults are not stored, because the status does not print them.
+    /// The output with defaults for its unset values. They are not filled in during decoding, because the
+    /// printed configuration must not show them.
     package var withDefaults: Self {
         var output = self
         if timeout <= .zero { output.timeout = .seconds(10) }

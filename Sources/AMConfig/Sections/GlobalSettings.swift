@@ -6,7 +6,7 @@ package struct GlobalSettings: Sendable {
     package var http: HTTPClientSettings?
     /// The values of the integrations' keys that are set, by the identity of the key.
     private var values: [ObjectIdentifier: any Sendable] = [:]
-    /// Whether keys that are not set have their defaults.
+    /// Whether a key that is not set reads as its default. If false, it reads as the empty value of its type.
     private var hasDefaults = false
 
     /// All defaults.
@@ -69,7 +69,8 @@ package final class GlobalKey<Value: Sendable>: Sendable, Hashable {
         self.standard = standard
     }
 
-    /// Not inlined, so that reading a key that is not set does not look up the metadata of `Value?`.
+    /// Converts a stored value to its type. Not inlined, because the caller would then look up the runtime
+    /// metadata of `Value?` even for keys that are not set.
     @inline(never)
     fileprivate func cast(_ value: any Sendable) -> Value { value as? Value ?? type.zero }
 

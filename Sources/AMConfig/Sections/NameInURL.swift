@@ -2,7 +2,8 @@ internal import AMText
 
 /// The name of a heartbeat or an inbound webhook, which is the last segment of its URL.
 enum NameInURL {
-    /// The maximum length in characters. A beat, with its name, must fit into one packet between nodes.
+    /// The maximum length in characters. A heartbeat's name is sent to the peers with each beat, and must fit
+    /// into one gossip packet.
     private static let maxLength = 200
 
     /// - Parameter kind: What errors call the entry.
@@ -21,7 +22,7 @@ enum NameInURL {
         var seen: Set<String> = []
         for (index, name) in names.enumerated() {
             let path = ConfigPath().key(key).index(index)
-            // A section does not check an entry that is null.
+            // A YAML null as a list entry skips `check`, so its missing name is caught here.
             if name.isEmpty { throw ConfigError("missing name in \(kind)", at: path) }
             guard seen.insert(name).inserted else {
                 throw ConfigError("\(kind) \(Quote.quote(name)) is not unique", at: path.key("name"))

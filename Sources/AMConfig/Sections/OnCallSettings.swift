@@ -10,7 +10,8 @@ struct RotationSettings: Sendable {
     var place: TimeInterval?
     var activeTimeIntervals: [String] = []
 
-    /// Daylight saving time skips an hour, which must not change the order of the shifts.
+    /// A daylight saving change skips an hour. With shorter shifts, that could change the order in which
+    /// shifts begin.
     private static let minShiftLength = GoDuration.hours(1)
 
     static let section = Section(

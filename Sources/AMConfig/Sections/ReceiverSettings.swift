@@ -5,7 +5,8 @@ internal import AMText
 struct ReceiverSettings: Sendable {
     var name = ""
     var labels: [String: String] = [:]
-    /// The entries of each kind. One list for each kind of the catalogue, in its order.
+    /// The settings of the receiver's integrations: one list for each kind (Slack, email, …), in the order of
+    /// `IntegrationCatalogue.kinds`.
     var entries: [[(any ReceiverEntry)?]] = []
     /// `user`: the login name of the receiver's owner, or empty if it is the same as the receiver's name.
     var user = ""
@@ -26,7 +27,8 @@ struct ReceiverSettings: Sendable {
         zero.entries = catalogue.kinds.map { _ in [] }
         let fields = catalogue.printing.map { place in
             let kind = catalogue.kinds[place]
-            // A key path with a subscript would be slow, and every receiver has all these keys.
+            // Use closures, because a key path with a subscript is slow, and these fields are read for every
+            // receiver.
             let field = Field<ReceiverSettings>(kind.name + "_configs", kind.list, print: .whenSet) {
                 $0.entries[place]
             } decode: { (index, receiver, decoding) throws(ConfigError) in
@@ -108,7 +110,7 @@ struct ReceiverSettings: Sendable {
         if let text = kind.nullError { throw ConfigError(text) }
         var empty = kind.empty()
         try empty.inherit(from: &global)
-        // Alertmanager crashes here.
+        // Alertmanager crashes on such a null entry, so this message is AMServer's own.
         throw ConfigError("receiver \(Quote.quote(name)): an entry of \(kind.name)_configs is null")
     }
 

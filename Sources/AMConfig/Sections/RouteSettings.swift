@@ -98,7 +98,7 @@ extension RouteSettings {
             (parent?.labels.labels ?? []) + labels.map { Label($0.key, $0.value) })
         let parent = route.childless
         try eachChild { (child) throws(ConfigError) in
-            // Alertmanager crashes here.
+            // Alertmanager crashes on a null route, so this message is AMServer's own.
             guard let child else { throw ConfigError("routes: an entry is null") }
             route.children.append(try child.route(below: parent, steps: steps))
         }

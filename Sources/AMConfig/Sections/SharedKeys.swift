@@ -1,7 +1,7 @@
 internal import AMModel
 internal import AMText
 
-/// An entry of a receiver, of any kind, with its `SharedKeys`.
+/// The settings of one integration of any kind, including the keys that all kinds have (`SharedKeys`).
 protocol ReceiverEntry: IntegrationSection {
     var after: GoDuration { get }
     /// The entry as the engine sees it.
@@ -20,7 +20,7 @@ struct SharedKeys<Base: IntegrationSection>: Sendable {
     var notifyAcknowledged = false
     /// Whether to report that somebody silenced alerts.
     var notifySilenced = false
-    /// Whether to send a resolved notification for notified alerts even if they are muted by then.
+    /// Whether an alert that was reported as firing is reported as resolved even if it is muted by then.
     var notifyResolvedWhenMuted = false
     /// Whether to report that a shift begins.
     var notifyHandover = false

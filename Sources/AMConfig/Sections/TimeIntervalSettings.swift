@@ -85,11 +85,12 @@ extension FieldType where Value == [TimeInterval.Range]? {
         return .nullableList(range, named: "[]timeinterval.\(kind)Range")
     }
 
-    /// The remedy for a range that wraps around, such as `december:january` or `24:3`, or else an empty
-    /// string.
-    /// Both months with both ranges of days would load, but also match 1 to 3 December.
+    /// Returns advice to append to the error about a range that wraps around, such as `december:january` or
+    /// `24:3`, or else an empty string. It suggests one entry per month, because a single entry with both
+    /// months and both ranges of days would also match 1 to 3 December.
     private static func wrapAdvice(for error: TimeIntervalError, in written: String) -> String {
-        // `30:-1` stays within one month, and is rejected because February may end before it begins.
+        // A range such as `30:-1` gets the same error, because February ends before day 30. It does not wrap
+        // around, so it gets no advice.
         let wraps =
             error.text.hasPrefix("end month") || error.text.hasPrefix("end day") && !written.contains(":-")
         guard wraps else { return "" }

@@ -50,7 +50,8 @@ extension SourceNode {
         do throws(ConfigError) {
             document = try YAMLReader.read(bytes, skipsEmpty: true)
         } catch {
-            // The text contains a line number, which Alertmanager counts differently.
+            // Strip the prefix `yaml: line N: `. That number follows Alertmanager's way of counting, and
+            // `error.stop` has the exact location.
             var words = Substring(error.text)
             for opening in ["yaml: ", "line "] where words.hasPrefix(opening) {
                 words = words.dropFirst(opening.count)
@@ -145,7 +146,7 @@ private struct SourceBuilder {
             }
             members.append(SourceNode.Member(key: key.value, place: place, value: value))
         }
-        // Written members win over merged ones, and of those the first.
+        // Keys written in the mapping itself win over merged keys. Among merged keys, the first wins.
         for member in merged where places.updateValue(member.place, forKey: member.key) == nil {
             members.append(member)
         }

@@ -41,7 +41,8 @@ struct YAMLReader: ~Copyable {
         }
         let bytes = FileText.unmarked(bytes)
         var reader = try YAMLReader()
-        // Few files have a node for each six bytes, and capacity that is not used costs no memory.
+        // Reserve one node per six bytes, which is enough for most files. Capacity that is never used takes
+        // no physical memory.
         reader.nodes.reserveCapacity(min(bytes.count / 6, ConfigLimits.nodes))
         let result = bytes.withUnsafeBufferPointer { buffer -> Result<YAMLDocument, ConfigError> in
             // libyaml needs an address even for no bytes at all.
@@ -64,7 +65,8 @@ struct YAMLReader: ~Copyable {
         }
     }
 
-    /// Adds the encoding to the error about a file that is not Unicode. The parser mentions only octets.
+    /// Adds a description of the encoding problem to the error about a file that is not Unicode. libyaml's
+    /// own message mentions only an invalid octet.
     private static func naming(encodingOf bytes: [UInt8], _ error: ConfigError) -> ConfigError {
         do throws(FileText.InvalidEncoding) {
             _ = try FileText.lines(bytes)

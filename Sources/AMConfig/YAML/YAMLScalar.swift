@@ -141,7 +141,7 @@ extension YAMLScalar {
             digits = digits.dropFirst(radix < 0 ? 1 : 2)
             radix = abs(radix)
         }
-        // Swift accepts a sign here, which would be the second one.
+        // The sign was removed above. Reject a second one, which `UInt64.init` would accept.
         guard let lead = digits.utf8.first, lead != UInt8(ascii: "+"), lead != UInt8(ascii: "-"),
             let magnitude = UInt64(digits, radix: radix)
         else { return nil }

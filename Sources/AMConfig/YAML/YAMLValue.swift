@@ -33,8 +33,8 @@ package indirect enum YAMLValue: Sendable, Hashable {
 extension YAMLValue {
     package var isNull: Bool { self == .null }
 
-    /// The order of a mapping's keys does not count, so that reordering them does not make a reload cancel
-    /// requests.
+    /// Ignores the order of a mapping's keys. A reload cancels the requests of integrations whose hash has
+    /// changed, and reordering keys should not cause that.
     package func hash(into hasher: inout Hasher) {
         switch self {
         case .null: hasher.combine(UInt16.zero)
@@ -176,7 +176,8 @@ private struct YAMLTable {
         }
     }
 
-    /// Merged pairs count as set, as if they were written here.
+    /// Adds the pairs of a mapping that is merged in with `<<`. A key that is already set is reported as
+    /// repeated.
     private mutating func merge(_ index: Int32, _ decoding: Decoding) throws(ConfigError) {
         var target = index
         while decoding.node(target).kind == .alias, let next = decoding.node(target).children.first {

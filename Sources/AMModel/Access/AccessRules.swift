@@ -67,8 +67,8 @@ package struct AccessRules: Sendable {
     /// The names of tokens, by the SHA-256 digest of the token.
     package var tokens: [[UInt8]: String] = [:]
     package var proxy: Proxy?
-    /// The other origins whose pages may call the API. They are spelled as browsers write the header
-    /// `Origin`.
+    /// The origins of other websites that may call the API from a browser (CORS), spelled as in the `Origin`
+    /// header.
     package var origins: Set<String> = []
     package var grants: [Grant] = []
 

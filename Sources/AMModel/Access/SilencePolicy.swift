@@ -7,7 +7,8 @@ package struct SilencePolicy: Sendable {
     package var maxDuration: GoDuration?
     /// A pattern that the comment must contain.
     package var commentPattern: Regexp?
-    /// A silence must pin one of these labels to specific values. If empty, no label is required.
+    /// A silence must restrict one of these labels to specific values, with `=`, or with `=~` and a list of
+    /// values. If empty, no label is required.
     package var requiredLabels: [String] = []
     /// The maximum number of firing alerts that a silence may match.
     package var maxAlerts: Int?

@@ -3,7 +3,7 @@ public import AMText
 /// When an alert starts and ends, and how the client gave these times.
 @usableFromInline
 package struct AlertTimes: Sendable, Hashable {
-    // In this order, the small fields fill the padding after the timestamps.
+    // The order of the properties saves memory: the small ones fill the padding after the timestamps.
 
     @usableFromInline package var startsAt: Timestamp
     /// The UTC offset that `startsAt` was posted with, in minutes east. The API shows it again.
@@ -12,8 +12,8 @@ package struct AlertTimes: Sendable, Hashable {
     @usableFromInline package var endOffset: Int16
     /// Whether `endsAt` was set by `resolve_timeout` and not by the sender.
     @usableFromInline package var isTimeout: Bool
-    /// Set only in rows written by version 0.3.0: the alert was unconfirmed at startup, and its `endsAt` may
-    /// have been postponed.
+    /// Set only for an alert that was loaded from a journal of version 0.3.0. It means that the alert had
+    /// expired at startup and was waiting for its sender, so that version may have postponed its `endsAt`.
     @usableFromInline package var hasFormat6Flag = false
     /// When it was last received.
     @usableFromInline package var updatedAt: Timestamp

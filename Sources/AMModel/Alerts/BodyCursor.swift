@@ -1,5 +1,6 @@
-/// Reads the format of `AlertBody` without copying. Every read checks its bounds and returns nil for invalid
-/// bytes.
+/// Reads an `AlertBody`, the binary encoding of an alert's labels, annotations and generator URL, without
+/// copying. A list in it is a varint count, followed by length-prefixed names and values. Every read checks
+/// its bounds and returns nil for invalid bytes.
 @usableFromInline
 package struct BodyCursor {
     @usableFromInline let start: UnsafePointer<UInt8>
@@ -51,7 +52,7 @@ package struct BodyCursor {
 }
 
 extension LabelSet {
-    /// Reads one list of names and values of a body.
+    /// Reads one list of labels or annotations from an `AlertBody`. Returns nil if the bytes are invalid.
     package init?(_ cursor: inout BodyCursor) {
         guard let n = cursor.varint() else { return nil }
         var labels: [Label] = []
@@ -66,7 +67,7 @@ extension LabelSet {
 }
 
 extension ByteBuilder {
-    /// Appends names and values in the format of a body.
+    /// Appends a list of labels or annotations in the format of `AlertBody`.
     package mutating func append(list: LabelSet) {
         append(varint: list.labels.count)
         for label in list.labels {

@@ -11,7 +11,7 @@ package protocol InboundConverter: Sendable {
 package struct InboundPost: Sendable {
     package let webhook: String
     package var events: [InboundEvent] = []
-    /// Sentences about what was not understood.
+    /// Warnings about parts of the request that were not understood, as whole sentences.
     package var warnings: [String] = []
 
     package init(webhook: String) { self.webhook = webhook }
@@ -28,7 +28,8 @@ package struct InboundEvent: Sendable {
     package var identity: LabelSet?
     /// When it happened, as the service says.
     package var time: Timestamp?
-    /// The firing alerts of the request that have this identity and time. They do not replace each other.
+    /// All firing alerts in the same request that have this identity and time, including this one. A new
+    /// alert usually replaces the previous one with its identity, but these do not replace each other.
     package var firing: [Fingerprint] = []
 
     package init(_ alert: PlainAlert) { self.alert = alert }

@@ -38,7 +38,8 @@ extension UnsafeRawBufferPointer {
         commonPrefix(self, prefix) == prefix.count
     }
 
-    /// Whether both have the same bytes; compared by words, of which the last two may overlap.
+    /// Whether both buffers have the same bytes. It compares whole machine words; if the length is not a
+    /// multiple of the word size, the last word overlaps the one before.
     @inlinable
     package func sameBytes(as other: UnsafeRawBufferPointer) -> Bool {
         guard count == other.count else { return false }

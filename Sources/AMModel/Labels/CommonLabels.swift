@@ -1,6 +1,6 @@
-/// Finds the labels, or annotations, that all of some alerts share, without decoding them.
+/// Finds the labels (or annotations) that several alerts have in common, without decoding them into strings.
 package struct CommonLabels {
-    /// The list of the first alert, as in an `AlertBody`.
+    /// The labels of the first alert, encoded as in an `AlertBody`.
     private var first: [UInt8] = []
     /// The offsets of the shared labels in `first`, or nil if no list was added yet.
     private var places: [Int]?
@@ -64,7 +64,7 @@ package struct CommonLabels {
         }
     }
 
-    /// Appends `set` as an object.
+    /// Appends the common labels as a JSON object.
     package func appendJSON(to out: inout ByteBuilder) {
         out.append("{")
         first.withUnsafeBytes { raw in

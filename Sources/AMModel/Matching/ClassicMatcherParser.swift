@@ -5,8 +5,8 @@ import AMText
 /// Source: pkg/labels/parse.go.
 enum ClassicMatcherParser {
     /// Parses a list, split at the commas outside quotes. Braces are optional and need not match.
-    /// - Parameter known: Compiled matchers of the same input. They are reused where they are equal, so that
-    ///   no regular expression is compiled twice.
+    /// - Parameter known: The matchers that the UTF-8 parser read from the same input. Equal ones are reused,
+    ///   so that no regular expression is compiled twice.
     static func list(_ input: String, known: [Matcher] = []) throws(MatcherError) -> [Matcher] {
         var matchers: [Matcher] = []
         for (i, part) in split(input).enumerated() {

@@ -1,6 +1,7 @@
 /// Which parser reads matchers, and which label names are valid. `--enable-feature` sets it.
 package enum MatcherDialect: Sendable, Hashable {
-    /// Both parsers; the result of the classic one counts where they differ (the default).
+    /// Runs both the UTF-8 parser and the classic parser, and uses the classic result if both succeed but
+    /// differ. This is the default.
     case fallback
     /// Only the UTF-8 parser (`utf8-strict-mode`).
     case utf8
@@ -17,8 +18,8 @@ package enum MatcherDialect: Sendable, Hashable {
         }
     }
 
-    /// Whether a string is a label name of the classic form `[a-zA-Z_][a-zA-Z0-9_]*`, which the deprecated
-    /// keys of the configuration require in every dialect.
+    /// Whether a string is a label name of the classic form `[a-zA-Z_][a-zA-Z0-9_]*`. The deprecated
+    /// configuration keys `match` and `match_re` require this form in every dialect.
     package static func isClassicLabelName(_ name: String) -> Bool {
         var isFirst = true
         for byte in name.utf8 {

@@ -97,13 +97,14 @@ package struct LabelCondition: Sendable {
     private func rejects(_ value: String) -> Bool { clauses.contains { !$0.matcher.matches(value) } }
 }
 
-/// All conditions that a list of matchers sets for an alert.
+/// All conditions that a list of matchers sets for an alert, by label. It answers questions about matchers
+/// without having any alerts, such as whether one route matches everything that another does.
 package struct LabelConditions: Sendable {
     /// One for each name.
     package let labels: [LabelCondition]
     package let clauses: [Clause]
 
-    /// The maximum number of lists of matchers that are compared together.
+    /// The maximum number of matcher lists that `implies(anyOf:)` examines.
     package static let maximumLists = 200
 
     /// The conditions of all these matchers together.
@@ -140,8 +141,8 @@ package struct LabelConditions: Sendable {
     }
 
     /// Whether every alert that satisfies these conditions satisfies one of the lists of matchers; false if
-    /// that is uncertain. It tries the values of one label after the other. It gives up beyond 200 lists, or
-    /// 64 cases for one label.
+    /// that is uncertain. For each label, it splits the alerts by the label's value, and checks whether each
+    /// case is covered by some list. It gives up beyond 200 lists, and skips a label with more than 64 cases.
     package func implies(anyOf lists: [[Clause]]) -> Bool {
         guard lists.count <= Self.maximumLists else { return false }
         if lists.contains(where: implies) { return true }

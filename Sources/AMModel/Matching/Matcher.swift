@@ -53,7 +53,8 @@ package struct Matcher: Sendable {
         return regexp.hasWildcard ? nil : Regexp.literalAlternatives(of: value)
     }
 
-    /// The literals that matches of the regular expression must have. Never empty.
+    /// Substrings that every match of the regular expression contains, for indexes. If there are none, the
+    /// list has the single element `.nothing`.
     package var requiredTexts: [RequiredText] { regexp?.requiredTexts ?? [.nothing] }
 
     /// Whether a label's value (empty when missing) satisfies the matcher.

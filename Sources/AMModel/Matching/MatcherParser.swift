@@ -41,7 +41,8 @@ package struct MatcherParser: Sendable {
         let classic = Self.caught { () throws(MatcherError) in
             try ClassicMatcherParser.list(input, known: known)
         }
-        // In Alertmanager two empty lists count as different (nil and empty), and users see its warning.
+        // If both parsers return an empty list, warn of a disagreement as Alertmanager does: there, one list
+        // is nil and the other is empty.
         let place = Place(input: input, origin: origin)
         return Self.choose(modern, classic, place, { $0 == $1 && !$0.isEmpty }, { $0 })
     }

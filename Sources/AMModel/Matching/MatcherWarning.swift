@@ -8,7 +8,8 @@ package enum MatcherOrigin: String, Sendable, Hashable {
     case amtool = "cli"
 }
 
-/// A warning of the fallback mode about one input. The caller of the parser logs it.
+/// A warning that only the classic parser accepts an input, or that it reads the input differently from the
+/// UTF-8 parser. The caller of the parser logs it.
 package struct MatcherWarning: Sendable, Hashable {
     package enum Kind: Sendable, Hashable {
         /// Only the classic parser accepted the input.

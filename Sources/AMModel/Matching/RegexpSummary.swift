@@ -9,14 +9,14 @@ package struct RegexpSummary: Sendable {
         var values: [String]?
         /// The text that every match begins with.
         var start: String
-        /// Set if every string with this prefix matches; the flag says whether more characters must follow.
+        /// Set if the alternative is a literal prefix followed by `.*` or `.+`. `needsMore` is true for `.+`.
         var opening: (prefix: String, needsMore: Bool)?
     }
 
     private let branches: [Branch]
     private let regexp: Regexp?
 
-    /// The expression of a matcher.
+    /// Analyses the pattern `text`, whose compiled form is `regexp`.
     init(_ text: String, _ regexp: Regexp?) {
         self.regexp = regexp
         branches = (Self.alternatives(of: Self.unwrapped(text)) ?? [text]).map(Self.branch)
@@ -117,7 +117,7 @@ package struct RegexpSummary: Sendable {
 
     /// The alternatives of an expression, or nil if they cannot be separated without parsing it.
     private static func alternatives(of text: String) -> [String]? {
-        // Flags and `\Q` also affect the text after them.
+        // Give up on `\Q` and on flags such as `(?i)`, because they also affect the alternatives after them.
         let bytes = Array(text.utf8)
         for at in bytes.indices.dropLast() {
             let rest = bytes[at...]

@@ -40,7 +40,8 @@ struct UTF8MatcherParser {
 
     private mutating func parse() throws(MatcherError) -> [Matcher] {
         var matchers: [Matcher] = []
-        // An error in the first token, or in the first one after the brace, does not say what was expected.
+        // As in Alertmanager, a lexer error in the first token, or in the first one after the brace, has no
+        // "expected …" suffix. So these two are read from the lexer directly.
         guard let first = try lexer.peek() else { return [] }
         var next: MatcherLexer.Token? = first
         if first.kind == .openBrace {

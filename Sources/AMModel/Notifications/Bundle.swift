@@ -1,7 +1,8 @@
 package import AMText
 
-/// The groups that one combined call or SMS covers, and that its key or link acknowledges. A token is too
-/// short to list them, so it refers to this record in the notification log.
+/// The list of groups in one call or SMS that combines several queued notifications. Pressing the key or
+/// using the link acknowledges all of them. The link's token is too short to list the groups, so it refers to
+/// this record, which is stored in the notification log.
 package struct Bundle: Sendable, Equatable {
     /// How long the record is kept. It must outlive its links.
     package static let life = AckLink.lifetime + .hours(1)

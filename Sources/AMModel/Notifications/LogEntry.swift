@@ -72,9 +72,10 @@ package struct LogEntry: Sendable, Hashable {
     package var expiresAt: Timestamp
     /// Fields from a peer or a file that this version does not know.
     package var unknownFields = UnknownFields()
-    /// Hashes of alerts that were reported as firing and not as resolved, and that must be notified again if
-    /// they fire. Either they have been resolved since, or, in a watched group, a later notification omitted
-    /// them because they were muted. Each node computes this list itself.
+    /// Hashes of alerts that the receiver still believes to be firing, although they are no longer in
+    /// `firing`. If they fire, they must be notified again. Either they have been resolved without a
+    /// notification, or, in a group that uses on-call features, a later notification omitted them because
+    /// they were muted. Each node computes this list itself.
     package var stillOpen: [UInt64] = []
 
     /// Hashes of the alerts that were reported as firing and not yet as resolved.

@@ -14,7 +14,8 @@ package struct DeliveryID: Sendable, Hashable, Comparable {
 /// Everything that an integration needs to send one notification.
 package struct Notification: Sendable {
     package var id: DeliveryID
-    /// The generation of the configuration in which the integration is looked up.
+    /// Identifies the loaded configuration in which the integration is looked up. Each reload has a new
+    /// number.
     package var generation: Int
     package var receiver: String
     package var receiverLabels: LabelSet
@@ -22,10 +23,10 @@ package struct Notification: Sendable {
     package var groupKey: String
     package var groupLabels: LabelSet
     package var routeLabels: LabelSet
-    /// In the dispatcher's order, without the alerts that are not to be sent.
+    /// The alerts to send, in the order in which Alertmanager sorts a group's alerts.
     package var alerts: [NotifiedAlert]
-    /// All alerts of the flush, including those that are not sent. Templates in the labels of the route refer
-    /// to them. In the dispatcher's order, or empty if no label of the route is a template.
+    /// All alerts of the flush, including those that are not sent, in the same order as `alerts`. They are
+    /// the data for templates in the route's labels. Empty if no label of the route is a template.
     package var flushAlerts: [NotifiedAlert] = []
     package var reason: NotifyReason
     /// The link that acknowledges the alerts. It is set when the notification is sent, and may be empty.
@@ -40,15 +41,15 @@ package struct Notification: Sendable {
     package var groupingDelay = GoDuration.zero
     /// When the group's timer fired.
     package var flushedAt: Timestamp
-    /// The time of the first flush that produced this notification, if the integration has a pause. Retries
-    /// keep it.
+    /// If the integration has a minimum interval (`pause`), the time of the flush that first queued this
+    /// notification. It stays the same across retries.
     package var firstFlushedAt: Timestamp?
     /// The attempt is cancelled at this time.
     package var deadline: SteadyTime
-    /// The notification must not be sent after this time, because another node may have sent it. The decision
-    /// is then made again. Nil means no limit.
+    /// If sending has not begun by this time, the notification is dropped, because another node may have sent
+    /// it meanwhile. The engine then decides again whether to notify. Nil means no limit.
     package var sendDeadline: SteadyTime?
-    /// The span around all attempts, or nil if tracing is off.
+    /// The tracing span that covers all attempts, or nil if tracing is off.
     package var trace: TraceContext?
     /// The number of the attempt, from 1.
     package var attempt: Int
@@ -86,7 +87,8 @@ package struct Notification: Sendable {
 }
 
 extension Notification {
-    /// How much it counts toward the limits on attempts: 1 for every 2 alerts, at least 1 and at most 32.
+    /// How much this notification counts toward the limits on attempts in flight: 1 for every 2 alerts, at
+    /// least 1 and at most 32.
     package var weight: Int { min(max(1, alerts.count / 2), 32) }
 
     /// The outcome of a notification that is too late to be sent, or nil if it may be sent.
@@ -101,9 +103,10 @@ extension Notification {
 
 package enum FailureReason: String, Sendable, Hashable, CaseIterable {
     case other, clientError, serverError, contextCanceled, contextDeadlineExceeded, authError, rateLimited
-    /// As in Alertmanager, only PagerDuty distinguishes these from `other`.
+    /// As in Alertmanager, only the PagerDuty integration reports these reasons. The other integrations
+    /// report `other` instead.
     case templateError, fileReadError, configError, requestError
-    /// They cannot happen here, but Alertmanager's metrics have them.
+    /// These never occur in AMServer. They exist because Alertmanager's metrics have them.
     case encodingError, missingContext
 }
 
@@ -113,7 +116,7 @@ package enum DeliveryFault: Sendable {
     case destination
     /// The service rejected this message, topic or key, or the message could not be built.
     case message
-    /// The sender was rate limited. This is not a failure as long as the destination keeps accepting
+    /// The service rate limited AMServer. This is not a failure as long as the service keeps accepting other
     /// messages.
     case tooFast
 }
@@ -149,7 +152,7 @@ package struct DeliveryOutcome: Sendable {
     package var seconds: Double
     /// How long the service asked to wait before the next attempt, or zero if it did not ask.
     package var retryAfter: GoDuration
-    /// Whether no attempt was made, because it was too late.
+    /// Whether no attempt was made, because `Notification.sendDeadline` had passed.
     package var wasTooLate = false
     /// The recipients that a delivered notification did not reach, and why. Nil if it reached everybody.
     package var unreached: String?

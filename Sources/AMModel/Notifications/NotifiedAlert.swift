@@ -3,9 +3,10 @@ package import AMText
 
 /// An alert in a notification.
 ///
-/// The strings of an alert from the table stay encoded. Queued notifications then need a sixth of the memory,
-/// and the default webhook and the history need no decoding. Each access to `labels`, `annotations` or
-/// `generatorURL` decodes them, so use `decoded` for repeated access.
+/// The labels, annotations and URL of an alert from the engine stay in the engine's compact encoding. Queued
+/// notifications then need a sixth of the memory, and the default webhook and the history need no decoding.
+/// Each access to `labels`, `annotations` or `generatorURL` decodes them, so use `decoded` for repeated
+/// access.
 package struct NotifiedAlert: Sendable {
     private enum Texts: Sendable {
         indirect case decoded(labels: LabelSet, annotations: LabelSet, generatorURL: String)
@@ -15,7 +16,8 @@ package struct NotifiedAlert: Sendable {
     package var fingerprint: Fingerprint
     private var texts: Texts
     package var isResolved: Bool
-    /// Whether the alert fires and is new to the integration.
+    /// Whether the alert fires, and either the integration has not reported it as firing yet, or it pages
+    /// again after a mute or an acknowledgement.
     package var isNew = false
     package var startsAt: Timestamp
     package var startOffset: Int16
@@ -30,7 +32,8 @@ package struct NotifiedAlert: Sendable {
         set { if newValue != acknowledgedBy { marks = Indirect(wrappedValue: (newValue, silence)) } }
     }
 
-    /// The silence that mutes the alert. It is set only in the notice of a silence.
+    /// The silence that mutes the alert. It is set only in a notification that reports the silence
+    /// (`notify_silenced`).
     package var silence: NotifiedSilence? {
         get { marks?.wrappedValue.silence }
         set { marks = Indirect(wrappedValue: (acknowledgedBy, newValue)) }

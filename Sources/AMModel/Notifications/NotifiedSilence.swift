@@ -1,6 +1,6 @@
 package import AMText
 
-/// The details of a silence, for the notice that reports it.
+/// The details of a silence, for the notification that reports it (`notify_silenced`).
 package final class NotifiedSilence: Sendable {
     package let author: String
     package let comment: String

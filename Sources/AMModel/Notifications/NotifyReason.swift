@@ -2,9 +2,9 @@
 package enum NotifyReason: Sendable, Hashable {
     case firstNotification, newAlertsAdded, allAlertsResolved, someAlertsResolved, repeatIntervalElapsed
     case acknowledged, silenced, noLongerMuted, notAcknowledged, handover
-    /// With the integration that failed: `eu-1/sns[0]`.
+    /// An escalation step is paged because this integration, such as `eu-1/sns[0]`, has failed.
     indirect case notificationFailed(String)
-    /// With the person who has brought the step forward.
+    /// An escalation step is paged early because this person asked for it.
     indirect case escalated(by: String)
     case unknown
 
@@ -53,7 +53,8 @@ package enum NotifyReason: Sendable, Hashable {
     /// look or sound like a page.
     package var isNotice: Bool { self == .acknowledged || self == .silenced || self == .handover }
 
-    /// The kind of escalation step that has this reason, if any.
+    /// The condition of the escalation step that causes a notification with this reason, or nil if no step
+    /// does.
     package var escalation: EscalationStep.Condition? {
         switch self {
         case .notAcknowledged, .escalated: .unacknowledged

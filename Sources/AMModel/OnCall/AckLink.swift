@@ -5,13 +5,13 @@ package import AMText
 package struct AckLink: Sendable, Equatable {
     /// The path below the server's URL. The token follows it.
     package static let path = "/ack/"
-    /// The suffix after the token for key presses in a call. It is needed because any POST request to the
-    /// link itself acknowledges.
+    /// The suffix after the token in the URL that receives the key presses of a call. Calls need their own
+    /// URL, because a POST request to the plain link would acknowledge, whichever key was pressed.
     package static let callPath = "/call"
     /// How long a link is valid, and also the maximum duration of the acknowledgement that it creates.
     package static let lifetime = GoDuration.hours(24)
 
-    /// The hash of the group key, or of the key of a `Bundle`.
+    /// The hash of the group key, or of `Bundle.groupKey` for a message that combines several groups.
     package var groupHash: UInt64
     package var receiverHash: UInt32
     /// The latest start among the firing alerts of the notification.
@@ -56,10 +56,10 @@ package struct AckKeys: Sendable {
     /// The minimum length of a key, and the maximum number of keys. Each key costs one HMAC per request.
     private static let minKeyLength = 32
     private static let maxKeyCount = 16
-    /// The sizes of a token's fields, in bytes. The signature is followed by the group, the receiver, seconds
-    /// and nanoseconds of the latest start, and the time of sending, all little-endian. Seconds are counted
-    /// from the year 1. This makes the token end in a letter, which matters because apps drop a trailing `-`
-    /// or `_` from a link.
+    /// The sizes in bytes of the fields that follow the signature in a token: `groupHash`, `receiverHash`,
+    /// the seconds and the nanoseconds of `latestStart`, and the seconds of `sentAt`, all little-endian.
+    /// Seconds are counted from the year 1, which makes the Base64 token end in a letter. That matters
+    /// because apps drop a trailing `-` or `_` from a link.
     private static let widths = [8, 4, 5, 4, 5]
     package static let signatureLength = 16
     private static let linkPrefix = "amserver ack 1"
@@ -83,7 +83,8 @@ package struct AckKeys: Sendable {
         {
             let key = String(line).trimmingWhiteSpace()
             if key.isEmpty { continue }
-            // A long comment would be a key that is easy to guess.
+            // Reject comments, because a long comment line would otherwise become a key that is easy to
+            // guess.
             if key.hasPrefix("#") { throw Invalid(text: "line \(i + 1): the file cannot have comments") }
             guard key.count >= Self.minKeyLength else {
                 throw Invalid(text: "line \(i + 1): a key needs at least \(Self.minKeyLength) characters")

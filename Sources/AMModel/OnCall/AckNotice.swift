@@ -12,7 +12,7 @@ package struct AckNotice: Sendable, Equatable {
 
     package init(title: String, advice: String) { (self.title, self.advice) = (title, advice) }
 
-    /// Both on one line.
+    /// The title and the advice on one line.
     package var text: String { "\(title). \(advice)" }
 
     package static let notKept =

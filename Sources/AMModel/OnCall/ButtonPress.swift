@@ -38,7 +38,7 @@ package struct PressResult: Error, Equatable {
         case tested
         /// None of the server's keys has signed the token.
         case invalid
-        /// The token is too old, or finds no alerts.
+        /// The token has expired, or there are no alerts left for it to acknowledge.
         case nothingToDo
         case refused
         /// The same press may succeed later.

@@ -1,9 +1,9 @@
 package import AMText
 
-/// The receipt of a message that keeps sounding until somebody presses the service's own button, like a
-/// Pushover message of priority 2. The service reports the press only when it is polled with the receipt. The
-/// receipt is therefore stored in the notification log, where the first node finds it, whichever node sent
-/// the message.
+/// The ID that a service returns for a message that keeps ringing until somebody presses the service's own
+/// button, like a Pushover message of priority 2. The service reports the press only when it is polled with
+/// this ID. The first node of the cluster polls, whichever node sent the message, so the receipt is stored in
+/// the notification log, which all nodes share.
 package struct ButtonReceipt: Sendable, Hashable {
     /// How long a receipt is polled at most. No message sounds for more than three hours.
     package static let lifetime = GoDuration.minutes(190)
@@ -11,12 +11,13 @@ package struct ButtonReceipt: Sendable, Hashable {
     package let id: String
     package let key: LogKey
     package let sentAt: Timestamp
-    /// With `key` and `sentAt`, the fields of the message's token.
+    /// The latest start among the message's firing alerts. With `key` and `sentAt`, it gives the `AckLink`
+    /// that a press acknowledges.
     package let latestStart: Timestamp
 
     package static let valueKey = "amserver_receipt"
-    /// The key of the previous receipt. It is kept so that it is cancelled even if the first node never saw
-    /// it.
+    /// The key under which a log entry keeps the receipt of the previous message. This lets the polling node
+    /// cancel that message, even if the receipt was replaced before the node saw it.
     package static let replacedKey = "amserver_replaced_receipt"
 
     package var integration: IntegrationID { key.integrationID }
@@ -32,8 +33,9 @@ package struct ButtonReceipt: Sendable, Hashable {
         -> [LogEntry.ReceiverPair]?
     {
         guard let link = AckLink(sent, sentAt: now) else { return nil }
-        // The alerts were unacknowledged at the flush. That time is by the cluster's clock, which may be
-        // ahead of this node's.
+        // The stored time must not be before the flush, when the alerts were still unacknowledged.
+        // `flushedAt` can be later than `now`, because it comes from the cluster's clock, which may be ahead
+        // of this node's.
         let text = "\(id) \(max(now, sent.flushedAt).rfc3339Nano()) \(link.latestStart.rfc3339Nano())"
         let replaced = sent.receiverValues.filter { $0.key == valueKey }.prefix(1)
         return [.init(key: valueKey, value: .text(text))]

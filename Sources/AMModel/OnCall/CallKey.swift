@@ -1,6 +1,6 @@
 package import AMText
 
-/// A key that answers a call. Its raw value is Twilio's field `Digits`.
+/// A telephone key that the person presses during a call. Its raw value is Twilio's field `Digits`.
 package enum CallKey: String, Sendable {
     case acknowledge = "1"
     case escalate = "2"
@@ -11,8 +11,9 @@ package enum CallKey: String, Sendable {
         return "Press 1 to acknowledge." + (receivers.isEmpty ? "" : " Press 2 to escalate to \(names).")
     }
 
-    /// The time that determines which step a call announces as the next one. The call's token has only whole
-    /// seconds, so this rounds up: a step that was due earlier in that second must not count as the next one.
+    /// A call announces which escalation step is next; that is the first step due after the returned time.
+    /// The call's token stores only whole seconds, so this rounds `sentAt` up: a step that was due earlier in
+    /// the same second must not count as the next one.
     package static func nextStepCutoff(ofCallAt sentAt: Timestamp) -> Timestamp {
         Timestamp(seconds: sentAt.seconds + 1)
     }

@@ -5,7 +5,8 @@ package enum ManualPage {
     package static let alertname = "ManualPage"
     /// The label that makes a page unique. An alert without it is an ordinary one, whatever its name.
     package static let idLabel = "__amserver_page__"
-    /// Names the schedule. A grant for its overrides has the same matcher, and so covers its pages too.
+    /// The label that names the paged schedule. Overrides use the same name, so a grant in the access file
+    /// that allows the overrides of a schedule also allows silencing its pages.
     package static let scheduleLabel = Override.receiverLabel
 
     /// How long a page fires unless somebody resolves it, and how long its request ID is remembered.
@@ -14,7 +15,7 @@ package enum ManualPage {
     package static let maxSummaryLength = 500
     /// In bytes.
     package static let maxLinkLength = 2_000
-    /// The rate limit of one sender.
+    /// The maximum number of pages that one sender may create within `window`.
     package static let maxPerWindow = 20
     package static let window = GoDuration.minutes(10)
     /// The maximum number of pages of all senders within `lifetime`. The limits on alerts do not apply to

@@ -9,8 +9,8 @@ package struct Override: Sendable, Equatable {
     package static let participantLabel = "amserver_member"
     /// The maximum number of current and future overrides of one schedule.
     package static let maxCount = 1_000
-    /// The limit including past overrides, which show who was on call. Above it, the earliest to end are
-    /// dropped.
+    /// The maximum number of overrides of one schedule including past ones, which are kept to show who was on
+    /// call. Above it, those that end earliest are dropped.
     static let maxWithEnded = 2_000
 
     /// The ID of the override's silence.
@@ -51,7 +51,8 @@ package struct Override: Sendable, Equatable {
         replaced?.sameBytes(as: other.standIn) == true && startsAt < other.endsAt && other.startsAt < endsAt
     }
 
-    /// Whether the other one wins where both match.
+    /// Whether `other` takes precedence if both apply to a shift. The override that starts later wins, and
+    /// the ID breaks a tie.
     func yields(to other: Override) -> Bool {
         startsAt == other.startsAt ? id.precedesByBytes(other.id) : startsAt < other.startsAt
     }

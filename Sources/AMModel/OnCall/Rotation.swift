@@ -4,7 +4,7 @@ package import AMText
 package struct Rotation: Sendable {
     /// Never empty.
     package var participants: [String]
-    /// A handover to the first participant. Shifts are counted from it in both directions.
+    /// A time at which a shift of the first participant begins. Earlier and later shifts are counted from it.
     package var start = LocalTime(day: 0, second: 0)
     /// The length of a shift is this many calendar days plus `seconds` of wall-clock time.
     package var days = 7

@@ -1,6 +1,6 @@
 package import AMText
 
-/// Who has the shift, with the overrides that the engine has put into the schedule.
+/// Who is on call when the schedule's `overrides` are taken into account.
 extension Schedule {
     /// The override that is in effect at some time.
     package struct Cover: Sendable, Equatable {
@@ -39,8 +39,8 @@ extension Schedule {
     }
 
     /// Returns the override that replaces the configured participant, followed by the overrides that pass the
-    /// shift from one stand-in to the next. Overrides that form a cycle are a swap, and only the first of
-    /// them counts.
+    /// shift from one stand-in to the next. If the overrides form a cycle, as when A stands in for B and B
+    /// for A, they are a swap, and the chain ends with the first override of the cycle.
     package func chain(at moment: Timestamp) -> [Override] {
         guard !overrides.isEmpty else { return [] }
         let named = participantInFile(at: moment)

@@ -12,7 +12,8 @@ package struct Schedule: Sendable {
         package var cover: Cover?
     }
 
-    /// The maximum range of one query for periods, and how far beyond that range handovers are searched.
+    /// The maximum time range that `periods` accepts, and how far beyond that range it searches for the start
+    /// of the first period and the end of the last.
     package static let horizon = GoDuration.hours(90 * 24)
 
     package var name: String
@@ -59,7 +60,7 @@ package struct Schedule: Sendable {
         return firstBoundary(after: moment, until: limit) { !participant(at: $0).sameBytes(as: current) }
     }
 
-    /// Like `handover`, but a period also ends where its `cover` changes.
+    /// Like `handover`, but also stops where a different override, or none, comes into effect.
     package func endOfPeriod(after moment: Timestamp, until limit: Timestamp) -> Timestamp? {
         let (current, covered) = (participant(at: moment), cover(at: moment))
         return firstBoundary(after: moment, until: limit) {
@@ -90,9 +91,8 @@ package struct Schedule: Sendable {
         return earliest
     }
 
-    /// Cuts a range wherever a shift or an interval of the schedules, or one of `intervals`, may begin or
-    /// end.
-    /// In order, without gaps.
+    /// Splits a time range wherever a shift or an interval of the schedules, or one of `intervals`, may begin
+    /// or end. The parts are in order, without gaps.
     package static func divide(
         _ range: Range<Timestamp>, by schedules: [Schedule], and intervals: [TimeInterval] = []
     ) -> [Range<Timestamp>] {

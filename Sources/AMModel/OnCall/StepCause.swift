@@ -1,7 +1,8 @@
 package import AMText
 
-/// Why the receiver of a step is paged. Unlike `NotifyReason`, it also applies to the call that follows the
-/// step's SMS, to new alerts and to repeats.
+/// Why the receiver of an escalation step is paged. `NotifyReason` says this only in the step's first
+/// notification. This cause is also set for the later ones: a call that follows an SMS, new alerts, and
+/// repeats.
 package indirect enum StepCause: Sendable, Equatable {
     case escalated(by: String)
     case unacknowledged(for: GoDuration)

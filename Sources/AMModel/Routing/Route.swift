@@ -31,7 +31,7 @@ package struct Route: Sendable {
     /// Whether alerts that still fire are notified as soon as their last mute ends.
     package var notifyWhenUnmuted = false
 
-    /// Whether a step follows when nobody acknowledges.
+    /// Whether the route has an escalation step that is notified if nobody acknowledges.
     package var awaitsAcknowledgement: Bool { escalation.contains { $0.condition == .unacknowledged } }
     /// Whether the end of a mute causes a page. Escalation restarts when a mute ends, so without a page the
     /// backup would be woken before the person on call had heard of the alert again.
@@ -69,7 +69,7 @@ package struct IntegrationRef: Sendable, Hashable {
     package var notifyAcknowledged = false
     /// Whether it reports that somebody silenced alerts that it has reported as firing.
     package var notifySilenced = false
-    /// Whether it sends a resolved notification for open alerts even if they are muted.
+    /// Whether an alert that it has reported as firing is reported as resolved even if it is muted by then.
     package var notifyResolvedWhenMuted = false
     /// Whether it gets the notice of a handover.
     package var notifyHandover = false
@@ -88,8 +88,9 @@ package struct IntegrationRef: Sendable, Hashable {
     package var destination: UInt64?
     /// With a pause, queued messages with a higher priority are sent first. The service's default is 0.
     package var priority = 0
-    /// With a pause, all queued groups with the same sender are combined into one message. Nil if each group
-    /// gets its own message.
+    /// A hash of the sending account, such as a Twilio account and number. If the integration has a pause,
+    /// queued notifications with the same sender are combined into one message. Nil if they are never
+    /// combined.
     package var sender: UInt64?
     /// A hash of all settings, which a reload uses to detect that a request in flight is outdated. Nil if the
     /// URL is in a file: an operator may have corrected that file, so every reload counts as a change.
@@ -154,7 +155,7 @@ package struct Settings: Sendable {
     package var timeIntervals: [NamedTimeInterval]
     /// All receivers in file order.
     package var receivers: [Receiver]
-    /// The rotations of the on-call receivers among them, which have no integrations.
+    /// The schedules: those of `receivers` that have `on_call`, and therefore no integrations.
     package var schedules: [Schedule] = []
     /// The keys that sign links and buttons, or nil if there are none. They are loaded with the
     /// configuration.

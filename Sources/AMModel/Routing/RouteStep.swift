@@ -1,15 +1,15 @@
-/// What a route did with an alert.
+/// The result of trying one route for an alert.
 package struct RouteStep: Sendable, Equatable {
     package enum Outcome: Sendable, Equatable {
         /// The alert joins a group of this route.
         case taken
         /// The route matches, and so does one of its children.
         case passed
-        /// This is its first matcher that does not match.
+        /// The route does not match. The value is its first matcher that fails.
         case failed(Matcher)
     }
 
-    /// The position of the route.
+    /// The index of the route in `RouteTable.entries`.
     package var route: Int
     package var outcome: Outcome
 }

@@ -1,17 +1,18 @@
 import AMText
 
-/// The routing tree as a flat list.
+/// The routing tree as a flat list. A route's *position* is its index in `entries`.
 package struct RouteTable: Sendable {
     /// One route of the tree.
     package struct Entry: Sendable {
         /// The route; its `children` are empty here.
         package var route: Route
-        /// The key of the route in group keys.
+        /// The route's part of a group key, from `GroupKey.routeKey`. Routes with equal matchers along their
+        /// paths have the same key.
         package var key: String
         /// The position of its parent and its index among the parent's children, or nil for the root.
         var parent: (position: Int, index: Int)?
-        /// Identifies the route across configurations: its key, receiver and grouping, and its number among
-        /// routes that share these.
+        /// Identifies the route across reloads. It consists of the key, the receiver, `group_by`, and a
+        /// counter that distinguishes routes in which all three are equal.
         package var identity: String
         /// Positions of its children in order.
         package var children: [Int]
@@ -19,25 +20,29 @@ package struct RouteTable: Sendable {
         /// The route's receiver, the receivers of its escalation steps, and the participants and stand-ins of
         /// any schedules among them.
         package var recipients: [Receiver] = []
-        /// Whether the route or one of its receivers has an on-call key.
+        /// Whether the route or its receivers use an on-call feature: a schedule, escalation steps, `after`,
+        /// `notify_when_unmuted`, `notify_acknowledged`, `notify_silenced` or `notify_resolved_when_muted`.
         package var usesOnCall = false
         /// Whether one of its recipients has an integration with `after`.
         package var hasDelays = false
-        /// The route's number among the routes that have the same key and for which `tracksUnacknowledgedTime` is true.
+        /// Distinguishes the escalations of routes with the same key, which share their entries in the
+        /// notification log. It numbers those of them for which `tracksUnacknowledgedTime` is true, from 0.
         package var escalationNumber = 0
-        /// The receivers that one route with this key notifies directly and another notifies in an escalation
-        /// step. The notification log has one entry for both.
+        /// The receivers that one route with this key notifies directly, and another route with this key
+        /// notifies in an escalation step. Both routes then use the same entry in the notification log.
         package var sharedReceivers: Set<ByteKey> = []
 
         /// Whether the route's groups track how long their alerts have been unacknowledged.
         package var tracksUnacknowledgedTime: Bool { hasDelays || !route.escalation.isEmpty }
 
-        /// Whether a failure of its receiver makes a step or an integration due.
+        /// Whether a failed notification can trigger another one: an escalation step with `if: failed`, or an
+        /// integration with `after`.
         package var followsFailures: Bool {
             hasDelays || route.escalation.contains { $0.condition == .failed }
         }
 
-        /// Whether a route with this identity, of any configuration, has the same key.
+        /// Whether the given `identity`, which may come from an earlier configuration, belongs to a route
+        /// with the same key as this one.
         package func hasKey(ofIdentity identity: String) -> Bool {
             identity.utf8.starts(with: "\(key)|\"".utf8)
         }
@@ -74,7 +79,8 @@ package struct RouteTable: Sendable {
         // any order, each route is in one list
         for alike in byKey.values where alike.count > 1 {
             var shared = Set<ByteKey>()
-            // Routes with steps come first, so that their numbers do not depend on who stands in.
+            // Number the routes with escalation steps first. The others are included only because a recipient
+            // has `after`, which can change with an override, and that must not renumber the former.
             let timed = alike.filter { entries[$0].tracksUnacknowledgedTime }
             let numbered =
                 timed.filter { !entries[$0].route.escalation.isEmpty }

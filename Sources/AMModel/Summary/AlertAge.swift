@@ -11,13 +11,15 @@ package struct AlertAge: Sendable {
         (self.now, self.reason, self.groupingDelay) = (now, reason, groupingDelay)
     }
 
-    /// How long the alert has been firing, as in `3 hours`, or nil if it is new or nobody is paged for it.
+    /// How long the alert has been firing, as in `3 hours`. Nil if the alert is new or no longer needs
+    /// attention, or if the notification is not a page.
     package func words(for alert: NotifiedAlert) -> String? {
         guard alert.state == .firing, !alert.startsAt.isZero, !reason.isNotice, reason != .unknown else {
             return nil
         }
         let age = now - alert.startsAt
-        // The sender and the queue add to the delay of a first page, so it is doubled.
+        // An alert counts as new for twice the grouping delay, because the sender and the queue delay its
+        // first page further.
         let isNew = age < .minutes(1) || alert.isNew && age.inSeconds < 2 * groupingDelay.inSeconds
         return isNew ? nil : AckNotice.spoken(age)
     }

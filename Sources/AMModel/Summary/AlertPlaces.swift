@@ -1,12 +1,14 @@
-/// The labels that a page shows to identify the alerts of one kind, in the order of `LabelOrder`.
+/// Chooses the labels with which an SMS or a call says where a problem is, as in `disk a, b on host db1`. It
+/// covers one *kind* of alerts: those with the same state, name and severity.
 ///
-/// It starts with the labels that distinguish these alerts from others on the page. The caller adds more as
-/// long as the message has space.
+/// It starts with the labels that distinguish these alerts from the others in the message, in the order of
+/// `LabelOrder`. The caller adds more as long as the message has space.
 package struct AlertPlaces: Sendable {
-    /// One label of the named alerts.
+    /// One label, with its values for the alerts that the message lists individually (the first
+    /// `PageSummary.maxNamed`).
     private struct Column: Sendable {
         let name: String
-        /// The wording for each named alert, or nil if it lacks the label.
+        /// The shortened value for each listed alert, or nil if the alert lacks the label.
         let values: [String?]
         /// Whether all alerts of the kind have the same value.
         let isUniform: Bool
@@ -15,10 +17,11 @@ package struct AlertPlaces: Sendable {
         var length: Int { Set(values).reduce(name.count) { $0 + 1 + ($1?.count ?? 0) } }
     }
 
-    /// The maximum numbers of compared alerts with one name, of labels, and of labels that may exceed `budget`
-    /// because they are needed to distinguish alerts.
+    /// `alerts` limits how many alerts with one name are compared, and `labels` how many labels are
+    /// considered. `distinguishing` limits how many labels are added beyond `budget` to tell alerts apart.
     private static let limits = (alerts: 30, labels: 100, distinguishing: 3)
-    /// The character budget for the initial labels of the page's first alert name, and of each other name.
+    /// How many characters the initially shown labels may take: `first` for the message's most urgent alert
+    /// name, and `other` for each further name.
     private static let budget = (first: 120, other: 40)
     /// A call always says the first of these that the alerts have.
     private static let hostLabels: [String] = ["node", "host", "hostname", "instance"]
@@ -27,11 +30,12 @@ package struct AlertPlaces: Sendable {
     private let alertCount: Int
 
     /// - Parameters:
-    ///   - kinds: All kinds of the page. A firing alert is also distinguished from a resolved one of that
-    ///     name.
+    ///   - kinds: All kinds in the message. The chosen labels also distinguish these alerts from other kinds
+    ///     with the same name, such as the resolved alerts.
     ///   - pageLabels: The labels that all alerts of the page have.
     ///   - known: Labels that the message has already shown.
-    ///   - text: What the page says about an alert anyway. Values in it are not repeated.
+    ///   - text: Returns the annotation text that the message includes for an alert. Labels whose values
+    ///     appear in it are not repeated.
     package init(
         of kind: PageSummary.Kind, among kinds: [PageSummary.Kind], pageLabels: LabelSet,
         known: LabelSet = LabelSet(), isSpoken: Bool = false, text: (NotifiedAlert) -> String = { _ in "" }
@@ -53,7 +57,8 @@ package struct AlertPlaces: Sendable {
             let isInText = zip(named, values).allSatisfy { alert, words in
                 guard let value = alert.labels[name], let words else { return true }
                 let label = Label(name, isSpoken ? words : value)
-                // A word that also appears in the annotations of an alert with another value is there by
+                // Treat the label as already mentioned only if the text contains its value, and no alert with
+                // a different value has that word in its annotations too. Otherwise the word is there by
                 // chance.
                 return LabelOrder.text(alert.text, contains: label)
                     && !compared.contains {
@@ -65,7 +70,7 @@ package struct AlertPlaces: Sendable {
         }
         let budget = kinds[0].name == kind.name ? Self.budget.first : Self.budget.other
         if isSpoken {
-            // An annotation that names the pod and its namespace needs few labels after it.
+            // Labels that the annotation already mentions count against the budget, to keep the call short.
             showAudible(of: named.map(\.labels), budget: budget - lengthInText)
         } else {
             show(budget: budget) { column, _ in pageLabels[column.name] == nil }
@@ -108,8 +113,8 @@ package struct AlertPlaces: Sendable {
         return places
     }
 
-    /// Skips a label that is too long for the remaining space, so that it does not displace shorter ones
-    /// after it.
+    /// Shows the wanted labels in order, within `budget` characters. A label that is too long for the
+    /// remaining space is skipped, so that shorter ones after it are still shown.
     private mutating func show(budget: Int, where isWanted: (Column, _ shown: [Column]) -> Bool) {
         var budget = budget
         for (index, column) in columns.enumerated() where !column.isShown && column.length <= budget {
@@ -119,8 +124,8 @@ package struct AlertPlaces: Sendable {
         }
     }
 
-    /// Selects all labels for a call: the host, then the labels that a listener can follow. Each value is
-    /// said once.
+    /// Selects the labels for a call: the host, then further labels within `budget`. It skips labels that
+    /// contain an ID such as a UUID, or that repeat the values of another label.
     private mutating func showAudible(of alerts: [LabelSet], budget: Int) {
         let host = Self.hostLabels.first { name in alerts.contains { $0[name] != nil } }
         self = showing(host.map { [$0] } ?? [])
@@ -156,8 +161,8 @@ package struct AlertPlaces: Sendable {
         }
     }
 
-    /// Shows headlines for alerts whose labels differ only in numbers. "Shop fails" and "Payments fails" say
-    /// more than the IDs of their monitors.
+    /// Shows each alert's summary, for alerts whose labels differ only in numbers. "Shop fails" and "Payments
+    /// fails" say more than `monitor 17` and `monitor 18`.
     private mutating func showHeadlines(
         of kind: PageSummary.Kind, among sameNameAlerts: [NotifiedAlert], _ wording: LabelWording
     ) {

@@ -10,8 +10,9 @@ package struct LabelOrder: Sendable {
         "prometheus", "prometheus_replica", "uid",
     ]
 
-    /// The labels that differ among the alerts, most values first; then those that other alerts of the page
-    /// lack; then those of the whole page. Ties are in alphabetical order, with the scrape labels last.
+    /// The label names in display order. First come the labels whose values differ among the alerts, those
+    /// with the most distinct values first. Then come the labels that only these alerts share, and last those
+    /// that all alerts of the page share. Ties are in alphabetical order, with `scrapeLabels` last.
     /// `alertname` and `severity` are left out, because the title has them.
     package let names: [String]
 

@@ -5,8 +5,9 @@ struct LabelWording {
 
     let isSpoken: Bool
 
-    /// The value, shortened. If another value would then read the same, as two ports of one host do in a
-    /// call, the part in which they differ is added.
+    /// Returns the shortened value. If another of `values` shortens to the same text, the part in which they
+    /// differ is appended. For example, a call omits ports, so `db1:9100` next to `db1:9200` becomes `db1
+    /// with 9100`.
     func words(for value: String, among values: [String]) -> String {
         let short = shortened(value)
         let alike = Set(values.filter { $0 == value || shortened($0) == short })
@@ -25,7 +26,8 @@ struct LabelWording {
         return "\(short) with \(end(own, count))"
     }
 
-    /// A URL that is not shown whole is reduced to its host, which says what a probe was for.
+    /// Shortens a value to one line. A URL that is spoken or too long is reduced to its host, which usually
+    /// identifies the probed target.
     func shortened(_ value: String) -> String {
         var text = value
         if ["http://", "https://"].contains(where: value.hasPrefix),

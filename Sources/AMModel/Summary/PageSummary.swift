@@ -2,8 +2,9 @@ internal import AMText
 
 /// Summarises a set of alerts for SMS, calls and the web page of an acknowledgement link.
 ///
-/// It sorts them into kinds. Unacknowledged ones come first, among these the most severe, then those that are
-/// new to the receiver, and then the rarest, so that one name is not lost among forty of another.
+/// It groups the alerts into *kinds* by state, name and severity, and sorts the kinds: unacknowledged ones
+/// first, then by severity, then those that are new to the receiver, and then those with the fewest alerts,
+/// so that a single alert is not hidden behind forty alerts of another name.
 package struct PageSummary: Sendable {
     package enum State: Sendable, Comparable, Hashable, CaseIterable {
         case firing, acknowledged, silenced, resolved
@@ -15,7 +16,7 @@ package struct PageSummary: Sendable {
         /// The `alertname`, or empty if the alerts have none.
         package let name: String
         package let severity: String
-        /// Never empty; the new ones first, and otherwise the latest.
+        /// Never empty. Alerts that are new to the receiver come first, and then the most recently started.
         package fileprivate(set) var alerts: [NotifiedAlert] = []
     }
 
@@ -45,7 +46,7 @@ package struct PageSummary: Sendable {
         self.kinds = kinds.map { (kind: $0, rank: $0.rank) }.sorted { $0.rank < $1.rank }.map(\.kind)
     }
 
-    /// The alert that a message describes.
+    /// The most urgent alert, which the message describes in detail.
     package var lead: NotifiedAlert? { kinds.first?.alerts.first }
 
     /// The kinds, each split into its new firing alerts and the alerts that the receiver already knows.
@@ -78,12 +79,12 @@ package struct PageSummary: Sendable {
     /// The labels that all alerts have.
     package var sharedLabels: LabelSet { LabelSet(commonTo: kinds.flatMap(\.alerts).map(\.labels)) }
 
-    /// Puts a string on one line and truncates it with three dots, because `…` would double the price of an
-    /// SMS. A URL is kept whole or omitted.
+    /// Puts a string on one line and truncates it to `limit` Unicode scalars. It ends with three dots,
+    /// because `…` is not in the SMS alphabet and would double the price. A URL is kept whole or omitted.
     /// - Parameter urlAllowance: How many scalars of URLs do not count toward the limit.
     package static func line(_ text: String, limit: Int = maxNameLength, urlAllowance: Int = 0) -> String {
-        // Only the start of a huge string is read. The last word is extended, so that a truncated URL is too
-        // long to be mistaken for a whole one.
+        // Read only the start of a huge string. If the cut falls inside a word, read on for up to `length`
+        // more scalars: a URL is then either complete, or so long that it is omitted.
         let (scalars, length) = (text.unicodeScalars, 8 * limit + urlAllowance)
         let lastWord = scalars.dropFirst(length).prefix(length).prefix { !$0.properties.isWhitespace }
         let words = (String(scalars.prefix(length)) + String(lastWord)).split(whereSeparator: \.isWhitespace)
@@ -91,8 +92,8 @@ package struct PageSummary: Sendable {
         return start.text + (start.isCut ? "..." : "")
     }
 
-    /// The first line that is not blank. Many public rules continue their description with a dump of all
-    /// labels.
+    /// The first line that is not blank. The rest is dropped because many published alerting rules continue
+    /// their description with a dump of all labels.
     package static func firstLine(_ text: String) -> String {
         String(text.drop(while: \.isWhitespace).prefix { !$0.isNewline })
     }

@@ -48,7 +48,8 @@ package struct ByteBuilder: ~Copyable {
         Self.copy(source, count: bytes.count, to: target)
     }
 
-    /// Most names and values are so short that a call of memcpy would cost more than the copy.
+    /// Copies `count` bytes. Sizes from 4 to 32 bytes, which most names and values have, are copied inline,
+    /// because calling `memcpy` would cost more than the copy.
     @inlinable @inline(always)
     package static func copy(_ source: UnsafeRawPointer, count: Int, to target: UnsafeMutableRawPointer) {
         if count > 32 || count < 4 {
@@ -62,7 +63,8 @@ package struct ByteBuilder: ~Copyable {
         }
     }
 
-    /// Copies bytes as their first and their last word, which may overlap.
+    /// Copies between one and two words of data with two stores: the first word and the last word, which may
+    /// overlap.
     @inlinable @inline(always)
     static func copyEnds<Word: BitwiseCopyable>(
         _ word: Word.Type, of source: UnsafeRawPointer, count: Int, to target: UnsafeMutableRawPointer

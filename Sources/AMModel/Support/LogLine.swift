@@ -24,7 +24,7 @@ package struct LogField: Sendable, Equatable {
     package init(_ key: String, _ text: String) { self.init(key, .text(text)) }
 }
 
-/// A line for the log, as a value. The program writes it.
+/// A log line as a value, so that code without I/O can return it. The server or `amtool` writes it.
 package struct LogLine: Sendable {
     package var level: LogLevel
     /// The value of `component=…`. If empty, the field is omitted.

@@ -4,12 +4,13 @@ import CVersion
 package enum ProgramVersion {
     /// The version of AMServer.
     package static let own = String(cString: am_version()).filter { !$0.isWhitespace }
-    /// The version of Alertmanager that they are compatible with. Clients parse it as a semantic version.
+    /// The version of Alertmanager that the programs are compatible with. Clients parse it as a semantic
+    /// version.
     package static let compatible = "0.35.0"
     package static let revision = String(cString: am_commit())
     package static let branch = "unknown"
     package static let buildUser = "unknown"
-    /// The time of the commit, so that each build of it gives the same bytes.
+    /// The time of the commit, and not of the build, so that builds are reproducible.
     package static let buildDate = String(cString: am_commit_time())
     package static let language = "swift6.3"
     /// The CPU architecture, as Go names it.
@@ -23,7 +24,8 @@ package enum ProgramVersion {
         #endif
     }
 
-    /// What `--version` prints. Installers read the first line to choose their flags.
+    /// What `--version` prints. The first line has Alertmanager's format and version, because installation
+    /// scripts parse it to decide which flags to pass.
     /// Source: prometheus/common version/info.go Print.
     package static func text(of program: String) -> String {
         """

@@ -1,4 +1,4 @@
-// Passes spans to the routines that copy, compare and hash memory. No address outlives its call.
+// `Span` overloads of the functions that copy, compare and hash raw memory. No pointer escapes from a call.
 
 extension ByteBuilder {
     /// Calls `body` with the bytes.

@@ -1,6 +1,7 @@
 extension String {
-    /// Whether it contains the UTF-8 of a short string that is not empty. `contains` compares characters,
-    /// which costs about ten thousand instructions for an email address.
+    /// Whether the string contains the bytes of `part`, which must not be empty and should be short. This is
+    /// faster than `contains`, which compares characters and takes about ten thousand instructions for an
+    /// email address.
     package func containsBytes(of part: String) -> Bool { Self.find(part.utf8.span, in: utf8.span) }
 
     /// Not inlined, because the optimiser would compute the spans of the strings several times.

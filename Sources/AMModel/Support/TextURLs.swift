@@ -1,7 +1,8 @@
 /// Finds the URLs in prose, so that escaping and shortening leave them whole.
 ///
-/// Links to Kibana, Grafana and Loki contain unencoded brackets, quotes, pipes and asterisks. `text/links.js`
-/// in the web interface has the same rules, and `Tests/Vectors/pages/urls.json` tests both.
+/// A URL may contain unencoded brackets, quotes, pipes and asterisks, because links to Kibana, Grafana and
+/// Loki do. `text/links.js` in the web interface has the same rules, and `Tests/Vectors/pages/urls.json`
+/// tests both.
 package enum TextURLs {
     /// The `urlAllowance` for media where length costs nothing, such as a chat or a web page.
     package static let allowance = 4_000
@@ -20,11 +21,12 @@ package enum TextURLs {
             switch bytes[end] {
             case ...0x20, UInt8(ascii: "<"), UInt8(ascii: ">"), UInt8(ascii: "`"): break scan
             case UInt8(ascii: "\"") where before == UInt8(ascii: "\""): break scan
-            // Chinese and Japanese put no space after their punctuation.
+            // Stop at Chinese or Japanese punctuation, because these languages put no space after a URL.
             case 0xE3 where next == 0x80, 0xEF where next == 0xBC: break scan
             case UInt8(ascii: "["): openBrackets += 1
             case UInt8(ascii: "]"):
-                // In `[http://a](http://b)`, the second URL is a hidden target, which must be escaped.
+                // Stop before `](`: in the Markdown link `[http://a](http://b)`, the second URL would be a
+                // hidden target, so the brackets must stay outside the URL and be escaped.
                 if openBrackets == 0 || next == UInt8(ascii: "(") { break scan }
                 openBrackets -= 1
             default: break

@@ -6,8 +6,8 @@ package struct UnknownFields: Sendable, Hashable {
     package var inner: [UInt8] = []
     /// Fields of the outer message (MeshSilence, MeshEntry).
     package var outer: [UInt8] = []
-    /// The matchers of a silence as received, of both lists; empty unless `WireMatcher` cannot represent
-    /// them.
+    /// A silence's matchers as received: the raw bytes of the legacy matcher list and of the matcher sets.
+    /// Empty unless decoding them into `WireMatcher` would lose information, such as an unknown operator.
     package var matchers: [UInt8] = []
 
     package init() {}

@@ -39,7 +39,7 @@ package struct TraceContext: Sendable, Hashable {
         return child
     }
 
-    /// An id must not be 0.
+    /// Returns the big-endian bytes of a number. 0 becomes 1, because an ID of all zeros is invalid.
     private static func bytes(_ number: UInt64) -> [UInt8] {
         withUnsafeBytes(of: max(number, 1).bigEndian) { Array($0) }
     }
