@@ -104,9 +104,10 @@ extension Checkers {
             return fault("an alert was dropped that was never written at \(second)")
         }
         machines[machine].dropped.insert(row.fingerprint)
-        // A node whose clock is behind may follow the clocks of the others.
+        // A node whose clock is behind may adopt the time of the other nodes, so allow the correct time too.
         let trueWall = World.start + GoDuration(nanoseconds: Int64(second * 1e9) + 1_000_000)
-        // If two other clocks are ahead, the node cannot distinguish that from being behind.
+        // If two other nodes have clocks that are ahead, this node may adopt their time, because it cannot
+        // tell that from its own clock being behind. So also allow the second largest lead.
         let leads = clockLeads.indices.filter { $0 != machine }.map { clockLeads[$0] }.sorted()
         let latest = max(wall, trueWall + (leads.dropLast().last ?? .zero))
         if let endsAt = machines[machine].alerts.removeValue(forKey: row.fingerprint), endsAt > latest,
@@ -128,7 +129,7 @@ extension Checkers {
         machines[machine].silences[silence.id] = silence
     }
 
-    /// Checks that a node has everything it acknowledged after a restart.
+    /// Checks that a restarted node still has every alert and silence that it had confirmed to a client.
     mutating func restarted(
         _ machine: Int, _ view: AlertmanagerView, _ disk: JournalContents, at second: Double, wall: Timestamp
     ) {

@@ -3,10 +3,13 @@ internal import AMText
 
 /// No duplicates: each notification has a reason.
 extension Checkers {
-    /// Checks a notification that a receiver accepted. In the strict phase it must contain changes for the
-    /// receiver, be due for a repeat, or have crossed another notification in transit. Before that phase, it
-    /// only needs a reason from its own node's point of view.
-    /// - Parameter strictly: The time within which notifications may cross, or nil outside the strict phase.
+    /// Checks that a notification that a receiver accepted is not a duplicate.
+    ///
+    /// In the strict phase it must contain changes for the receiver, be due for a repeat, or have crossed
+    /// another node's notification. Before that phase, it is only compared with the previous notification
+    /// from the same node.
+    /// - Parameter crossingWindow: The time in seconds within which two nodes may send without knowing of
+    ///   each other's notification, or nil outside the strict phase.
     mutating func accepted(
         _ notification: Notification, from process: ProcessID, at second: Double, getsResponse: Bool,
         crossingWindow: Double?
@@ -103,8 +106,9 @@ extension Checkers {
                 && (own.hadWrongClock || summary.hadWrongClock)
     }
 
-    /// Whether two flushes are a whole number of group intervals apart. Both nodes then always finish waiting
-    /// at the same moment, so their notifications cross whenever an update arrives between their timers.
+    /// Whether two flushes are a whole number of group intervals apart. The two nodes then always send at the
+    /// same moment, so their notifications cross whenever an alert changes between their flushes. Such
+    /// crossings are expected, and are not counted.
     private func areInStep(_ one: MessageSummary, _ other: MessageSummary) -> Bool {
         let distance = abs((one.flushedAt - other.flushedAt).inSeconds)
         return distance > 1 && abs(distance.remainder(dividingBy: groupInterval)) < 0.1
@@ -120,8 +124,9 @@ extension Checkers {
             }
     }
 
-    /// Whether an alert's start was still in the future at an earlier notification, by the clock of the node
-    /// that sent it. If a silence has ended since, the alert counts as a new incident once.
+    /// Whether a firing alert's `startsAt` lies after the flush of an earlier notification, by the clock of
+    /// the node that sent it, and has passed by now. If a silence has ended in between, the engine treats the
+    /// alert as a new incident once.
     private func hasStartAhead(_ notification: Notification, at before: MessageSummary) -> Bool {
         [.firstNotification, .newAlertsAdded].contains(notification.reason)
             && notification.alerts.contains {
@@ -129,8 +134,10 @@ extension Checkers {
             }
     }
 
-    /// Records that a node logged a notification that it sent. If the receiver last got something else from
-    /// another node, that log entry is now overwritten, so each node may repeat it once.
+    /// Records that a node wrote a delivered notification to its notification log.
+    ///
+    /// If the receiver's last notification was a different one from another node, this entry overwrites the
+    /// entry of that notification. The nodes then forget that it was sent, so each may send it once more.
     mutating func logged(_ notification: Notification, by machine: Int) {
         let target = GroupReceiver(
             receiver: notification.receiver, integration: notification.integration.index,

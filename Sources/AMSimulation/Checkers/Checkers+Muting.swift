@@ -26,8 +26,9 @@ extension Checkers {
                 {
                     continue
                 }
-                // An update during the wait for other nodes, or for a retry, may have moved the alert's start
-                // into the acknowledged range. The alert was unacknowledged at the flush.
+                // Skip an alert that was posted again while the notification waited for other nodes or for a
+                // retry. That post may have moved its `startsAt` back to a time that the acknowledgement
+                // covers, although the alert was unacknowledged at the flush.
                 if silence.acknowledgesUpTo != nil, view.cluster != nil || notification.attempt > 1,
                     view.wasPosted(alert, since: notification.flushedAt)
                 {
@@ -42,8 +43,8 @@ extension Checkers {
         }
     }
 
-    /// No notification has an alert that was inhibited by what its node knew at the flush. Possible sources
-    /// that changed since then are ignored.
+    /// Checks that no alert in a notification was inhibited by an alert that the node knew at the flush.
+    /// Alerts that have changed since the flush are not considered as inhibitors.
     mutating func check(
         _ notification: Notification, from machine: Int, at second: Double, rules: [InhibitRule],
         _ view: AlertmanagerView
@@ -73,7 +74,7 @@ extension Checkers {
         }
     }
 
-    /// No notification was flushed while its route was muted.
+    /// Checks that a notification was not flushed during a mute time interval of its route.
     mutating func check(_ notification: Notification, at second: Double, pausesIn settings: Settings) {
         guard let db = settings.route.children.first(where: { !$0.muteTimeIntervals.isEmpty }),
             notification.groupKey.hasPrefix(GroupKey.routeKey(parent: "{}", matchers: db.matchers) + ":"),

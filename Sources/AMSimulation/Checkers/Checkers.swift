@@ -2,6 +2,11 @@ internal import AMCore
 internal import AMText
 
 /// Checks the nodes from outside: the responses to clients, what receivers got, and what survives a crash.
+///
+/// While the simulation injects crashes and other faults, each of them *excuses* (allows) one duplicate
+/// notification. The *strict phase* begins when the cluster has settled after the last fault, and earlier
+/// faults then excuse nothing. Two notifications *cross* if two nodes send them at almost the same time, so
+/// that neither node knows of the other's.
 package struct Checkers: Sendable {
     /// An integration that gets the notifications of one group.
     struct GroupReceiver: Hashable, Sendable {
@@ -36,15 +41,18 @@ package struct Checkers: Sendable {
     /// What a receiver got so far.
     struct ReceivedMessages: Sendable {
         var last: MessageSummary
-        /// Different notifications that crossed the last one. The log may have kept any of them.
+        /// Notifications with other content that other nodes sent at almost the same time as `last`. The
+        /// notification log may have kept any of them instead of `last`.
         var crossedByLast: [MessageSummary] = []
         /// The last notification from each machine.
         var byMachine: [Int: MessageSummary] = [:]
         /// The state of every alert in its notifications.
         var known: [Fingerprint: KnownAlertState] = [:]
-        /// The id and process of the last notification from each machine, to detect overtaking.
+        /// The id and process of the last notification from each machine, to detect an older one that arrives
+        /// after it.
         var latest: [Int: (life: Int, id: DeliveryID)] = [:]
-        /// Machines that may repeat one notification because of a fault since the last one.
+        /// The machines that may send one duplicate, because a fault has happened since the last
+        /// notification.
         var excused: Set<Int> = []
     }
     /// What the checks know of one machine.
@@ -67,7 +75,8 @@ package struct Checkers: Sendable {
         var hasStarted = false
         /// How far its clock was from the correct time at its last turn.
         var clockError = GoDuration.zero
-        /// The time that its node used in that turn, which may be that of the majority.
+        /// The time that its node used in that turn. A node may adopt the time of the cluster's majority
+        /// instead of its own clock.
         var timeInUse = Timestamp.zero
         /// The value of `timeInUse` before it last went back, and the second of the run at which it did.
         var setBack: (from: Timestamp, at: Double)?
@@ -86,10 +95,11 @@ package struct Checkers: Sendable {
     var strictSince = 0.0
     /// Whether clocks were wrong before the strict phase.
     var hadWrongClocks = false
-    /// Whether this is an `OnCallRun`. Its checks replace the ones that assume a single receiver per group
-    /// and no events between flushes.
+    /// Whether this is an `OnCallRun`, which has checks of its own. The checks that assume one receiver per
+    /// group, and notifications only at regular flushes, are then skipped.
     var followsOnCall = false
-    /// The maximum by which each node's clock was ahead. Empty unless nodes may follow wrong clocks.
+    /// For each node, the furthest that its clock was ahead. Empty if no node can adopt a peer's wrong time,
+    /// or in the strict phase.
     var clockLeads: [GoDuration] = []
     /// The latest time that a wrong clock has shown.
     var furthestWrongTime = Timestamp.zero
@@ -108,7 +118,7 @@ package struct Checkers: Sendable {
         return !machines[machine].hasStarted
     }
 
-    /// A machine got an empty disk, so nothing is expected on it.
+    /// Records that a machine got an empty disk, so that nothing from before is expected on it.
     mutating func wiped(_ machine: Int) {
         machines[machine] = MachineRecord()
         excuseAll()
@@ -118,7 +128,7 @@ package struct Checkers: Sendable {
         if faults.count < 20 { faults.append(text) }
     }
 
-    /// After some faults, each node may repeat each notification once.
+    /// Allows each node to send each notification once more. Called for faults that may cause duplicates.
     mutating func excuseAll() {
         let all = Set(machines.indices)
         // any order, each is changed on its own
@@ -135,8 +145,10 @@ package struct Checkers: Sendable {
         }
     }
 
-    /// Records a startup. A node uses its own clock for up to ten seconds after startup, so alerts that have
-    /// resolved by that clock, but not by the slowest one, fire again afterwards.
+    /// Records a startup.
+    ///
+    /// A node uses its own clock for up to ten seconds after startup, and may then adopt the earlier time of
+    /// a peer. So alerts that are resolved by its own clock, but not by the slowest one, may fire again.
     mutating func started(_ machine: Int, at second: Double, wall: Timestamp, slowestClock: Timestamp) {
         guard slowestClock < wall else { return }
         // any order, each is noted on its own
@@ -146,14 +158,14 @@ package struct Checkers: Sendable {
         }
     }
 
-    /// From now on earlier faults excuse no repetition.
+    /// Withdraws all duplicates that earlier faults have allowed.
     mutating func endExcuses() {
         // any order, each is changed on its own
         for target in received.keys { received[target]?.excused = [] }
     }
 
-    /// A reload moved alerts to other groups or receivers. Their state at a receiver is unsure until its next
-    /// notification.
+    /// Records that a reload moved alerts to other groups or receivers. What each receiver knows of an alert
+    /// counts as `unsure` until its next notification.
     mutating func alertsMoved() {
         excuseAll()
         // any order, each is changed on its own

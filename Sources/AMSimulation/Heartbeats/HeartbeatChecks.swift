@@ -1,8 +1,9 @@
 internal import AMCore
 internal import AMText
 
-/// Derives from the beats that were sent when each heartbeat was missing, and compares that with what the
-/// nodes listed and what the receiver got. All times are in seconds of the run.
+/// Computes from the sent beats when each heartbeat was missing, and compares that with what the nodes listed
+/// and what the receiver got. A *gap* here is a period in which a heartbeat is missing, from its deadline to
+/// the next beat. All times are in seconds of the run.
 struct HeartbeatChecks {
     /// The alerts that fired on a node.
     struct Sighting {
@@ -26,16 +27,19 @@ struct HeartbeatChecks {
     /// When the first node of AMServer started.
     var awaitedSince = 0.0
     private let plan: HeartbeatPlan
-    /// When a node may have missed beats that no peer can give it, and for a timeout after that.
+    /// The times that are not checked: while a node may miss beats that no peer can give it, and for one
+    /// heartbeat timeout and a recovery time afterwards.
     private let doubtful: RangeSet<Double>
 
-    /// A beat within a second of the last one does not move the deadline.
+    /// The tolerance for deadlines. It is needed because the engine ignores a beat that comes within a second
+    /// of the previous one.
     private static let precision = 1.1
     /// The time in which a beat reaches all nodes.
     private static let gossip = 5.0
-    /// The time that a returning node needs to get the notification log from its peers.
+    /// The time that a node needs after a restart or a pause to get the notification log, which holds the
+    /// beats, from its peers.
     private static let settling = 20.0
-    /// The grace period in which a returning node raises no alert.
+    /// The time after a restart or a pause in which a node waits for beats, and raises no alert.
     private static let grace = Limits().senderGrace.inSeconds
 
     init(_ plan: HeartbeatPlan) {
@@ -117,8 +121,10 @@ struct HeartbeatChecks {
         }
     }
 
-    /// The gap that a firing alert reports, or nil if there is none. As in Alertmanager, a first page is decided
-    /// when its flush begins, and a beat during the wait for the node's position does not withdraw it.
+    /// Returns the gap that a firing notification reports, or nil if there is none.
+    ///
+    /// As in Alertmanager, a first page is decided when its flush begins. It is still sent if a beat arrives
+    /// while the node waits for the nodes ahead of it.
     private func gap(reportedBy page: Message, after earlier: ArraySlice<Message>, _ gaps: [Range<Double>])
         -> Range<Double>?
     {
@@ -162,8 +168,8 @@ struct HeartbeatChecks {
         return faults
     }
 
-    /// Returns the deadline for notifying a change: one flush plus the wait of the last node. A failure in
-    /// that time restarts the wait.
+    /// Returns the time by which the start or end of a gap must be notified: after one flush, and after the
+    /// last node has waited for the nodes ahead of it. A trouble in that time restarts the wait.
     private func dueTime(of change: Double) -> Double {
         let positionWait = Double(plan.troubles.cluster.nodes - 1) * plan.troubles.cluster.peerTimeout
         let wait = HeartbeatPlan.groupInterval + 2 * positionWait + Self.gossip

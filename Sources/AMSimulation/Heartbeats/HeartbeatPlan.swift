@@ -6,7 +6,8 @@ struct HeartbeatPlan {
     enum Action {
         /// A sender posts the alert that always fires.
         case watchdog
-        /// That alert is posted only to the Alertmanager node, or as resolved. Neither counts as a beat.
+        /// The `watchdog` alert is posted as firing only to the node that acts as an Alertmanager, and as
+        /// resolved to an AMServer node. Neither counts as a beat.
         case noBeat
         case beat(String)
     }
@@ -66,8 +67,8 @@ struct HeartbeatPlan {
         return all
     }
 
-    /// Plans the beats of one sender. None comes just before a trouble, because it might or might not be
-    /// stored.
+    /// Plans the beats of one sender. No beat is sent just before a crash or another trouble, because the
+    /// checks could not know whether it was stored.
     private mutating func send(_ action: Action, every period: Double, except silences: [Range<Double>]) {
         for at in stride(from: 15 + random.draw(0..<period), to: TroublePlan.phases.end, by: period)
         where !silences.contains(where: { $0.contains(at) })

@@ -1,7 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// Prometheus and two jobs fall silent now and then. All times are in seconds of the run.
+/// Tests heartbeats: Prometheus and two jobs send beats, and stop doing so now and then.
+/// All times are in seconds of the run.
 final class HeartbeatsFeature: Feature {
     let alertNames = ["Watchdog", "HeartbeatMissing"]
     let timelines: [Workload.AlertTimeline] = []

@@ -21,7 +21,9 @@ struct JobChecks {
             where !message.notification.alerts.contains(where: { $0.labels == sender.labels && $0.isFree }) {
                 faults.append("not listed as firing at \(message.second.shown): \(sender.labels)")
             }
-            // Next to an unconfirmed alert, the flapping one counts as new, as in a restarted Alertmanager.
+            // Count messages only until a trouble may leave the long-firing alert unconfirmed (expired, but
+            // not yet counted as resolved). The flapping alert then counts as new, as in a restarted
+            // Alertmanager.
             let calm = sender == .once ? plan.stateLossTimes.ranges.first : plan.troubles.first?.span
             let chat = messages.filter {
                 $0.notification.integration.index == 1 && !plan.wasInFlight($0)

@@ -4,6 +4,8 @@ internal import AMText
 /// What really happened to the alerts of a group, from their senders' timelines and the silences, without the
 /// engine's rules. All times are in seconds of the run.
 struct GroupTruth {
+    /// An alert is resolved (`over`), silenced (`muted`), acknowledged (`held`), or firing and neither of
+    /// these (`free`).
     enum State { case over, muted, held, free }
 
     let name: String
@@ -28,7 +30,8 @@ struct GroupTruth {
         }
     }
 
-    /// Whether an alert fires, and is old enough if the silence is an acknowledgement.
+    /// Whether a silence applies to an alert at a time: the alert fires and, if the silence is an
+    /// acknowledgement, began no later than `acknowledgesUpTo`.
     func covers(_ silence: Silence, _ alert: Workload.AlertTimeline, at second: Double) -> Bool {
         guard let period = alert.firing.first(where: { $0.contains(second) }) else { return false }
         return silence.acknowledgesUpTo.map { World.moment(period.lowerBound) <= $0 } ?? true
@@ -39,7 +42,8 @@ struct GroupTruth {
         Set(moments(in: span).map { state(of: alert, at: $0) })
     }
 
-    /// One moment between any two changes in a span.
+    /// Returns sample times that cover every state in a span: one just after its start, and one just after
+    /// each change in it.
     func moments(in span: ClosedRange<Double>) -> [Double] {
         ([span.lowerBound] + changeTimes.filter(span.contains)).map { $0 + 1e-6 }
     }

@@ -1,15 +1,17 @@
 internal import AMCore
 internal import AMText
 
-/// Compares what the receivers of `MutesFeature` got with what really happened. All times are in seconds.
+/// Compares what the receivers of `MutesFeature` got with what really happened. An alert is *free* if it
+/// fires and is neither acknowledged nor muted. All times are in seconds.
 struct MuteChecks {
     private(set) var faults: [String] = []
     private let run: MutesFeature
     private let site: Site
     private let plan: TroublePlan
     private let messages: [ReceivedNotification]
-    /// The delay that still counts as "at once": a restart and, in a cluster, the wait of the last node and a
-    /// state exchange that replaces gossip lost in a crash.
+    /// The delay that still counts as "at once". It allows for a restart. In a cluster, it also allows for
+    /// the last node's wait for the nodes ahead of it, and for a full state exchange that replaces gossip
+    /// lost in a crash.
     private let slack: Double
     /// The delay that still counts as "at the next flush".
     private let flushTime: Double
@@ -42,7 +44,8 @@ struct MuteChecks {
         if !holds { faults.append("\(text) at \(second): \(group)") }
     }
 
-    /// Checks a timing rule. A violation is excused if an upset is closer than the longest escalation delay.
+    /// Checks a timing rule. A violation is ignored if it is within about the longest escalation delay of
+    /// `group.upsets`, in which timing is not guaranteed.
     private mutating func require(_ holds: Bool, _ text: String, _ group: GroupTruth, at second: Double) {
         guard !holds else { return }
         let reach = (run.route.escalation.map(\.after.inSeconds).max() ?? 0) + flushTime + slack
@@ -73,8 +76,10 @@ struct MuteChecks {
         }
     }
 
-    /// Checks that each receiver that got an alert also got its resolution. That needs the log entry: a crash
-    /// can lose it, and only one of the entries written during a network partition survives.
+    /// Checks that each receiver that got an alert also got its resolution.
+    ///
+    /// This is not required if the notification's log entry may be lost. A crash can lose it, and only one of
+    /// the entries written during a network partition survives.
     private mutating func checkEnds() {
         var later: Set<[String]> = []
         for message in messages.reversed() {
@@ -92,8 +97,9 @@ struct MuteChecks {
         }
     }
 
-    /// Whether downtime outlasted the retention, and the receiver was then notified that the whole group is
-    /// resolved. A resolved alert that waits for the rest of its group is kept only for the retention.
+    /// Whether the receiver was told that the whole group is resolved, but more than the retention after this
+    /// message, because the nodes were down. The alert may then be missing from that notification, since a
+    /// resolved alert that waits for the rest of its group is kept only for the retention.
     private func isClosedAfterRetention(_ message: ReceivedNotification) -> Bool {
         let sent = message.notification
         let last = messages.last {
@@ -103,7 +109,7 @@ struct MuteChecks {
         return last.second - message.second > plan.cluster.retention.inSeconds
     }
 
-    /// A repeating silence that has begun has exactly one next occurrence on every node.
+    /// Checks that each repeating silence that has begun has exactly one next occurrence on every node.
     private mutating func checkSeries() {
         guard plan.switches.isDisjoint(with: [.days, .backups]) else { return }
         for machine in plan.ours {
@@ -133,7 +139,8 @@ struct MuteChecks {
         run.chosenEnds[silence.id].map { silence.endsAt < $0 } ?? false
     }
 
-    /// Whether an alert was free, or its mute ended before a node could know that the alert was over.
+    /// Whether a node could consider an alert free: one really was, or a silence ended so soon after the
+    /// alert resolved that the node could not know of the resolution yet.
     private func seemedFree(_ group: GroupTruth, in span: ClosedRange<Double>) -> Bool {
         let delay = plan.race + (isNearTrouble(span) ? slack : 1.1)
         return group.wasEverFree(in: span)
@@ -143,8 +150,8 @@ struct MuteChecks {
             }
     }
 
-    /// Checks that nobody is paged for acknowledged or muted alerts, no step runs early, and nothing is sent
-    /// twice.
+    /// Checks that nobody is paged for acknowledged or muted alerts, no escalation step runs early, and
+    /// nothing is sent twice.
     private mutating func checkCause(ofMessage index: Int, _ group: GroupTruth) {
         let (sent, at) = (group.messages[index].notification, group.messages[index].second)
         if sent.alerts.contains(where: { !$0.isResolved && $0.acknowledgedBy.isEmpty }) {
@@ -187,7 +194,8 @@ struct MuteChecks {
             }
             for step in run.route.escalation {
                 let span = start...(start + flushTime + step.after.inSeconds + slack)
-                // Failures are counted for each participant.
+                // Each participant has their own failures, so check a step with `if: failed` only within one
+                // shift.
                 guard
                     step.condition != .failed || isFailing && span.upperBound < handover + MutesFeature.shift,
                     group.stayedFree(in: span), !isFailing || !replacesAllNodes(in: span)
@@ -207,7 +215,7 @@ struct MuteChecks {
         }
     }
 
-    /// The beginning of an acknowledgement and the end of every mute are notified at once.
+    /// Checks that the start of an acknowledgement and the end of every mute are notified at once.
     private mutating func checkEvents(of silence: Silence, _ group: GroupTruth) {
         guard group.name != MutesFeature.failingGroup else { return }
         let (begin, end) = (silence.span.lowerBound, silence.span.upperBound)
@@ -228,7 +236,8 @@ struct MuteChecks {
         }
     }
 
-    /// A silence that ends itself does so when its alerts are over, and not before.
+    /// Checks that an acknowledgement or an until-resolved silence expires by itself when its alerts have
+    /// resolved, and not before.
     private mutating func checkEnd(of silence: Silence, _ group: GroupTruth) {
         let isAcknowledgement = silence.acknowledgesUpTo != nil
         guard isAcknowledgement || silence.annotations[SilenceAnnotation.untilResolved] != nil else { return }
@@ -244,8 +253,9 @@ struct MuteChecks {
             let quiet = (end - period + 0.1)...max(end - period + 0.1, end - slack)
             require(!fires(in: quiet), "a silence ended itself too early", group, at: end)
         }
-        // An acknowledgement waits for the senders. A cluster does so for every silence, again after a crash,
-        // and waits for peers that it has lost.
+        // A silence may first wait for `senderGrace`, so that senders can repeat their alerts. On a single
+        // node, only acknowledgements wait. In a cluster, every silence waits, and waits again after a crash.
+        // It also waits for lost peers, so the check is skipped if there may be any.
         let waits: Double = site.world.isCluster ? 3 : isAcknowledgement ? 1 : 0
         let latest = end - period - slack - waits * Limits().senderGrace.inSeconds
         let hasLostPeer =

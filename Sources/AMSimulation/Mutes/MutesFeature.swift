@@ -1,12 +1,12 @@
 internal import AMCore
 internal import AMText
 
-/// A route with every on-call key, whose users acknowledge and silence at random.
+/// A route that uses every on-call setting, and whose users acknowledge and silence alerts at random.
 /// All times are in seconds of the run.
 final class MutesFeature: Feature {
-    /// No notification of this group reaches a participant.
+    /// The group for which every notification to a participant fails.
     static let failingGroup = "Failing"
-    /// They alternate every `shift` seconds.
+    /// The participants, who take turns being on call for `shift` seconds.
     static let participants = ["early", "late"]
     static let shift = 900.0
 
@@ -114,7 +114,7 @@ final class MutesFeature: Feature {
         route.groupWait = .seconds(Int64(random.next() % 30))
         route.groupInterval = .seconds(Int64(20 + random.next() % 100))
         route.repeatInterval = .seconds(300)
-        // The first step implies `notify_when_unmuted`.
+        // An escalation step for unacknowledged alerts also turns on `notify_when_unmuted`.
         route.escalation = [
             EscalationStep(receiver: "lead", after: .seconds(Int64(400 + random.next() % 200))),
             EscalationStep(receiver: "fallback", after: .seconds(350), condition: .failed),

@@ -20,7 +20,7 @@ struct SimulatedNetwork {
         var machine: Int
         var endpoint: Endpoint
     }
-    /// Identifies a stream at its dialler.
+    /// Identifies a stream (a TCP connection) by the process that opened it, which is called its dialler.
     struct DialKey: Hashable {
         var process: ProcessID
         var id: StreamID
@@ -73,7 +73,7 @@ struct NameService {
     var records: [String: [Endpoint]] = [:]
     /// All addresses that machines ever had. The first ones are those at the start of the run.
     private(set) var literals: [Endpoint] = []
-    /// Addresses that machines of the checked cluster had before.
+    /// The former addresses of the cluster's machines that have moved.
     var left: [Endpoint] = []
 
     /// An address that no machine had before.

@@ -22,9 +22,10 @@ struct Machine {
     var clockError = GoDuration.zero
     /// The steady clock at the start of the run. It differs between machines.
     var steadyStart: Int64 = 0
-    /// The next wake-up of the process. Other wake events are outdated.
+    /// When the process next wants a turn. Queued `wake` events for any other time are ignored.
     var alarm: SteadyTime?
-    /// Whether the machine belongs to the other cluster.
+    /// Whether the machine belongs to a second, unrelated cluster, which must exchange no state with the one
+    /// under test.
     let isInOtherCluster: Bool
     /// The name in the name service.
     let host: String
@@ -35,13 +36,13 @@ struct Machine {
     var standstill: Pause?
     /// The last pause, in seconds of the run. The upper bound is infinite while the pause lasts.
     var lastPause = 0.0..<0.0
-    /// The last time without a process, in the same form.
+    /// The last time without a process, in seconds of the run. The upper bound is infinite until the restart.
     var lastDowntime = 0.0..<0.0
     /// The node's positions in the cluster and when each began, in chronological order.
     var positions: [(second: Double, position: Int)] = []
     /// Whether its process is shutting down.
     var isStopping = false
-    /// The generation of its settings.
+    /// The version of its configuration. Each configuration change increments it.
     var generation = 0
 
     /// Writes the changes of the process, up to and including `turn`.

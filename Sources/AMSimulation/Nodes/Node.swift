@@ -10,7 +10,7 @@ final class Node {
     /// Changes that are not on disk yet, by turn.
     private var writing: [(turn: UInt64, changes: [Change])] = []
     private var durableUpTo: UInt64 = 0
-    /// An injected bug: the node does not write what it got from others.
+    /// An injected bug: the node does not store the silences and log entries that it gets from its peers.
     var forgetsMerges = false
 
     init(value: Alertmanager, life: Int) {

@@ -8,8 +8,9 @@ struct AlertTruth {
     let fingerprint: Fingerprint
     /// When all senders say that it fires.
     let undisputed: RangeSet<Double>
-    /// When the nodes may not know its state.
+    /// When the timing of its notifications is not guaranteed, because a node may not know its state.
     let upsets: RangeSet<Double>
+    /// When a node may have missed an update of the alert, and has not yet got the next one.
     let unheard: RangeSet<Double>
     /// When a silence, an acknowledgement or an inhibition may apply to it.
     private(set) var muted = RangeSet<Double>()
@@ -43,7 +44,7 @@ struct AlertTruth {
         message.notification.alerts.first { $0.fingerprint == fingerprint }
     }
 
-    /// The last period that has begun at a moment.
+    /// Returns the last firing period that began at or before `second`.
     func period(at second: Double) -> ClosedRange<Double>? {
         timeline.firing.last { $0.lowerBound <= second }
     }

@@ -1,7 +1,8 @@
 internal import AMCore
 
-/// One part of an `OnCallRun`: a route with its receivers and alerts, what its users do, and its checks. The
-/// names of its alerts and receivers are its own. All times are in seconds of the run.
+/// One part of an `OnCallRun`: a route with its receivers and alerts, what its users do, and its checks.
+/// Features run side by side, so each needs alert and receiver names that no other feature uses.
+/// All times are in seconds of the run.
 protocol Feature: AnyObject {
     /// The names of the alerts that its route gets.
     var alertNames: [String] { get }
@@ -10,15 +11,17 @@ protocol Feature: AnyObject {
     /// The same alerts as the second Prometheus sees them.
     var secondTimelines: [Workload.AlertTimeline] { get }
     var outages: [Outage] { get }
-    /// Lines for the trace, with what the checks compare the notifications with.
+    /// Lines for the trace that describe what really happened, which the checks compare the notifications
+    /// with.
     var truth: [String] { get }
 
-    /// Returns the feature's part of the configuration after `generation` changes.
+    /// Returns the feature's part of the configuration, as it is after `generation` configuration changes.
     func settings(generation: Int) -> Settings
-    /// Returns the route of an alert and its first line: the receivers of which one must be paged before any
-    /// escalation. Returns nil if the feature checks that itself.
+    /// Returns the route of an alert and its *first line*: the receivers of which one must be paged before
+    /// any escalation. `ReceiverChecks` uses them to check the first page. Nil skips that check.
     func firstLine(of alert: LabelSet) -> (route: Route, receivers: [String])?
-    /// The route of an alert, or nil if its queue may hold a repeat back for longer than `ReminderChecks` allows.
+    /// Returns the route with whose intervals `ReminderChecks` checks the repeats of an alert. Nil skips that
+    /// check, for example because a `pause` queue may delay a repeat for longer.
     func route(of alert: LabelSet) -> Route?
     /// Returns the times at which a matching acknowledgement does not apply, because the alert was escalated.
     func escalatedTimes(of alert: LabelSet) -> RangeSet<Double>

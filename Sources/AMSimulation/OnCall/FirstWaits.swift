@@ -1,8 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// Determines when an alert must be flushed after `group_wait`, because Alertmanager would create a new
-/// group.
+/// Determines whether a new alert must be notified after `group_wait`, or may wait for `group_interval`. It
+/// must be notified after `group_wait` whenever Alertmanager would create a new group for it.
 /// All times are in seconds of the run.
 struct FirstWaits {
     private let plan: TroublePlan
@@ -46,7 +46,8 @@ struct FirstWaits {
             .min()
     }
 
-    /// Whether all nodes were stopped at a reload. They start with its configuration, and keep their stored timers.
+    /// Whether all nodes were down during a reload. They later start with the new configuration but keep
+    /// their stored group timers, so the reload starts no `group_wait`.
     private func isMissed(reloadAt second: Double) -> Bool {
         let stopped = plan.troubles.filter { $0.endsProcess && $0.span.overlaps(second..<second + 3) }
         return Set(stopped.map(\.machine)).count == plan.cluster.nodes
@@ -57,7 +58,7 @@ struct FirstWaits {
         let starts = plan.troubles.filter { $0.endsProcess && $0.machine != plan.original }.map(
             \.span.upperBound)
         let since = starts.filter { $0 < start }.max() ?? 0
-        // Only that node has the new timer, so no trouble may interrupt it before the flush.
+        // Only the restarted node starts a new `group_wait`, so no trouble may interrupt it before the flush.
         let isInterrupted = plan.troubles.contains {
             (since...start + route.groupWait.inSeconds + plan.positionWait + plan.lag + 2).contains(
                 $0.span.lowerBound)
@@ -65,7 +66,8 @@ struct FirstWaits {
         return !isInterrupted && !posts.contains { since - 1 < $0 && $0 < start }
     }
 
-    /// Whether two flushes have had the time to report all earlier alerts as resolved.
+    /// Whether the group must be empty: its earlier alerts resolved long enough ago for two flushes to report
+    /// that.
     private func isDrained(at start: Double) -> Bool {
         let flush = max(route.groupWait, route.groupInterval).inSeconds + plan.positionWait + plan.lag + 2
         return !busy.touches(from: start - 2 * flush, to: start - 0.001)

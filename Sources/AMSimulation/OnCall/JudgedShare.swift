@@ -1,9 +1,11 @@
-/// The share of messages in a batch of on-call runs that was checked. It falls if the checks excuse too much.
+/// Counts how many notifications of a batch of on-call runs were really checked, to detect checks that skip
+/// too much. A *judged* notification was compared with what really fired. A *timed* one also had its timing
+/// checked.
 package struct JudgedShare: Sendable {
-    /// The minimum shares, in percent.
+    /// The minimum shares of judged and of timed notifications, in percent.
     package static let minJudged = 85
     package static let minTimed = 65
-    /// With fewer runs, one long trouble decides the share.
+    /// The minimum number of runs for `isTooLow`. With fewer, one long trouble could decide the share.
     package static let minRuns = 100
 
     private var (runs, all, judged, timed) = (0, 0, 0, 0)

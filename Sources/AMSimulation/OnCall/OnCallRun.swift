@@ -1,9 +1,9 @@
 package import AMCore
 internal import AMText
 
-/// A simulation that combines on-call features with troubles, as selected by `Switch`. The features share the
-/// nodes and the senders. `ReceiverChecks` checks all notifications, and each feature checks the timing of
-/// its own.
+/// A simulation that combines on-call features with troubles (planned crashes, partitions and the like), as
+/// selected by `Switch`. The features share the nodes and the senders. `ReceiverChecks` checks all
+/// notifications, and each feature checks the timing of its own.
 package struct OnCallRun {
     private let site: Site
     private let features: [any Feature]
@@ -11,8 +11,9 @@ package struct OnCallRun {
     /// Creates a run.
     /// - Parameters:
     ///   - nodes: The number of nodes. If nil, the seed decides, as it does for `switches`.
-    ///   - spoil: Changes each feature's part of the configuration, to show that the checks notice it.
-    ///   - spoilDraft: The same for the silences that users and clients post.
+    ///   - mutateSettings: Changes each feature's part of the configuration, so that a test can show that the
+    ///     checks notice it.
+    ///   - mutateDraft: The same for the silences that users and clients post.
     package init(
         seed: UInt64, nodes: Int? = nil, switches: Set<Switch>? = nil, injectedBug: InjectedBug? = nil,
         mutateSettings: (inout Settings) -> Void = { _ in },

@@ -10,7 +10,7 @@ final class Prometheus {
     /// How far ahead `endsAt` of a firing alert is: four minutes, plus a second for the next update to
     /// arrive.
     static let alertLife = 4 * evaluation + 1
-    /// All posts take equally long, so that none overtakes another.
+    /// The latency of every post. It is constant, so that no post overtakes another.
     private static let latency = 0.01
 
     private let timelines: [Workload.AlertTimeline]

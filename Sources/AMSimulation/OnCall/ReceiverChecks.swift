@@ -1,11 +1,11 @@
 internal import AMCore
 internal import AMText
 
-/// What holds for every feature, at all times and through all troubles: no page for an alert that is over, no
+/// The checks that apply to every feature, even during troubles: no page for an alert that has resolved, no
 /// resolved notification for one that fires, and a page for each new incident.
 /// All times are in seconds of the run.
 struct ReceiverChecks {
-    /// How long after its last update an alert that nobody was notified of is still sent.
+    /// How long after its last update an expired alert may still page, if nobody has been notified of it yet.
     private static let maxNotificationDelay = 3_600.0
 
     private(set) var faults: [String] = []
@@ -59,7 +59,8 @@ struct ReceiverChecks {
 
     private func isOver(_ alert: NotifiedAlert, in message: ReceivedNotification) -> Bool {
         guard let truth = truths[alert.fingerprint] else { return false }
-        // A node that was down may refer to an earlier firing period than the last.
+        // A node that was down may report an earlier firing period than the latest one. So check both the
+        // latest period and the one in which the reported `startsAt` lies.
         return [message.second, (alert.startsAt - World.start).inSeconds + 0.001].compactMap(truth.period)
             .allSatisfy { isOver($0, of: truth, in: message) }
     }
@@ -83,7 +84,8 @@ struct ReceiverChecks {
             end < $0.flushSecond && $0.second < decided - plan.race && truth.alert(in: $0)?.isResolved == true
         }
         if hasGotEnd, !plan.stateLossTimes.contains(decided) { return true }
-        // The last update that the node got determines how long the alert fires.
+        // If the node missed the resolution, the alert fires until the `endsAt` of the last update that it
+        // got.
         if decided < end + Prometheus.alertLife { return false }
         return !missing.contains { stop in
             let knownUntil = stop.knownUntil
@@ -105,8 +107,8 @@ struct ReceiverChecks {
             let firing = truth.undisputed.ranges.first(where: { $0.contains(message.second) }),
             !plan.unknown.contains(message.second - Prometheus.alertLife)
         else { return }
-        // A node that missed the new start may report the previous resolution until the sender repeats the
-        // alert.
+        // If a node was away when the alert began to fire again, it may report the previous resolution until
+        // the sender repeats the alert.
         var known = firing.lowerBound + plan.race + 0.1
         for trouble in plan.troubles
         where trouble.kind != .brokenDisk && trouble.knownUntil < known + 1
@@ -119,8 +121,8 @@ struct ReceiverChecks {
         }
     }
 
-    /// Whether a message resolves the whole group with a stale resolution, although the node's log showed
-    /// that a peer had paged for the next incident.
+    /// Whether a message reports the whole group as resolved although the alert has fired again, and the node
+    /// must have known that, because an earlier page for the new incident was in its notification log.
     private func isOvertaken(
         _ truth: AlertTruth, in message: ReceivedNotification, since start: Double
     ) -> Bool {
@@ -150,8 +152,8 @@ struct ReceiverChecks {
         // Renaming the receiver creates a new group.
         let regrouping = plan.switches.contains(.renames) ? route.groupWait.inSeconds + plan.positionWait : 0
         let slack = plan.lag + plan.positionWait + regrouping
-        /// Returns the deadline of the first complete flush within `times`, or nil if no range is long
-        /// enough.
+        /// Returns the time by which a flush must have notified, for the first range of `times` that is long
+        /// enough for that. Returns nil if no range is.
         /// - Parameter start: When the alert began to fire, if `times` are the times in which it fires.
         func flushed(in times: RangeSet<Double>, start: Double? = nil) -> Double? {
             times.ranges.compactMap { span in
@@ -165,7 +167,7 @@ struct ReceiverChecks {
                 return latest < span.upperBound ? latest : nil
             }.first
         }
-        // A page to a second integration must not hide that the first has got none.
+        // Count only pages to the first integration, so that a page to another one cannot hide a missing one.
         let got = messages[truth.fingerprint, default: []].filter {
             receivers.contains($0.notification.receiver) && $0.notification.integration.index == 0
                 && truth.alert(in: $0)?.isResolved == false

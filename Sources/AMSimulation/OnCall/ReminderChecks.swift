@@ -1,8 +1,9 @@
 internal import AMCore
 internal import AMText
 
-/// No alert is forgotten. While a node runs and the receivers work, a firing alert that is neither acknowledged nor
-/// muted reaches somebody within `repeat_interval` plus `group_interval`, the pauses and the wait for other nodes.
+/// Checks that no alert is forgotten. While a node runs and the receivers work, a firing alert that is
+/// neither acknowledged nor muted must reach somebody within `repeat_interval` plus `group_interval`. The
+/// integrations' `pause` and the wait for other nodes are added to that.
 /// All times are in seconds of the run.
 struct ReminderChecks {
     private(set) var faults: [String] = []

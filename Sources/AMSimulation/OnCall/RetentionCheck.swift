@@ -4,9 +4,10 @@ internal import AMText
 /// Checks that all state is bounded: once the alerts are resolved and the retention has passed, the tables
 /// are empty, even if some integrations still fail. All times are in seconds.
 struct RetentionCheck {
-    /// Far more than any retention. The processes are paused meanwhile, which costs nothing to simulate.
+    /// How long the check pauses all processes, which is far longer than any retention. Paused processes cost
+    /// no CPU time to simulate.
     private static let pause = 40 * 86_400.0
-    /// The time for the last flushes and a few rounds of upkeep.
+    /// The time after the pause for the last flushes and a few rounds of garbage collection.
     private static let cleaning = 1_100.0
 
     private let site: Site
@@ -27,7 +28,8 @@ struct RetentionCheck {
         return site.world.checkers.faults.dropFirst(known) + site.plan.ours.flatMap(leftovers)
     }
 
-    /// The table sizes of a new engine, which has the labels of its matchers and its maintenance timers.
+    /// The table sizes of a new engine. They are not zero, because it has maintenance timers and the labels
+    /// of its matchers.
     private var blank: TableSizes {
         let (world, now) = (site.world, site.world.now(0))
         return Alertmanager(
@@ -42,7 +44,8 @@ struct RetentionCheck {
             return ["node \(machine) is down at the end"]
         }
         let disk = site.world.disk(machine)
-        // A repeating silence goes on, and the first and last times of a heartbeat are kept for a year.
+        // Some entries remain on purpose: repeating silences, and two log entries per heartbeat (when the
+        // wait for its first beat began, and its last beat), which are kept for a year.
         let silences = disk.silences.values.count { !$0.comment.contains(SilenceAnnotation.repetition) }
         let beats = 2 * site.world.workload.settings[0].heartbeats.count
         let counts = [

@@ -99,7 +99,9 @@ final class Site {
 
     // MARK: Operators and machines
 
-    /// The nodes reload within three seconds.
+    /// Switches to the next configuration.
+    /// - Parameter isReloaded: Whether running nodes reload it, which they do within three seconds. Otherwise
+    ///   only nodes that start get it.
     func newConfiguration(isReloaded: Bool) {
         world.generation += 1
         for machine in plan.ours where isReloaded {

@@ -1,35 +1,36 @@
 internal import AMCore
 
-/// An option of an `OnCallRun`: a feature that its configuration uses, or a trouble that occurs.
+/// An option of an `OnCallRun`: a feature that its configuration uses, or a *trouble* that occurs, such as a
+/// crash or a network partition.
 package enum Switch: String, Sendable, CaseIterable {
     // MARK: Features
 
-    /// A route without on-call keys, with silences and an inhibition.
+    /// A route without on-call settings, with silences and an inhibition.
     case plain
     /// Three teams are paged and escalate.
     case teams
-    /// A route with every on-call key, whose users acknowledge and silence at random.
+    /// A route that uses every on-call setting, and whose users acknowledge and silence alerts at random.
     case mutes
     /// Participants take over shifts, are notified of that, and get a push message first and a call later.
     case paging
     /// Users take over shifts, and end and edit their overrides.
     case overrides
-    /// Prometheus and two jobs fall silent now and then.
+    /// Prometheus and two jobs send heartbeats, and stop doing so now and then.
     case heartbeats
-    /// 200 groups fire at once, with one chat robot for all.
+    /// 200 groups fire at once, and all notify the same rate-limited chat bot.
     case storm
 
     // MARK: What teams do
 
-    /// Users press the links in the messages that they got.
+    /// Users open the acknowledgement links in their notifications.
     case links
-    /// A client extends acknowledgements, and knows nothing of annotations.
+    /// A client that does not support silence annotations extends acknowledgements.
     case extensions
     /// Single alerts are silenced for a while.
     case silences
-    /// A sibling route notifies the receiver of a step.
+    /// A second route for the same alerts directly notifies the receiver of an escalation step.
     case siblings
-    /// Steps are shorter than the time for which nodes wait for each other.
+    /// Escalation delays are shorter than the time for which nodes wait for each other.
     case shortSteps
     /// Reloads rename a route's receiver, or wrap it into an on-call receiver.
     case renames
@@ -38,13 +39,14 @@ package enum Switch: String, Sendable, CaseIterable {
 
     /// Services fail, reject or hang.
     case outages
-    /// There is a second Prometheus. For teams it is late, and now and then resolves an alert for seconds.
+    /// There is a second Prometheus. It posts the alerts of `teams` late, and now and then wrongly resolves
+    /// one for a few seconds.
     case senders
     /// The configuration is reloaded.
     case reloads
     /// Nodes are killed, and come back with their disks within seconds.
     case crashes
-    /// The nodes of a cluster are replaced one by one, and come back empty.
+    /// The nodes of a cluster are replaced one by one, and come back with empty disks.
     case rollouts
     /// One node of a cluster acts as an Alertmanager.
     case mixed
@@ -58,7 +60,8 @@ package enum Switch: String, Sendable, CaseIterable {
     case absences
     /// All nodes stop for minutes.
     case stops
-    /// All nodes stop for days. With `absences`, one has left long before and returns last.
+    /// All nodes stop for days. With `absences`, one node has stopped long before the others, and returns
+    /// last.
     case days
     /// A node starts from an earlier copy of its disk.
     case backups
@@ -69,15 +72,15 @@ package enum Switch: String, Sendable, CaseIterable {
 
     // MARK: Switches whose place keeps the switches of earlier seeds
 
-    /// 30 groups fire at once, and ring one telephone.
+    /// 30 groups fire at once, and all call the same phone.
     case calls
-    /// Senders restart with the nodes, post once, give no end, or have long intervals.
+    /// Unusual senders: they restart with the nodes, post only once, set no `endsAt`, or post rarely.
     case jobs
     /// Soon after a stop or a pause, a node is restarted or paused again.
     case secondGaps
     /// Users escalate alerts that they have acknowledged.
     case help
-    /// Somebody takes over the shift after such an escalation.
+    /// Somebody takes over the shift after an escalation of `help`.
     case standIns
 
     package static let features: [Switch] = [

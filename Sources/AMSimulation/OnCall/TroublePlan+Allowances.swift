@@ -1,11 +1,13 @@
 internal import AMCore
 internal import AMText
 
-/// What the troubles of a run excuse. All times are in seconds of the run.
+/// The exceptions that the checks must allow because of a run's troubles, such as late or duplicate
+/// notifications after a crash. All times are in seconds of the run.
 extension TroublePlan {
     /// The time in which a node that has started finds its peers.
     static let joining = 15.0
-    /// The time after a trouble in which senders repeat their alerts, and the other alerts time out.
+    /// The time after a trouble in which senders repeat their firing alerts, and alerts that nobody repeats
+    /// time out.
     static let recovery = 330.0
 
     /// Whether each node gets the alerts of the others.
@@ -16,7 +18,8 @@ extension TroublePlan {
     var race: Double { cluster.nodes > 1 ? 0.5 + 4 * cluster.gossipInterval : 0 }
     var reloads: [Double] { configurations.map(\.at) }
 
-    /// The troubles that end a process. A long absence is cut to the time in which the other nodes take over.
+    /// The troubles that end a process. A long absence is shortened to the length of a restart, because the
+    /// other nodes have taken over by then.
     var restarts: [Trouble] {
         troubles.filter(\.endsProcess).map { trouble in
             var restart = trouble
@@ -31,8 +34,9 @@ extension TroublePlan {
             || faultPlan.standstills * faultPlan.frozenClocks > 0
     }
 
-    /// The period of the random faults, whose effects are not recorded. With wrong clocks it covers the whole
-    /// run, because wrong timestamps stay in the tables.
+    /// The period in which notifications cannot be checked, because `World` injects random faults that are
+    /// not part of this plan. With wrong clocks it covers the whole run, because wrong timestamps stay in the
+    /// nodes' state.
     var unknown: Range<Double> {
         guard switches.contains(.faults) else { return 0..<0 }
         return 0..<(hasWrongClocks ? .infinity : Self.phases.calm + 200 + Self.recovery)
@@ -53,8 +57,9 @@ extension TroublePlan {
         return times
     }
 
-    /// The upsets: times at which the timing of notifications is not guaranteed. Notifications must still be
-    /// correct, and overdue ones must follow later.
+    /// The times at which the timing of notifications is not guaranteed, such as during and soon after a
+    /// shutdown, a pause or a partition. Notifications must still be correct, and overdue ones must follow
+    /// later.
     var upsets: RangeSet<Double> {
         var times = stateLossTimes
         for trouble in troubles where [.stop, .standstill, .absence].contains(trouble.kind) {
@@ -64,13 +69,14 @@ extension TroublePlan {
         return times
     }
 
-    /// Returns the upsets for a group of alerts.
+    /// Returns the times at which the timing of notifications for these alerts is not guaranteed: `upsets`,
+    /// and the times after a node has missed one of their updates.
     func upsets(of timelines: [Workload.AlertTimeline]) -> RangeSet<Double> {
         adding(missedPostsOf: timelines, to: upsets)
     }
 
-    /// Returns the times at which a node may not know an alert's state. Each ends when a ready node gets the
-    /// next update.
+    /// Returns the times at which a node may not know the state of these alerts, because it may have missed
+    /// an update. Each period ends when a ready node gets the next update.
     func unheard(_ timelines: [Workload.AlertTimeline]) -> RangeSet<Double> {
         var times = RangeSet(unknown)
         let edges = timelines.flatMap(\.edges)
@@ -84,17 +90,18 @@ extension TroublePlan {
         return adding(missedPostsOf: timelines, to: losesLog ? times.union(stateLossTimes) : times)
     }
 
-    /// Returns until when an alert that timed out during a trouble stays unconfirmed: three times
-    /// `resolve_timeout`, counted again after each further downtime or pause of the node.
+    /// Returns until when an alert that expired during a trouble stays *unconfirmed*: the node waits for its
+    /// sender and does not count it as resolved yet. The wait is three times `resolve_timeout`, and starts
+    /// again after each further downtime or pause of the node.
     func unconfirmedUntil(after trouble: Trouble) -> Double {
         let (back, wait) = (trouble.span.upperBound, 900.0)
         return troubles.filter { $0.machine == trouble.machine && ($0.endsProcess || $0.kind == .standstill) }
             .reduce(back + wait) { (back..<$0).contains($1.span.lowerBound) ? $1.span.upperBound + wait : $0 }
     }
 
-    /// Adds the times at which a node missed an update and got none from a peer. It does not know the alert's
-    /// state until the sender repeats it. If it missed every update with the resolution, the alert is
-    /// unconfirmed.
+    /// Returns `others` plus the times at which a node has missed an update of these alerts and got none from
+    /// a peer. The node does not know the alert's state until the sender repeats it. If it missed every post
+    /// of the resolution, that lasts until `unconfirmedUntil`.
     private func adding(missedPostsOf timelines: [Workload.AlertTimeline], to others: RangeSet<Double>)
         -> RangeSet<Double>
     {
@@ -124,7 +131,8 @@ extension TroublePlan {
             guard restart.isEmpty && !sharesAlerts || missesNews else { continue }
             times.insert(contentsOf: missed.lowerBound..<end + Prometheus.resend + positionWait + 5)
         }
-        // If the node missed the resolution in between, the later start looks like a restart of Prometheus.
+        // If a node missed the resolution between two firing periods, add the whole second period. The node
+        // mistakes the later `startsAt` for a restart of Prometheus, and sees no new incident.
         for (before, period) in timelines.flatMap({ zip($0.firing, $0.firing.dropFirst()) })
         where times.covers(before.upperBound..<period.lowerBound) {
             times.insert(contentsOf: period.lowerBound..<period.upperBound + lag + 1)
@@ -132,9 +140,10 @@ extension TroublePlan {
         return times.union(incidentsWithStartOfBackup(timelines))
     }
 
-    /// Returns the incidents for which a backup has a stale start: the alert has resolved and fired again
-    /// since. The node mistakes the later start for a restart of Prometheus, and without shared alerts it
-    /// disagrees with its peers for the rest of the incident.
+    /// Returns the times at which a node that was restored from a backup has an outdated `startsAt`, because
+    /// the alert has resolved and fired again since the backup. The node mistakes the later start for a
+    /// restart of Prometheus. Without shared alerts, it disagrees with its peers for the rest of the
+    /// incident.
     private func incidentsWithStartOfBackup(_ timelines: [Workload.AlertTimeline]) -> RangeSet<Double> {
         var times = RangeSet<Double>()
         for trouble in troubles where trouble.backupAt != nil && !sharesAlerts {
@@ -150,9 +159,9 @@ extension TroublePlan {
         return times
     }
 
-    /// Whether a message lists an alert as firing because its node missed every update with the resolution,
-    /// which another node may have received. Without shared alerts, both nodes then treat the message as a
-    /// later incident.
+    /// Whether a message lists a resolved alert as firing because its node missed every post of the
+    /// resolution, while another node may have received one. Without shared alerts, both nodes then take the
+    /// message for a new incident, so no resolved notification may follow.
     func hasOutdated(_ timeline: Workload.AlertTimeline, in message: ReceivedNotification) -> Bool {
         guard !sharesAlerts,
             let end = timeline.firing.last(where: { $0.lowerBound < message.second })?.upperBound
@@ -164,8 +173,9 @@ extension TroublePlan {
             && deaf.contains { $0.machine == message.machine && $0.span.upperBound < message.second }
     }
 
-    /// Whether an alert resolved while muted, and no node that saw this is left after the mute. Alertmanager
-    /// does not record such resolutions.
+    /// Whether an alert resolved while muted, and the cluster may have forgotten that. This happens if the
+    /// only AMServer node is replaced by an empty one, because its Alertmanager peer does not record such
+    /// resolutions.
     /// - Parameter gap: The time from the resolution until the alert fires again.
     func losesMutedResolution(in gap: Range<Double>, muted: RangeSet<Double>) -> Bool {
         guard original != nil, cluster.nodes == 2, let mute = muted.ranges.last(where: gap.overlaps) else {
@@ -194,9 +204,10 @@ extension TroublePlan {
             }
     }
 
-    /// Whether the earlier attempt of two messages was interrupted, so that it had to be repeated. A request that
-    /// is cancelled at the deadline of its flush may arrive after that of the next flush.
-    /// - Parameter first: The one that arrived first.
+    /// Whether two equal messages are allowed because the earlier attempt was interrupted and had to be
+    /// repeated. They may arrive in either order, since a request that is cancelled at the deadline of its
+    /// flush can arrive after the request of the next flush.
+    /// - Parameter first: The message that arrived first.
     func wasInterrupted(_ first: ReceivedNotification, _ second: ReceivedNotification) -> Bool {
         wasInFlight(first) || second.wasOvertaken(by: first)
     }
@@ -223,8 +234,8 @@ extension TroublePlan {
                 from: message.second, to: incident(of: message, among: timelines).upperBound)
     }
 
-    /// Whether two nodes sent at once because they were out of their order: a node restarted, the
-    /// old name of a killed one was declared dead, or a service failed.
+    /// Whether two nodes may have sent at the same time, because their usual order of sending was disturbed:
+    /// a node restarted, the old name of a killed node was declared dead, or a service failed.
     /// - Parameter dueSince: From when the nodes may have been waiting to send.
     func mayCross(
         _ first: ReceivedNotification, _ second: ReceivedNotification, dueSince: Double,
@@ -255,13 +266,14 @@ extension TroublePlan {
         return cluster.nodes + oldNames
     }
 
-    /// Returns the maximum time that a node waits for its retry slot, in which no other node retries.
+    /// Returns the maximum time that a node waits before it may retry. Nodes take turns in *retry slots*, so
+    /// that only one of them retries at a time.
     func slots(at moment: Double) -> Double {
         cluster.nodes > 1 ? Double(members(in: moment...moment)) * Limits().retrySlot.inSeconds : 0
     }
 
-    /// By when a message that is due must have arrived: after the wait of the last node, and after a node
-    /// that restarts has joined.
+    /// Returns the time by which a message that is due at `due` must have arrived. It allows for the last
+    /// node's wait for the nodes ahead of it, and for a restarting node to rejoin the cluster.
     func deadline(_ due: Double) -> Double {
         func afterPositionWait(from start: Double) -> Double {
             start + Double(members(in: due...start) - 1) * cluster.peerTimeout + 2

@@ -1,7 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// The nodes of an `OnCallRun` and what happens to them, one trouble at a time.
+/// The nodes of an `OnCallRun` and their *troubles*: planned crashes, pauses, disk failures and partitions,
+/// which happen one at a time.
 /// All times are in seconds of the run.
 struct TroublePlan {
     /// What happens to one machine for a while.
@@ -46,8 +47,8 @@ struct TroublePlan {
         }
     }
 
-    /// When the random faults end, when the alerts and troubles are over, and when the last notifications
-    /// have arrived.
+    /// The phases of a run: the random faults end at `calm`, the alerts and troubles end by `over`, and the
+    /// last notifications have arrived by `end`.
     static let phases = (calm: 600.0, over: 2_400.0, end: 3_000.0)
     static let maxRestartDuration = 20.0
 
@@ -57,11 +58,11 @@ struct TroublePlan {
     private(set) var original: Int?
     private(set) var faultPlan = FaultPlan()
     private(set) var network = NetworkFaultPlan()
-    /// In the order of their beginnings.
+    /// Sorted by start time.
     private(set) var troubles: [Trouble] = []
     /// When there is a new configuration, and whether running nodes get it or only those that start.
     private(set) var configurations: [(at: Double, isReloaded: Bool)] = []
-    /// When the nodes are back after days, or nil if they were not away for so long.
+    /// When the nodes restart after the long shutdown of `Switch.days`, or nil if the run has none.
     private(set) var backAfterDays: Double?
     /// By how much the second Prometheus is late.
     private(set) var lag = 0.0
@@ -85,8 +86,8 @@ struct TroublePlan {
         random = SeededRandom(seed: 0)
     }
 
-    /// When the checks run. This is after the resolved notifications of alerts whose resolution no node
-    /// received.
+    /// When the checks run. If nodes were down for long enough to miss a resolution, this is later than
+    /// `phases.end`, so that they have time to give up on the alert and report it as resolved.
     var end: Double {
         if let backAfterDays { return backAfterDays + 2_000 }
         return troubles.filter(\.missesResolutions).map { unconfirmedUntil(after: $0) + 400 }.reduce(
@@ -104,7 +105,8 @@ struct TroublePlan {
         cluster.probeInterval = 10
         let (isBalanced, place) = (random.chance(0.3), random.pick(Array(0..<cluster.nodes)))
         if switches.contains(.mixed), cluster.nodes > 1 { original = place }
-        // Behind a load balancer, a partitioned node cannot know that its alerts still fire.
+        // Use no load balancer with partitions, because a partitioned node could not know that its alerts
+        // still fire.
         if isBalanced, sharesAlerts, !switches.contains(.partitions) { cluster.senderRoute = .anyNode }
     }
 
@@ -112,7 +114,7 @@ struct TroublePlan {
         (faultPlan, network) = (FaultPlan(using: &random), NetworkFaultPlan(using: &random))
         (faultPlan.reloads, faultPlan.downtime) = (0, min(faultPlan.downtime, 200))
         network.strangers = 0
-        // The name service would still be late when the faults have ended.
+        // Rollouts need current DNS records, but stale ones would persist after the random faults have ended.
         if switches.contains(.rollouts) { network.staleness = 0 }
     }
 

@@ -33,7 +33,7 @@ struct OverrideChecks {
     mutating func check(_ alert: Workload.AlertTimeline, _ all: [ReceivedNotification]) {
         let (span, name) = (alert.firing[0], alert.labels["alertname"] ?? "")
         let messages = all.filter { $0.notification.groupLabels["alertname"] == name }
-        // Times are checked up to the first upset.
+        // Check pages only until the first period in which timing is not guaranteed.
         let upset = plan.troubles.upsets(of: [alert]).ranges.first { span.lowerBound < $0.upperBound }
         let end = min(span.upperBound, upset?.lowerBound ?? .infinity)
         let pages = messages.filter {
@@ -47,8 +47,9 @@ struct OverrideChecks {
         faults += found.map { "\($0): \(name)" }
     }
 
-    /// Returns the delay that still counts as "at once": the wait of the last node and, after a restart, the
-    /// time for the cluster to settle and for the senders to post again.
+    /// Returns the delay that still counts as "at once". It allows for the last node's wait for the nodes
+    /// ahead of it. After a restart, it also allows for the cluster to settle and for the senders to post
+    /// again.
     private func slack(at second: Double) -> Double {
         let usual = Double(plan.troubles.cluster.nodes - 1) * plan.troubles.cluster.peerTimeout + Self.lag + 1
         let recovery =
@@ -65,7 +66,8 @@ struct OverrideChecks {
     private func strayPages(_ pages: [ReceivedNotification]) -> [String] {
         pages.indices.compactMap { i in
             let (sent, at) = (pages[i].notification, pages[i].second)
-            // A flush may begin exactly at the handover, whose time the engine has in whole nanoseconds.
+            // Add a microsecond, so that rounding cannot put a flush at the exact time of a handover into the
+            // previous shift.
             let flushedAt = (sent.flushedAt - World.start).inSeconds + 1e-6
             let receivers = [OverridePlan.onCall, OverridePlan.backup]
             let hasShift = receivers.contains {
@@ -86,7 +88,7 @@ struct OverrideChecks {
         }
     }
 
-    /// Whoever takes over at the start or the end of an override is paged at once.
+    /// Checks that whoever takes over at the start or the end of an override is paged at once.
     private func missedHandovers(_ pages: [ReceivedNotification], in firing: ClosedRange<Double>) -> [String]
     {
         let backupIsDue = firing.lowerBound + plan.route.escalation[0].after.inSeconds + 1
@@ -97,11 +99,13 @@ struct OverrideChecks {
                 let participants = truth.participants(of: receiver, in: span)
                 guard from < edge, span.upperBound < firing.upperBound, participants.count == 2,
                     participants[1] == truth.participant(of: receiver, at: edge + 1e-6),
-                    // A receiver that is named twice is notified once.
+                    // Skip a backup who is also on call, because a person in both schedules is paged only
+                    // once.
                     receiver == OverridePlan.onCall
                         || !truth.participants(of: OverridePlan.onCall, in: span).contains(participants[1])
                 else { return nil }
-                // A page that is still in flight at the handover, for the other schedule, serves both.
+                // Also accept a page that this person got for the other schedule just before the handover. If
+                // it was still in flight, it counts for both schedules.
                 let isPaged = pages.contains {
                     (edge - Self.answerTime...span.upperBound).contains($0.second)
                         && $0.notification.receiver == participants[1]
@@ -111,8 +115,8 @@ struct OverrideChecks {
         }
     }
 
-    /// Checks that handovers do not move the last step. It comes earlier only if an override has already put
-    /// the backup on call.
+    /// Checks that handovers do not change when the last escalation step is sent. It is sent earlier, in
+    /// place of the first step, only if an override has already put the backup on call.
     private func wrongSteps(_ pages: [ReceivedNotification], in firing: ClosedRange<Double>) -> [String] {
         let delays = plan.route.escalation.map(\.after.inSeconds)
         // The escalation timer starts with the attempt, a moment before its message arrives.
@@ -133,8 +137,8 @@ struct OverrideChecks {
             ? ["the last step had not come at \(latest)"] : []
     }
 
-    /// Checks that everyone who was paged gets the resolution, unless the log entry is lost or a guest's
-    /// override is past its retention.
+    /// Checks that everyone who was paged gets the resolution. This is not required if the log entry may be
+    /// lost, or for `OverridePlan.guest` once their override is past its retention.
     private func missedEnds(_ messages: [ReceivedNotification]) -> [String] {
         var seen = Set<String>()
         return messages.reversed().filter { last in

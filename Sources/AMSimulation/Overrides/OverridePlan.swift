@@ -7,7 +7,7 @@ struct OverridePlan {
     enum Edit: CaseIterable {
         case expire
         case changeStandIn
-        /// A client that knows no annotations moves its end.
+        /// A client that does not support silence annotations extends the override.
         case extend
         /// The same through an Alertmanager of the cluster, which then gossips it without the annotation.
         case extendAtOriginal
@@ -16,13 +16,15 @@ struct OverridePlan {
     enum Action {
         case override(standIn: String, receiver: String?, replaced: String?, beginsIn: Double, lasts: Double)
         case edit(Edit)
-        /// An Alertmanager has stored an override whose stand-in does not exist.
+        /// An Alertmanager peer, which does not validate overrides, gossips one whose stand-in does not
+        /// exist.
         case unchecked
     }
 
-    /// They have shifts of `shift` seconds in `onCall`, and one shift earlier in `backup`.
+    /// The participants of both schedules. Each shift lasts `shift` seconds, and a participant is in `backup`
+    /// for the shift before their own in `onCall`.
     static let participants = ["red", "green", "blue"]
-    /// A receiver of another route.
+    /// A receiver of another route. It is in no schedule, and is on call only as a stand-in.
     static let guest = "guest"
     static let (onCall, backup, everyone) = ("on-call", "backup", "all")
     static let shift = 900.0
@@ -30,7 +32,7 @@ struct OverridePlan {
 
     let troubles: TroublePlan
     private(set) var route = Route(receiver: OverridePlan.onCall)
-    /// Each is a group of its own, and fires once.
+    /// The alerts. Each is a group of its own, and fires once.
     private(set) var timelines: [Workload.AlertTimeline] = []
     private(set) var actions: [(at: Double, action: Action)] = []
     private var random: SeededRandom

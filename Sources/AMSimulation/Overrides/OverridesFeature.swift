@@ -26,7 +26,7 @@ final class OverridesFeature: Feature {
         (plan.route, OverridePlan.participants + [OverridePlan.guest])
     }
 
-    /// Each change has time to reach all nodes before the next.
+    /// Schedules the users' actions, far enough apart for each change to reach all nodes before the next.
     func begin(in site: Site) {
         var last = 0.0
         for (at, action) in plan.actions.sorted(by: { $0.at < $1.at })

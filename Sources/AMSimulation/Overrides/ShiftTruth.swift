@@ -44,7 +44,7 @@ struct ShiftTruth {
         }
         var holders = [first.replaced, first.standIn].compactMap(\.self)
         while let next = holders.last.flatMap(substitute) {
-            // A swap.
+            // The stand-ins form a cycle, as when two participants swap their shifts.
             if let again = holders.firstIndex(of: next) { return substitute(holders[again]) ?? next }
             holders.append(next)
         }

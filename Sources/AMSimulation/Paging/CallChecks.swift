@@ -2,17 +2,19 @@ internal import AMCore
 internal import AMText
 
 /// Checks that a participant is called once an alert has been unacknowledged for long enough in their shift:
-/// after a push message, neither early nor late, and only once. All times are in seconds of the run.
+/// after a push message, neither early nor late, and only once. The push message is a receiver's first
+/// integration, and the call is its second. All times are in seconds of the run.
 struct CallChecks {
     /// After this time an attempt without a response counts as failed.
     private static let responseTimeout = 20.0
     private static let maxRetryDelay = 90.0
 
-    /// One participant's part of a time in which an alert is free.
+    /// The period in which one participant is responsible for an alert that fires and is not acknowledged.
     private struct Duty {
         var group: String
         var participant: String
-        /// Whether the participant is on call for the route's receiver, and not for its step.
+        /// Whether the participant is on call for the route's receiver, as opposed to the receiver of its
+        /// escalation step.
         var isFirstLine: Bool
         /// Whether the participant has not yet got the resolution of an earlier incident, so this one is not
         /// new to them.
@@ -23,7 +25,8 @@ struct CallChecks {
         /// When the duty really ends, and until when a node may assume that it continues.
         var end: (sure: Double, possible: Double)
 
-        /// A flush may begin before the shift comes, since its node waits for the others before it sends.
+        /// Whether a message pages this participant during the duty. Its flush may have begun before the
+        /// duty, because a node waits for the nodes ahead of it before it sends.
         func contains(_ message: ReceivedNotification) -> Bool {
             message.notification.receiver == participant && message.isPage(about: group)
                 && came.earliest <= message.second + 0.001
@@ -53,7 +56,8 @@ struct CallChecks {
         for duty in duties where isOrdinary(duty.group, at: duty.end.possible) { checkCalled(duty) }
     }
 
-    /// Whether no upset has come since the last flush before the group's alert began.
+    /// Whether timing was guaranteed all the way from the last flush before the group's alert began until
+    /// `second`.
     private func isOrdinary(_ group: String, at second: Double) -> Bool {
         let alerts = plan.timelines.filter { $0.labels["alertname"] == group }
         let start = alerts.flatMap(\.firing).last { $0.lowerBound <= second }?.lowerBound ?? 0
@@ -72,7 +76,8 @@ struct CallChecks {
             $0.isPage(about: free.group) && (free.span.lowerBound..<known).contains($0.flushSecond + 0.001)
         }
         guard let first = pages.first else { return [] }
-        // A flush that began earlier includes the alert in its next attempt.
+        // The first attempt may belong to a flush that began before the alert, because a retry includes new
+        // alerts.
         let firstAttempt = record.attempts.first {
             $0.isPage(about: free.group) && free.span.lowerBound <= $0.second + 0.001
         }
@@ -123,7 +128,8 @@ struct CallChecks {
     private func latestTimerStart(_ first: ReceivedNotification, in free: PagingPlan.FreeSpan) -> Double? {
         let told = record.accepted.first { $0.second > first.second && $0.isPage(about: free.group) }
         let knownFrom = (told?.second ?? .infinity) + record.troubles.race + PagingRecord.travel
-        // Until a delivery, each node counts from its own first attempt.
+        // Until a page is delivered, each node counts from its own first attempt. So if a node restarts
+        // before that, the timer has no latest start.
         if record.troubles.restarts.contains(where: {
             first.second - PagingRecord.travel < $0.span.upperBound
                 && $0.span.lowerBound < min(knownFrom, free.span.upperBound + 1)
@@ -148,8 +154,9 @@ struct CallChecks {
         }.filter { $0 <= moment }.min()
     }
 
-    /// The outage in which a push message from before a duty may still be in flight when the duty begins. The
-    /// next one waits for it, and also for a resolved notification that hangs.
+    /// Returns the outage that may still hold up an earlier push message when a duty begins, or nil if there
+    /// is none. The duty's first push message has to wait for that earlier one, whether it is a page or a
+    /// resolved notification that hangs.
     private func outage(carriedInto duty: Duty) -> Outage? {
         let last = record.attempts.last {
             $0.notification.receiver == duty.participant && $0.notification.integration.index == 0
@@ -161,8 +168,8 @@ struct CallChecks {
         return duty.came.earliest < end ? outage : nil
     }
 
-    /// Whether the resolved push message of an earlier incident was failing when a call was decided. While
-    /// the call timer runs, that counts like any other failure.
+    /// Whether the push message that reports an earlier incident as resolved was failing when a call was
+    /// decided. While the call timer runs, this makes the call due early, like any other failed push message.
     private func hasEndFailed(in duty: Duty, before call: ReceivedNotification) -> Bool {
         guard duty.isOpen else { return false }
         let last = record.attempts.last {
@@ -196,7 +203,8 @@ struct CallChecks {
         {
             faults.append("\(text), too early for a shift from \(duty.came.earliest.shown)")
         }
-        // After a failure in a cluster, both may wait for the same slot, and leave in it in any order.
+        // After a failure in a cluster, the push message and the call may both wait for the node's turn to
+        // retry, and are then sent in either order.
         let slot = record.troubles.cluster.nodes > 1 && hasFailure(before: call.second, in: duty)
         let wasPushed = record.attempts.contains {
             $0.notification.integration.index == 0 && duty.contains($0)
@@ -233,7 +241,9 @@ struct CallChecks {
         }
         guard let came = duty.came.latest else { return }
         var latest = deadline(came + plan.delays.call, in: duty)
-        // A node that takes over must first fail by itself.
+        // A failed push message makes the call due at once. Do not require that if a node restarted around
+        // the failure, because the node that takes over calls early only after an attempt of its own has
+        // failed.
         if let failed = failure(in: duty, at: latest, ignoringDeliveriesFrom: latest),
             !record.troubles.restarts.contains(where: {
                 $0.span.overlaps(failed - Self.responseTimeout..<record.troubles.deadline(failed))
@@ -246,8 +256,9 @@ struct CallChecks {
         }
     }
 
-    /// After a flush of the group that has failed, a node waits for its slot on top of the wait for its
-    /// position.
+    /// Returns the time by which a call that is due at `due` must have arrived. If an attempt for the group
+    /// has failed recently, a node waits for its turn to retry, in addition to its wait for the nodes ahead
+    /// of it.
     private func deadline(_ due: Double, in duty: Duty) -> Double {
         let latest = record.troubles.deadline(due)
         return latest

@@ -11,8 +11,8 @@ struct PagingPlan {
     /// A period in which the only alert of a group fires and is not acknowledged.
     struct FreeSpan {
         var group: String
-        /// Empty if the alert resolves while acknowledged. A node may learn of that only after the
-        /// acknowledgement ends.
+        /// The period. It is empty if the alert resolves while acknowledged. Such a span is still listed,
+        /// because a node may learn of the resolution only after the acknowledgement has ended.
         var span: Range<Double>
         /// When the alert resolves, or nil if it is acknowledged first.
         var resolvedAt: Double?
@@ -43,7 +43,8 @@ struct PagingPlan {
         if troubles.switches.contains(.outages) { planOutages() }
     }
 
-    /// Each participant has a push message, which also gets the notices, and a call.
+    /// The configuration. Each participant has two integrations: a push message, which also announces
+    /// handovers, and a delayed call.
     var settings: Settings {
         var push = IntegrationRef(kind: "webhook", index: 0, sendResolved: true)
         push.notifyHandover = true
@@ -83,7 +84,7 @@ struct PagingPlan {
             name: name, participants: participants, start: random.whole(0..<900),
             length: random.whole(500..<1_200))
         var at = random.whole(400..<1_600)
-        // The step's participants are reached only if the route has the step.
+        // Plan overrides for the escalation step's roster only if the route has that step.
         while at < TroublePlan.phases.over - 400, name == route.receiver || !route.escalation.isEmpty,
             random.chance(0.6)
         {

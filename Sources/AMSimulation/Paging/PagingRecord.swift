@@ -1,14 +1,14 @@
 internal import AMCore
 internal import AMText
 
-/// What happened to `PagingFeature`, and what its checks allow a cluster. All times are in seconds of the
-/// run.
+/// The plan of `PagingFeature` and the notifications of its run, as input for the checks.
+/// All times are in seconds of the run.
 struct PagingRecord {
     /// The maximum time between a decision and the arrival of its message.
     static let travel = 0.3
 
     let plan: PagingPlan
-    /// All that nodes sent, and what receivers accepted, in order.
+    /// All attempts of the nodes, and those that receivers accepted, in chronological order.
     let attempts: [ReceivedNotification]
     let accepted: [ReceivedNotification]
 
@@ -18,9 +18,9 @@ struct PagingRecord {
         plan.outages.first { $0.hits(attempt.notification, at: attempt.second) }
     }
 
-    /// Whether the second of two equal messages is excused: the first node stopped before it could log its
-    /// message or inform its peers, or two nodes sent at once because a restart or an outage had put them out
-    /// of order.
+    /// Whether the second of two equal messages is allowed. It is if the first node stopped before it could
+    /// log its message or inform its peers, or if a restart or an outage made two nodes send at the same
+    /// time.
     func mayRepeat(_ first: ReceivedNotification, _ second: ReceivedNotification, dueAt: Double) -> Bool {
         let outages = plan.outages.filter { $0.receivers.contains(first.notification.receiver) }
         return troubles.wasInterrupted(first, second)

@@ -12,10 +12,11 @@ struct Roster {
 
     let name: String
     let participants: [String]
-    /// A handover to the first participant, and the length of the shifts. Both are whole seconds.
+    /// The start of one of the first participant's shifts, and the length of each shift. Both are whole
+    /// seconds.
     let start: Double
     let length: Double
-    /// They begin and end at whole seconds, and do not overlap.
+    /// The overrides. They begin and end at whole seconds, and do not overlap.
     var covers: [Cover] = []
 
     func participant(at second: Double) -> String {

@@ -1,8 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// Checks that a route without on-call keys sends no duplicates, the newest descriptions, and every
-/// resolution.
+/// Checks that a route without on-call settings sends no duplicates, always sends the newest descriptions,
+/// and reports every resolution.
 /// All times are in seconds of the run.
 struct PlainChecks {
     /// The time within which a new description reaches every node.
@@ -24,7 +24,8 @@ struct PlainChecks {
         for message in messages {
             if let before = lastOfGroup[message.notification.groupKey] {
                 checkOnce(before, message)
-                // An overtaken message has already been repeated, so it excuses no further duplicate.
+                // If this message was abandoned and arrived after its own retry, keep comparing with the
+                // retry. Otherwise the abandoned message would allow yet another duplicate.
                 if message.wasOvertaken(by: before) { continue }
             }
             lastOfGroup[message.notification.groupKey] = message
@@ -68,9 +69,9 @@ struct PlainChecks {
         faults.append("the end was never sent: \(truth.timeline.labels), last sent at \(last.second.shown)")
     }
 
-    /// Whether no node received an alert's resolution, and the group's next message came from a node that was
-    /// down for the whole incident. Peers do not share timed-out alerts, so that node's log entry drops the
-    /// alert.
+    /// Whether the resolved notification may be missing because all nodes were down when the alert resolved,
+    /// and the group's next message came from a node that never had the alert. Peers do not share expired
+    /// alerts, so that node writes a log entry without the alert, and the cluster forgets it.
     private func isDroppedByAbsentNode(_ truth: AlertTruth, after last: ReceivedNotification) -> Bool {
         let next = messages.first {
             last.second < $0.second && $0.notification.groupKey == last.notification.groupKey

@@ -1,8 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// A route without on-call keys. Its warnings often end while a silence or a critical alert mutes them, and
-/// fire again. All times are in seconds of the run.
+/// A route without on-call settings. Its warnings often resolve while a silence or a critical alert mutes
+/// them, and then fire again. All times are in seconds of the run.
 final class PlainFeature: Feature {
     static let receiver = "desk"
 
@@ -45,7 +45,8 @@ final class PlainFeature: Feature {
             let (at, lasts) = (random.draw(60..<TroublePlan.phases.over - 600), random.draw(60..<600))
             let (name, isExpired) = (random.pick(alertNames), random.chance(0.4))
             guard site.plan.isCalm(at: at), site.plan.isCalm(at: at + lasts) else { continue }
-            // Restoring a backup would revive an open-ended silence.
+            // Make no open-ended silence if its expiry may be lost, as by restoring a backup, because it
+            // would then never end.
             let isOpenEnded = isExpired && site.plan.switches.isDisjoint(with: [.backups, .faults])
             let draft = SilenceDraft(
                 matchers: [.init(name: "alertname", value: name, op: .equal)], startsAt: World.moment(at),
@@ -61,7 +62,9 @@ final class PlainFeature: Feature {
 
     func faults(in site: Site) -> [String] { PlainChecks(self, site).faults }
 
-    /// When the nodes are away for days, some alerts outlast that, and some begin meanwhile.
+    /// Plans the firing periods of one alert.
+    /// - Parameter backAt: When the nodes restart after days, or nil. Some alerts fire throughout that
+    ///   downtime, and some begin around its end.
     private func planAlert(_ name: String, _ instance: String, backAt: Double?) {
         let over = TroublePlan.phases.over
         var periods: [ClosedRange<Double>] = []
@@ -81,7 +84,7 @@ final class PlainFeature: Feature {
             .init(labels: ["alertname": name, "instance": instance, "severity": severity], firing: periods))
     }
 
-    /// The first integration fails for a while, and the second may be dead for good.
+    /// Plans outages: the first integration fails for a while, and the second may fail permanently.
     private func planOutages() {
         let begin = random.draw(0..<1_500)
         outages = [

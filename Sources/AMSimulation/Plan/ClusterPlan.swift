@@ -33,7 +33,8 @@ package struct ClusterPlan: Sendable, Equatable {
     package var strangers = 0
     package var strangersLabel = "theirs"
     package var sharesAlerts = true
-    /// How many of the last nodes run a version that does not support offers.
+    /// How many of the last nodes act as an older version that does not support offers, with which peers
+    /// announce changed annotations by their hash.
     package var withoutOffers = 0
     /// This and the following intervals are in seconds.
     package var peerTimeout = 15.0
@@ -48,8 +49,8 @@ package struct ClusterPlan: Sendable, Equatable {
 
     package init(nodes: Int) { self.nodes = nodes }
 
-    /// A random plan. Two of three runs have one node. Settings that only cost time are rarer than in
-    /// practice.
+    /// A random plan. Two of three runs have one node. Settings that only make the simulation slower, such as
+    /// short intervals, are rarer than in practice.
     package init(using random: inout SeededRandom) {
         guard random.fraction() < 0.33 else { return }
         nodes = 2 + Int(random.next() % 4)

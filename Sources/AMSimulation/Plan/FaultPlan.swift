@@ -1,8 +1,8 @@
 package import AMCore
 internal import AMText
 
-/// The faults of a run. Each kind is absent from some runs, because a fault that is always present would hide
-/// what happens without it.
+/// The faults that a run injects at random. Each kind is absent from some runs, because a fault that is
+/// always present would hide what happens without it.
 package struct FaultPlan: Sendable, Equatable {
     /// The mean time between two crashes, or zero for none. All times are in seconds.
     package var crashes: Double = 0

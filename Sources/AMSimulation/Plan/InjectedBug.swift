@@ -25,13 +25,13 @@ package enum InjectedBug: Sendable, CaseIterable {
     case neverGossips
     /// The second node of a cluster does not write updates from the others.
     case forgetsMerges
-    /// No node waits for the nodes before it.
+    /// No node waits for the nodes ahead of it before it notifies.
     case ignoresPosition
-    /// Another cluster has the same label.
+    /// Another cluster has the same `--cluster.label`, so the two clusters merge.
     case sharesLabel
     /// A node that was paused does not ask the others for updates.
     case neverCatchesUp
-    /// No node offers new annotations to the others.
+    /// No node tells its peers that an alert's annotations have changed.
     case neverOffers
 
     /// Whether the bug needs several nodes.

@@ -36,7 +36,8 @@ package struct Plan: Sendable {
         if seed % 5 == 3 { cluster.withoutOffers = 1 }
     }
 
-    /// A plan without faults. It has no calm phase, which would end the faults of a scene.
+    /// A plan without random faults, for a scene. `faultsEndAt` is infinite, so that the run never undoes the
+    /// faults that the scene injects.
     package init(seconds: Double, cluster: ClusterPlan, workload: Workload, seed: UInt64 = 1) {
         self.seed = seed
         self.seconds = seconds

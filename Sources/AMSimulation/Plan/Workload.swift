@@ -48,7 +48,7 @@ package struct Workload: Sendable {
     package var moves = false
     /// The number of senders. All post the same alerts, each at its own times.
     package var senders = 1
-    /// Whether each post has another value in the descriptions.
+    /// Whether the alerts' descriptions change with each post.
     package var hasValues = false
     /// The time after startup in which no notifications are sent, in seconds.
     package var startDelay = 0.0

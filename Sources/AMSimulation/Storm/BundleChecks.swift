@@ -1,8 +1,9 @@
 internal import AMCore
 internal import AMText
 
-/// Checks that a storm causes one page: there is at most one call per `pause`, pressing the key acknowledges
-/// exactly the alerts of that call, and the backup is then not paged. All times are in seconds of the run.
+/// Checks that many groups that fire at once are bundled into few calls. There is at most one call per
+/// `pause`, pressing the phone key acknowledges exactly the alerts of that call, and the backup is then not
+/// paged. All times are in seconds of the run.
 struct BundleChecks {
     private(set) var faults: [String] = []
     private let run: CallsFeature
@@ -39,7 +40,9 @@ struct BundleChecks {
         return starts.reduce(first.second - CallsFeature.pause, min)
     }
 
-    /// Whether the node of `next` restarted after a resolved alert had replaced every log entry of `call`.
+    /// Whether the node of `next` may have lost the time of `call`: it restarted between the two, when each
+    /// group of `call` had a resolved alert. Such an alert replaces the group's log entry, from which a new
+    /// process reads the time of the last call.
     private func isForgotten(_ call: ReceivedNotification, byNodeOf next: ReceivedNotification) -> Bool {
         let starts = plan.troubles.filter { $0.endsProcess && $0.machine == next.machine }.map(
             \.span.upperBound)

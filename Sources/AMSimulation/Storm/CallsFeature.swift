@@ -1,7 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// 30 groups fire within a minute and ring one telephone, whose owner presses the key in each call.
+/// 30 groups fire within a minute, and all call the same phone. Its owner acknowledges each call by pressing
+/// a key.
 /// All times are in seconds of the run.
 final class CallsFeature: Feature {
     /// A key press that a node has accepted.
@@ -13,7 +14,7 @@ final class CallsFeature: Feature {
     }
 
     static let telephone = "mobile"
-    /// The receiver of the step. It is due when two calls were not answered.
+    /// The receiver of the escalation step, which becomes due if two calls are not answered.
     static let backup = "relief"
     static let pause = 120.0
     static let backupAfter = 420.0
@@ -27,7 +28,8 @@ final class CallsFeature: Feature {
 
     init(random: SeededRandom) {
         var random = random
-        // The last ten join groups that fire already, some while a call about these is in flight.
+        // The last ten alerts join groups that already fire, some while a call about those groups is in
+        // flight.
         timelines = (0..<40).map { number in
             let start = 100 + random.draw(number < 30 ? 0..<60 : 10..<600)
             let end = random.chance(0.2) ? start + random.draw(100..<900) : 2_000

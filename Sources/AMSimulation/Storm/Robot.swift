@@ -1,4 +1,5 @@
-/// A chat robot with the limit of DingTalk: more than 20 requests in a minute block it for 10 minutes.
+/// A simulated chat bot with the rate limit of a DingTalk robot: more than 20 requests in a minute block it
+/// for 10 minutes.
 struct Robot: Sendable {
     /// The receivers that post to it.
     let receivers: [String]

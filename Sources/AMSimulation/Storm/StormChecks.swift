@@ -1,12 +1,12 @@
 internal import AMCore
 internal import AMText
 
-/// Checks the guarantees of `pause`: nothing waits forever, nothing is sent twice, the rate limit is kept,
-/// and only a failing robot causes escalations.
+/// Checks the guarantees of `pause`: nothing waits forever, nothing is sent twice, the chat bot's rate limit
+/// is kept, and alerts escalate only if the bot fails.
 struct StormChecks {
     private let run: StormFeature
     private let plan: TroublePlan
-    /// When nothing is promised about the times of notifications.
+    /// The times at which the timing of notifications is not guaranteed.
     private let upsets: RangeSet<Double>
     private(set) var faults: [String] = []
 
@@ -37,7 +37,8 @@ struct StormChecks {
             let starts = run.own(world.attempts).filter {
                 $0.machine == machine && $0.notification.receiver != StormFeature.fallback
             }
-            // An attempt waits for the disk, and a new process does not know its predecessor's last attempt.
+            // Allow 0.1 s, because each attempt first waits for a disk write. Also skip pairs around a
+            // restart, because a new process may not know of its predecessor's last attempt.
             let early = zip(starts, starts.dropFirst()).first { first, second in
                 second.second - first.second < StormFeature.pause - 0.1 && !plan.wasInFlight(first)
                     && !upsets.contains(second.second) && !isForgottenFailure(first, before: second)
@@ -61,7 +62,8 @@ struct StormChecks {
     private mutating func checkMessages(_ all: [ReceivedNotification], about alert: Workload.AlertTimeline) {
         let ends = all.filter { $0.notification.alerts.allSatisfy(\.isResolved) }
         let starts = all.filter { !$0.notification.alerts.allSatisfy(\.isResolved) }
-        // The robot may be blocked, and the log may lack what was sent, while this alert waits or is notified.
+        // Skip this alert if a partition or a loss of state falls between the storm and its last message. The
+        // bot may then be blocked, and the log may lack what was sent.
         let last = ends.last?.second ?? plan.end
         guard
             !plan.stateLossTimes.touches(
@@ -76,7 +78,8 @@ struct StormChecks {
         }
         let hadTime =
             !upsets.touches(from: StormFeature.phases.over, to: plan.end)
-        // Only the nodes that attempted a firing notification know that it was missed.
+        // If the firing notification was never delivered, only the nodes that attempted it know that. So its
+        // resolution is required only if no trouble can have made them forget.
         let knowsMissed = upsets.isEmpty && !plan.troubles.contains(where: \.isEmpty)
         if ends.isEmpty, hadTime,
             knowsMissed || starts.contains(where: { !plan.mayForget($0, among: [alert]) })
@@ -87,8 +90,8 @@ struct StormChecks {
             !upsets.touches(from: 0, to: StormFeature.phases.over)
         else { return }
         guard let first = starts.first else { return faults.append("never notified: \(alert.labels)") }
-        // After a rejection a group waits for its next flush. The failed notifications then share the queue
-        // with the resolved notifications of short alerts.
+        // After an outage, allow one more `group_interval`, because a rejected group waits for its next
+        // flush. Its notification then shares the queue with the resolved notifications of short alerts.
         let interval = run.settings.route.groupInterval.inSeconds
         let begin =
             !run.outages.isEmpty
@@ -108,13 +111,14 @@ struct StormChecks {
             }
             return
         }
-        // A rejection counts as the failure of one message only, until the robot has accepted none for a
-        // while.
+        // A rejection at first counts as the failure of that one message. The other queued messages count as
+        // failed only when the bot has accepted nothing for `rejectionTimeout`.
         let patience =
             run.outages[0].kind == .refuses ? Limits().rejectionTimeout : Limits().unansweredAttempt
         let due =
             StormFeature.phases.storm + Self.firstFlush + patience.inSeconds + StormFeature.fallbackAfter
-        // A node that takes over must first fail by itself.
+        // Skip the check after a restart, because the node that takes over starts the step's timer only when
+        // an attempt of its own has failed.
         guard !upsets.touches(from: 0, to: due), !plan.restarts.contains(where: { $0.span.lowerBound < due })
         else { return }
         if alert.holds(at: due), step?.second ?? .infinity > due {

@@ -1,12 +1,13 @@
 internal import AMCore
 internal import AMText
 
-/// 200 groups of two receivers fire at once, and later end at once, with one robot for all.
+/// An alert storm: 200 groups fire at once, and later resolve at once. Their two receivers post to the same
+/// rate-limited chat bot.
 /// All times are in seconds of the run.
 final class StormFeature: Feature {
     static let groups = 200
     static let teams = ["shop", "db"]
-    /// The receiver of the step that follows a failure.
+    /// The receiver of the escalation step with `if: failed`.
     static let fallback = "sms"
     static let pause = 3.2
     static let fallbackAfter = 120.0
@@ -21,7 +22,7 @@ final class StormFeature: Feature {
         var random = random
         settings = Self.settings(interval: random.pick([60, 300]))
         timelines = (0..<Self.groups).map { number in
-            // Some end while they wait.
+            // Some alerts resolve while their notifications still wait in the queue.
             let end = random.chance(0.1) ? Self.phases.storm + random.draw(150..<350) : Self.phases.over
             return Workload.AlertTimeline(
                 labels: [

@@ -1,7 +1,10 @@
 internal import AMCore
 internal import AMText
 
-/// An unacknowledged page reaches each step, once, and not before the step's time.
+/// Checks that an unacknowledged page reaches each escalation step, once, and not before the step's time.
+///
+/// The *first line* is the receiver that the route pages before any escalation. An alert is *free* if it
+/// fires and is neither acknowledged nor muted.
 /// All times are in seconds of the run.
 struct EscalationChecks {
     /// After this time an attempt without a response counts as failed.
@@ -9,8 +12,8 @@ struct EscalationChecks {
 
     private(set) var faults: [String] = []
     private let group: PagedGroup
-    /// When an escalation timer must run, and when one may: the first line was paged for an alert that is
-    /// still free.
+    /// When an escalation timer must be running, and when one may be running. A timer runs while the first
+    /// line has been paged for an alert that is still free.
     private var certainTimerSpans = RangeSet<Double>()
     private var possibleTimerSpans = RangeSet<Double>()
 
@@ -18,15 +21,16 @@ struct EscalationChecks {
         self.group = group
         for firing in group.firings {
             var paged = pagedTimes(firing.fingerprint)
-            // A resolved notification need not stop the timer of an alert that is firing.
+            // Once a firing alert has been paged, its timer may keep running, even if a resolved notification
+            // for it follows.
             if let first = paged.intersection(RangeSet(firing.span)).ranges.first {
                 paged.insert(contentsOf: first.lowerBound..<Double.infinity)
             }
             possibleTimerSpans.formUnion(firing.possiblyFree.intersection(paged))
             for free in firing.surelyFree.ranges {
                 guard let page = pages(for: firing, in: free).first else { continue }
-                // Without a disk write to wait for, a page is sent at the same instant as the event that
-                // causes it.
+                // Begin just after the page. If no disk write delays a page, it has the same time as the
+                // event that caused it.
                 certainTimerSpans.insert(
                     contentsOf: min(page.second + 0.001, free.upperBound)..<free.upperBound)
             }
@@ -42,8 +46,9 @@ struct EscalationChecks {
         }
     }
 
-    /// Extends the timers. If an alert resolves, or is muted or acknowledged before the first line has got
-    /// it, its timer keeps running for the alerts that still wait for their first page.
+    /// Extends `possibleTimerSpans` for timers that pass from one alert to others. If an alert resolves, or
+    /// is muted or acknowledged before the first line has got it, its timer keeps running for the alerts that
+    /// still wait for their first page.
     private mutating func continueTimers() {
         let exits = group.firings.flatMap { firing in
             firing.possiblyFree.ranges.compactMap { free -> Range<Double>? in
@@ -51,7 +56,8 @@ struct EscalationChecks {
                 if free.upperBound > end { return max(end, free.lowerBound)..<free.upperBound }
                 let delivered = group.deliveredPages(in: free.lowerBound...free.upperBound)
                 let isKnown = delivered.contains { firing.alert(in: $0)?.isFree == true }
-                // An attempt for the waiting alerts may be held up by one that hangs.
+                // During an outage the timer may pass on too, because an attempt that hangs can hold up the
+                // first page of the other alerts.
                 let isFailing = group.plan.outages.contains {
                     $0.receivers == group.team.firstLine && $0.span.contains(free.upperBound)
                 }
@@ -66,7 +72,8 @@ struct EscalationChecks {
         }
     }
 
-    /// Whether an empty node started before any delivered notification could inform it of a running timer.
+    /// Whether a node with an empty disk started before any notification was delivered. It then cannot know
+    /// of the running timer, because nodes learn of it only from the notification log.
     private func isUnknownToNewNode(_ step: EscalationStep, from start: Double, until end: Double) -> Bool {
         let failedNode = group.pages.last { $0.second <= start && group.outage(of: $0) != nil }?.machine
         let told = group.messages.first { message in
@@ -109,18 +116,19 @@ struct EscalationChecks {
         return times
     }
 
-    /// By when receivers must have what is due: after the wait of the last node, after a node that restarts
-    /// has joined, and at the first flush after an outage of their service.
+    /// Returns the time by which receivers must have a message that is due at `due`. It allows for the last
+    /// node's wait for the nodes ahead of it, for a restarting node to rejoin, and for the first flush after
+    /// an outage of the receivers' service.
     private func deadline(_ due: Double, for receivers: [String]) -> Double {
         let (interval, cluster) = (group.team.route.groupInterval.inSeconds, group.plan.troubles.cluster)
-        // After a failure each node also waits for its slot.
+        // After a failed attempt, each node also waits for its turn to retry.
         let slots = group.plan.outages.isEmpty ? 0 : Double(cluster.nodes) * Limits().retrySlot.inSeconds
         var latest = due + group.positionWait + (cluster.nodes > 1 ? slots : 0) + 3
         for outage in group.plan.outages where outage.receivers.contains(where: receivers.contains) {
             let recovered = outage.span.upperBound + interval + 2 * group.positionWait + 10
             if outage.span.lowerBound < latest { latest = max(latest, recovered) }
         }
-        // A reload that replaces the group begins the wait for the node's position again.
+        // If a reload replaces the group, the node's wait for the nodes ahead of it starts again.
         for reload in group.plan.troubles.reloads.sorted() where (due - 3..<latest).contains(reload) {
             if group.plan.troubles.switches.contains(.renames) { latest += group.positionWait }
         }
@@ -131,8 +139,8 @@ struct EscalationChecks {
         return latest
     }
 
-    /// Returns the latest start of a step's timer for an alert that is free in a span, or nil if none need
-    /// start.
+    /// Returns the latest time at which a step's timer must start for an alert that is free during `free`, or
+    /// nil if the timer does not have to start.
     private func latestStart(of step: EscalationStep, _ firing: PagedGroup.Firing, in free: Range<Double>)
         -> Double?
     {
@@ -178,7 +186,8 @@ struct EscalationChecks {
         else {
             return faults.append("\(name(of: step)) was not sent by \(latest.shown): \(text)")
         }
-        // An alert that comes after the step goes with the next flush, which may be that of a sibling route.
+        // An alert that fires after the step was sent reaches the step's receiver with the next flush, which
+        // may be a flush of the sibling route.
         let interval = max(group.team.route.groupInterval, group.team.sibling?.groupInterval ?? .zero)
         let flushed = deadline(latest + interval.inSeconds, for: [step.receiver] + group.team.firstLine)
         if step.condition == .failed, hasRecovered(in: latest...flushed) { return }
@@ -193,7 +202,8 @@ struct EscalationChecks {
         }
     }
 
-    /// Whether the first line delivered something, or a reload put another receiver in its place.
+    /// Whether a failure of the first line may have ended: it accepted a message, or a reload put another
+    /// receiver in its place.
     private func hasRecovered(in span: ClosedRange<Double>) -> Bool {
         let before = group.pages.last { $0.second < span.lowerBound }
         let tried = group.pages.filter { span.contains($0.second) } + [before].compactMap(\.self)
@@ -203,9 +213,11 @@ struct EscalationChecks {
 
     private mutating func checkDue(_ step: EscalationStep, _ message: ReceivedNotification) {
         let decided = message.flushSecond
-        // A timer may start at the same instant as an event, and these times are rounded.
+        // Add a millisecond for rounding, because a timer may start at the same instant as the event that
+        // causes it.
         let start = decided - step.after.inSeconds + 0.001
-        // A peer's log entry carries its timer to the other nodes.
+        // Skip the check if a node that knew only one sender has notified meanwhile. Its log entry carries
+        // its escalation timer to the other nodes.
         let sentMeanwhile = group.messages.filter {
             (start...max(start, message.second)).contains($0.second)
         }
@@ -225,8 +237,9 @@ struct EscalationChecks {
         }
     }
 
-    /// Whether a node returned without an alert, or after it had timed out, and has heard only from the
-    /// sender that reports a later start. No acknowledgement covers that later start.
+    /// Whether the sending node has just restarted without an alert, or after the alert expired, and has
+    /// since heard only from the sender that reports the later `startsAt`. No acknowledgement covers that
+    /// later start, so the node considers the alert free.
     private func knowsOneSender(_ message: ReceivedNotification) -> Bool {
         let trouble = group.plan.troubles.troubles.last {
             $0.endsProcess && $0.machine == message.machine
@@ -243,8 +256,9 @@ struct EscalationChecks {
         }
     }
 
-    /// Whether the sending node returned empty while one sender reported a firing alert as resolved, and
-    /// still lacks that alert or its true start. The node cannot know that this alert kept the timer running.
+    /// Whether the sending node restarted with an empty disk while one sender wrongly reported an alert as
+    /// resolved, and still lacks that alert or its true start. The node cannot know that this alert kept the
+    /// escalation timer running.
     private func isFromEmptyNodeInDoubt(_ message: ReceivedNotification) -> Bool {
         let returned = group.plan.troubles.troubles.last {
             $0.isEmpty && $0.machine == message.machine && $0.span.upperBound <= message.flushSecond
@@ -268,7 +282,8 @@ struct EscalationChecks {
         }
         if step.condition == .failed, hasRecovered(in: from...second.second) { return }
         let wasLost = group.plan.troubles.wasInterrupted(first, second)
-        // A reload that replaces the group cancels the attempt, whose response then counts for nothing.
+        // A reload that replaces the group cancels the attempt. Its response is then ignored, so the step is
+        // sent again.
         let wasCancelled =
             first.machine == second.machine
             && group.plan.troubles.reloads.contains(where: (first.second - 3.3...first.second + 0.3).contains)
@@ -291,7 +306,8 @@ struct EscalationChecks {
         }
     }
 
-    /// Whether two nodes sent at the same time, after an outage or a restart has put them out of their order.
+    /// Whether two nodes may have sent at the same time, because an outage or a restart has disturbed their
+    /// usual order of sending.
     private func mayCross(
         _ step: EscalationStep, _ first: ReceivedNotification, _ second: ReceivedNotification
     ) -> Bool {

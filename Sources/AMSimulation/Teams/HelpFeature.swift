@@ -1,12 +1,14 @@
 internal import AMCore
 internal import AMText
 
-/// Somebody acknowledges the two alerts of a group, and later escalates one of them. Times are seconds of the run.
+/// Somebody acknowledges the two alerts of a group, and later asks for help by escalating one of them.
+/// All times are in seconds of the run.
 final class HelpFeature: Feature {
     private struct Incident {
         let service: String
         let start: Double
-        /// Each is nil until a node has confirmed it.
+        /// When the alerts were acknowledged, when one was escalated and to which receiver, and when they
+        /// were acknowledged again. Each is nil until it has happened.
         var acknowledgedAt: Double?
         var request: (at: Double, promised: String)?
         var takenOverAt: Double?

@@ -30,7 +30,8 @@ struct HoldChecks {
         }
     }
 
-    /// Checks that the paged first line gets an alert's resolution, however long the alert was acknowledged.
+    /// Checks that the receiver that was paged first gets an alert's resolution, however long the alert was
+    /// acknowledged.
     private mutating func checkEnd(of firing: PagedGroup.Firing, _ group: PagedGroup) {
         let firstLine = group.firstLine(at: .infinity)
         let last = group.messages.last { message in

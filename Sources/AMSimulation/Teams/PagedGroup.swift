@@ -1,9 +1,12 @@
 internal import AMCore
 internal import AMText
 
-/// What really happened to the alerts of one team and name, derived from the senders' timelines, the messages
-/// and the users' actions, without the engine's state. Updates take time to reach the nodes, so an alert is
-/// certainly free at some times, and a node may consider it free at more times.
+/// What really happened to the alerts of one team and alert name, derived from the senders' timelines, the
+/// messages and the users' actions, without the engine's state.
+///
+/// A firing alert is *held* if it is acknowledged, and *free* if it is neither acknowledged nor muted.
+/// Updates take time to reach the nodes, so this type distinguishes when an alert is surely free from when
+/// some node may consider it free. The *first line* is the receiver that is paged before any escalation.
 /// All times are in seconds of the run.
 struct PagedGroup {
     /// One period in which an alert fires.
@@ -13,15 +16,16 @@ struct PagedGroup {
         let span: Range<Double>
         /// When all senders agree that it fires.
         var undisputed = RangeSet<Double>()
-        /// From when one sender calls it resolved by mistake until the other has repeated it.
+        /// The times from when one sender wrongly reports it as resolved until the other has repeated it as
+        /// firing.
         var lapsed = RangeSet<Double>()
-        /// From when somebody who got it in a message has pressed a link, or nil if nobody has.
+        /// When somebody who was notified of it first used an acknowledgement link, or nil if nobody has.
         var acknowledgedFrom: Double?
         var surelyHeld = RangeSet<Double>()
         var surelyFree = RangeSet<Double>()
         var possiblyFree = RangeSet<Double>()
 
-        /// The alert in a message, if that is about this period.
+        /// Returns the alert in a message, or nil if it is missing or belongs to another firing period.
         func alert(in message: ReceivedNotification) -> NotifiedAlert? {
             message.notification.alerts.first {
                 $0.fingerprint == fingerprint && span.contains(($0.startsAt - World.start).inSeconds + 0.001)
@@ -35,7 +39,8 @@ struct PagedGroup {
     let restarts: [TroublePlan.Trouble]
     /// The times at which the timing of the group's notifications is not guaranteed.
     let upsets: RangeSet<Double>
-    /// What the group's receivers accepted, and all attempts to notify the first line, in order.
+    /// The messages that the group's receivers accepted (`messages`), and all attempts to notify the first
+    /// line (`pages`), in chronological order.
     let messages: [ReceivedNotification]
     let pages: [ReceivedNotification]
     /// The time that another node needs to learn of a notification or a silence.
@@ -75,7 +80,7 @@ struct PagedGroup {
     /// The time for which the last node waits for the others.
     var positionWait: Double { plan.troubles.positionWait }
 
-    /// The name of the first line in the configuration of a moment.
+    /// Returns the name of the first line's receiver in the configuration that applies at `second`.
     func firstLine(at second: Double) -> String? {
         plan.configurations[plan.troubles.reloads.count { $0 <= second }].receivers.map(\.name)
             .first(where: team.firstLine.contains)
@@ -90,7 +95,7 @@ struct PagedGroup {
         messages.filter { span.contains($0.second) && team.firstLine.contains($0.notification.receiver) }
     }
 
-    /// When all nodes know of a change at a sender.
+    /// Returns the time by which all nodes know that an alert fired or resolved at `second`.
     private func posted(after second: Double) -> Double {
         let away = restarts.last { $0.span.overlaps(second - TroublePlan.joining..<second + 1) }
         let next = away.map { $0.span.upperBound + TroublePlan.joining + 1 } ?? second + 1
@@ -107,8 +112,8 @@ struct PagedGroup {
         let (begin, end) = (firing.span.lowerBound, firing.span.upperBound)
         let lag = plan.troubles.lag
         var disputed = upsets
-        // The late sender may repeat the last resolution. After a lapse, it posts a later start than the
-        // other sender.
+        // The senders may disagree at the start, while the late sender still repeats the previous resolution.
+        // They also disagree after it has wrongly resolved the alert, because it then posts a later start.
         if lag > 0 { disputed.insert(contentsOf: begin..<posted(after: begin + lag)) }
         for lapse in lapses {
             var repeated = lapse + TeamsPlan.lapse + Prometheus.resend
@@ -157,7 +162,8 @@ struct PagedGroup {
         firing.possiblyFree.formUnion(possiblyFiring.intersection(disputed))
     }
 
-    /// Whether another node changed the same acknowledgement before it could know of a press.
+    /// Whether another node changed the same acknowledgement before it could learn that a user had used the
+    /// link.
     private func isOverwritten(_ press: TeamsRecord.Acknowledgement) -> Bool {
         (presses + extensions).contains {
             $0.id == press.id && $0.machine != press.machine
@@ -165,7 +171,8 @@ struct PagedGroup {
         }
     }
 
-    /// The end of an acknowledgement if every later press and extension in the group has extended it.
+    /// Returns the latest possible end of an acknowledgement, assuming that each overlapping acknowledgement
+    /// or extension in the group has extended it.
     private func latestEnd(of press: TeamsRecord.Acknowledgement) -> Double {
         let all = RangeSet((presses + extensions).map(\.span))
         return all.ranges.first { $0.contains(press.span.lowerBound) }?.upperBound ?? press.span.upperBound

@@ -14,7 +14,8 @@ struct Team: Sendable {
     private let isSiblingFirst: Bool
     private let hook: IntegrationRef
 
-    /// The receiver that the route pages, by its first name and by the one that a reload may give it.
+    /// The two names of the receiver that the route pages before any escalation: its initial name, and the
+    /// name that a reload may give it.
     var firstLine: [String] { ["\(name)-phone", "\(name)-pager"] }
 
     init(label: String, _ switches: Set<Switch>, using random: inout SeededRandom) {
@@ -51,9 +52,9 @@ struct Team: Sendable {
         self.hook = hook
     }
 
-    /// Adds the team to a configuration. The one with the catch-all route must come first.
+    /// Adds the team to a configuration. The team with the catch-all route must be added first.
     /// - Parameters:
-    ///   - participant: The one of `firstLine` that the route pages.
+    ///   - participant: The name from `firstLine` that the route pages.
     ///   - schedule: The name of an on-call receiver with that participant, or nil to page directly.
     func add(to settings: inout Settings, participant: String, schedule: String?) {
         var paging = route

@@ -74,7 +74,7 @@ final class TeamsFeature: Feature {
         record.mutes.append(.init(id: id, alert: Fingerprint(of: labels), span: span))
     }
 
-    /// Users press the links of some messages, at once or minutes later.
+    /// Lets users open the acknowledgement links of some new messages, at once or minutes later.
     private func readMessages(_ site: Site) {
         let unread = site.world.notifications[readCount...]
         readCount += unread.count
@@ -120,7 +120,8 @@ final class TeamsFeature: Feature {
         return true
     }
 
-    /// Reads a running acknowledgement, and posts the fields of API v2 again with a later end.
+    /// Extends an active acknowledgement as a client of API v2 would: by posting it again with a later end
+    /// and without its annotations.
     private func extendAcknowledgement(_ site: Site) {
         guard let machine = machine(site) else { return }
         let running = site.world.silences(machine).filter { silence in

@@ -14,7 +14,7 @@ struct TeamsPlan {
     private(set) var lapses: [[Double]] = []
     private(set) var outages: [Outage] = []
     private(set) var mutes: [(alert: LabelSet, span: Range<Double>)] = []
-    /// By generation.
+    /// The initial configuration, and the one after each configuration change.
     private(set) var configurations: [Settings] = []
     private var random: SeededRandom
 

@@ -3,7 +3,8 @@ internal import AMCore
 /// What the users and clients of teams did, and what they saw.
 /// All times are in seconds of the run, and all lists are in chronological order.
 struct TeamsRecord {
-    /// A request that returned the id of a silence, and the period that it asked for.
+    /// A successful request to create or extend an acknowledgement, with the silence's id and the requested
+    /// period.
     struct Acknowledgement {
         var id: String
         var machine: Int
@@ -20,7 +21,7 @@ struct TeamsRecord {
     struct Sighting {
         var second: Double
         var machine: Int
-        /// A silence that suppresses it and is none of `mutes`.
+        /// The id of the acknowledgement that suppresses it, if any. The silences in `mutes` do not count.
         var heldBy: String?
     }
 

@@ -1,8 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// What the digest of a run covers besides times: everything that receivers and the journal get. If a change
-/// to the engine keeps the digests of many seeds, it has not changed behaviour.
+/// Adds everything that receivers and the journal get to the digest of a run. If a change to the engine keeps
+/// the digests of many seeds, it has not changed behaviour.
 extension ContentDigest {
     mutating func add(_ notification: Notification) {
         add([

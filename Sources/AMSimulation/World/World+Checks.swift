@@ -35,7 +35,7 @@ extension World {
             }
         }
         for machine in machines.indices { checkBounds(machine) }
-        // Nodes that wait for their position cross other notifications only rarely.
+        // Nodes wait for the nodes ahead of them, so two of them should only rarely send at the same time.
         if checkers.crossed > 3 + checkers.strictlyAccepted / 10 {
             checkers.fault("\(checkers.crossed) of \(checkers.strictlyAccepted) notifications crossed others")
         }
@@ -63,14 +63,14 @@ extension World {
         return isSilenced || isInhibited || isPaused
     }
 
-    /// Limits: no table grows without bound.
+    /// Checks that no table of a node grows without bound.
     private mutating func checkBounds(_ machine: Int) {
         guard let sizes = machines[machine].node?.value.tableSizes else { return }
         let alerts = bodies.count + known.count
         if sizes.alerts > alerts { checkers.fault("more alerts than were posted: \(sizes.alerts)") }
         if sizes.groups > 3 * alerts { checkers.fault("groups pile up: \(sizes.groups)") }
         if sizes.flushes > sizes.groups { checkers.fault("flushes pile up: \(sizes.flushes)") }
-        // The notices of a handover belong to no group.
+        // Handover notifications belong to no group, so also allow deliveries for each schedule.
         let schedules = machines[machine].node?.value.settings.schedules.count ?? 0
         if sizes.deliveries > 4 * (sizes.groups + schedules) {
             checkers.fault("deliveries pile up: \(sizes.deliveries)")
@@ -89,7 +89,8 @@ extension World {
         }
     }
 
-    /// Agreement: the disks of all nodes have the same silences and log entries, except for very recent ones.
+    /// Checks that the disks of all nodes have the same silences and log entries, except for very recent
+    /// ones.
     mutating func checkAgreement() {
         let running = clusterNodes.filter { machines[$0].node != nil }
         let recent = trueWall - GoDuration(nanoseconds: Int64((2 * plan.cluster.pushPullInterval + 10) * 1e9))

@@ -113,10 +113,11 @@ extension World {
             crossingWindow: isStrict ? (isCluster ? raceWindow : 0) : nil)
     }
 
-    /// Order: no node notifies before the nodes ahead of it have had their time.
+    /// Checks that a node has waited one peer timeout for each node ahead of it before it notifies.
     private mutating func checkPosition(_ notification: Notification, _ machine: Int) {
         let waited = (now(machine).wall - notification.flushedAt).inSeconds
-        // Nodes that returned in the meantime were not ahead of it when its wait began.
+        // Use the node's lowest position since the flush, because nodes that rejoined meanwhile were not
+        // ahead of it when its wait began.
         let positions = machines[machine].positions
         let first = positions.lastIndex { $0.second <= second - waited } ?? 0
         guard let position = positions[first...].map(\.position).min() else { return }
@@ -126,8 +127,8 @@ extension World {
         }
     }
 
-    /// The time that another node needs to learn of a notification. As timers differ, a node may flush just
-    /// when another one notifies, in seconds.
+    /// The time that another node needs to learn of a notification, in seconds. The nodes' timers differ, so
+    /// a node may flush within this time and send the same notification.
     var raceWindow: Double { 0.5 + 4 * plan.cluster.gossipInterval }
 
     /// Whether this node gets alerts only through its one peer, and that peer was recently paused or down
@@ -142,7 +143,7 @@ extension World {
         }
     }
 
-    /// Correctness: no notification has a firing alert as resolved, or a long resolved one as firing.
+    /// Checks that no notification reports a firing alert as resolved, or a long resolved one as firing.
     private mutating func checkTruth(_ notification: Notification, from machine: Int) {
         guard isCluster else { return }
         let window = maxFlushDuration + 3 * workload.resend

@@ -44,7 +44,7 @@ extension World {
         turn(process.machine, [.wake])
     }
 
-    /// Writes the changes of a process, and lets it know how far they are on disk.
+    /// Writes the changes of a process up to a turn, and then tells its engine whether that succeeded.
     mutating func commit(_ process: ProcessID, upTo number: UInt64) {
         let machine = process.machine
         if machines[machine].standstill != nil { return keep(.commit(process, number), for: machine) }
@@ -104,14 +104,15 @@ extension World {
         }
         options.exportsFiles = isCluster
         options.cluster = clusterSettings(machine)
-        // No simulation has enough groups to reach the default backlog limit.
+        // In some runs, lower the limit at which attempts in flight delay flushes. No simulation has enough
+        // groups to reach the default.
         if plan.seed % 4 == 3 { options.limits.backlog = 1 }
         if injectedBug == .neverCatchesUp {
             options.limits.standstill = .hours(1_000)
             options.limits.catchUpRounds = 0
         }
         if injectedBug == .neverOffers { options.limits.sharing.offerRound = .hours(1_000) }
-        // All updates go on streams, which `dial` drops.
+        // Force all updates onto streams instead of packets, because `dial` drops the streams of this node.
         if neverGossips(machine) { options.limits.gossipMessage = 0 }
         var settings = workload.settings[generation % workload.settings.count]
         if originals.contains(machine) {

@@ -22,7 +22,7 @@ extension World {
         restart(machine)
     }
 
-    /// Gives a machine the first address of another one.
+    /// Gives a machine the address that `other` had at the start of the run.
     package mutating func takeAddress(_ machine: Int, addressOf other: Int) {
         machines[machine].endpoint = names.literals[other]
     }

@@ -51,7 +51,7 @@ extension World {
             after(
                 randomSource.fraction() * 10, .setClock(machine: machine, by: GoDuration(nanoseconds: span)))
         }
-        // The timer or the first event may run first.
+        // After a real pause, either the timer or a queued event may be handled first, so choose at random.
         if randomSource.fraction() < 0.5 { turn(machine, [.wake]) }
         for event in standstill.queuedEvents {
             switch event {

@@ -1,8 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// Senders put a value into the description of their alerts, and notifications must have a recent one. The
-/// value is the second of the post.
+/// Checks that notifications have recent annotations. Senders write the time of each post, in seconds of the
+/// run, into the description of their alerts. That number is called the value.
 extension World {
     /// The time within which a new description reaches every node, in seconds.
     /// Source: docs/guides/clustering.md, "Where to send alerts".
@@ -21,17 +21,18 @@ extension World {
             generatorURL: "http://prometheus-\(sender).example.org/graph?g0.expr=share_used+%3E+1&g0.tab=1")
     }
 
-    /// Freshness: whichever node notifies, a firing alert has the newest description that any node got.
+    /// Checks that each firing alert has the newest description that any node got, whichever node notifies.
     mutating func checkValues(_ notification: Notification, from machine: Int) {
         guard isCluster, plan.cluster.sharesAlerts else { return }
         let flushedAt = second - (now(machine).wall - notification.flushedAt).inSeconds
         let known = flushedAt - Self.propagationDelay
         guard let newest = valuesPosted.last(where: { $0 < known }) else { return }
-        // A paused node does not share the updates that it gets, and treats them as new when it resumes.
+        // Skip the check soon after a pause. A paused node does not share the updates that it gets, and
+        // treats them as new when it resumes.
         guard clusterNodes.allSatisfy({ machines[$0].lastPause.upperBound < newest - 2 * workload.resend })
         else { return }
-        // After a clock was ahead, update stamps only increment, so they cannot order updates that have not
-        // reached all nodes yet.
+        // Allow older values if some clock was ahead. Until real time catches up, the timestamps of updates
+        // are mere counters, which cannot order updates that have not reached all nodes yet.
         let hasStampsAhead = checkers.furthestWrongTime > Self.moment(newest)
         let oldest = newest - (hasStampsAhead ? Self.propagationDelay : Self.transit)
         for alert in notification.alerts where !alert.isResolved {

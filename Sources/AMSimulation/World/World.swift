@@ -9,7 +9,7 @@ package struct World {
         case wake(ProcessID, at: SteadyTime)
         case commit(ProcessID, turn: UInt64)
         case probe(ProcessID)
-        /// An input whose preparation by the server took some time.
+        /// An input that arrives with a delay, because the server had to prepare it, such as a DNS result.
         case input(ProcessID, Input)
         case network(NetworkEvent)
         case post(sender: Int)
@@ -40,7 +40,7 @@ package struct World {
         case alerts([PostedAlert])
         case silence(workloadIndex: Int)
         case endOfSilence(workloadIndex: Int)
-        /// A scene reads the reply.
+        /// Any other request. Its reply is stored in `replies`, for a scene to read.
         case anything
     }
 
@@ -66,7 +66,7 @@ package struct World {
     var generation = 0
     var requests: [RequestID: (process: ProcessID, asked: RequestContent)] = [:]
     var nextRequest: UInt64 = 1
-    /// Replies for scenes.
+    /// The replies to the requests that scenes have made.
     var replies: [RequestID: Reply] = [:]
     /// Deliveries that their nodes cancelled.
     var cancelled: [ProcessID: Set<DeliveryID>] = [:]
@@ -74,9 +74,10 @@ package struct World {
     var silenceIDs: [Int: String] = [:]
     /// The posted form of each alert in the workload.
     var bodies: [AlertBody]
-    /// When senders posted values in the strict phase. In ascending order, in seconds of the run.
+    /// When senders posted new descriptions in the strict phase. In ascending order, in seconds of the run.
     var valuesPosted: [Double] = []
-    /// The encoded size of the user messages that nodes have written to streams, in bytes.
+    /// The encoded size of the memberlist user messages (state updates) that nodes have written to streams,
+    /// in bytes.
     package internal(set) var messageBytes = 0
     /// Alerts that scenes post besides the workload.
     var known: Set<Fingerprint> = []
@@ -296,15 +297,18 @@ package struct Report: Sendable, Equatable {
     /// How many of them repeated a notification that another node sent at the same time.
     package var crossed: Int
     package var turns: Int
-    /// The encoded size of the user messages that nodes wrote to streams, in bytes.
+    /// The encoded size of the memberlist user messages (state updates) that nodes wrote to streams, in
+    /// bytes.
     package var messageBytes: Int
     /// A digest of all events.
     package var digest: UInt64
-    /// The next random number after the run. Equal runs have used equally many.
+    /// The next random number after the run. It shows whether two runs have drawn equally many random
+    /// numbers.
     package var lastRandom: UInt64
     /// The switches of an `OnCallRun`, or nil for other runs.
     package var switches: [Switch]?
-    /// How many messages of an `OnCallRun` were compared with what really fired. The others came during random faults.
+    /// How many messages of an `OnCallRun` were compared with what really fired (`judged`), and how many were
+    /// not, because they came during random faults (`unjudged`).
     package var judged = 0
     package var unjudged = 0
     /// How many judged messages also had their timing checked, because no shutdown, pause or partition was
@@ -326,7 +330,7 @@ package struct ReceivedNotification: Sendable {
         notification.parts.map { ReceivedNotification(second: second, machine: machine, notification: $0) }
     }
 
-    /// Whether its node gave it up and then sent `other`, which reached the receiver first.
+    /// Whether its node abandoned this notification and then sent `other`, which reached the receiver first.
     func wasOvertaken(by other: ReceivedNotification) -> Bool {
         !isAnswered && machine == other.machine && notification.id < other.notification.id
             && notification.flushedAt <= other.notification.flushedAt

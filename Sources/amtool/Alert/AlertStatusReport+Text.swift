@@ -42,7 +42,8 @@ extension OutputFormats {
                 ? "acknowledged by \(author) (\(silence.id))" : "silenced by \(silence.id) of \(author)"
             return "\(what) until \(date(silence.content.endsAt))\(words)"
         }
-        // Silences that ended between the two requests.
+        // List only the ids of silences whose details are missing, because they ended between the request for
+        // the alerts and the request for the silences.
         let shown = Set(report.silences.map(\.id))
         out += (report.alert?.status.silencedBy ?? []).filter { !shown.contains($0) }
             .map { "silenced by \($0)" }
@@ -97,7 +98,7 @@ extension OutputFormats {
                 out.append(paint(name + text, .yellow))
             }
         }
-        // The steps of a running escalation follow.
+        // If an escalation is running, skip its steps here, because the next loop lists them.
         for page in group.forecast
         where !page.isForOtherAlerts && (page.condition.isEmpty || group.escalation == nil) {
             let name = Self.plain("\(page.member.isEmpty ? page.receiver : page.member)/\(page.integration)")
@@ -123,12 +124,14 @@ extension OutputFormats {
         for message: APIExplanation.Integration.Told, of integration: APIExplanation.Integration,
         in group: APIExplanation.Group, about alert: APIAlert
     ) -> String {
-        // Check `updatedAt` too: an alert posted with only `endsAt` gets that as `startsAt`, and is sent long
-        // before.
+        // The alert has not been sent if it began after the message. But trust `startsAt` only if it is not
+        // after `updatedAt`: an alert that is posted with only `endsAt` gets that as its `startsAt`, and is
+        // sent long before that time.
         if message.at.moment < alert.startsAt.moment && alert.startsAt.moment <= alert.updatedAt.moment {
             return "this alert has not been sent; last message of the group"
         }
-        // The alert may have been silenced at that time, or be new in a message that waits or has failed.
+        // Say "notified" only if the last message surely had the alert. It may have been silenced at that
+        // time, or be new in a message that still waits or has failed.
         let isUpToDate = group.dueAt != nil && integration.failed == nil && integration.place == nil
         return group.state == "active" && isUpToDate ? "notified" : "last message of the group"
     }

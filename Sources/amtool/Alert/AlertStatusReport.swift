@@ -56,7 +56,7 @@ struct AlertStatusFinder {
             isUnconfirmed: explanation?.isUnconfirmed ?? false)
     }
 
-    /// What the report on an alert with these labels would be.
+    /// Returns the report for a hypothetical alert with these labels.
     func report(on labels: LabelSet) -> AlertStatusReport {
         AlertStatusReport(
             labels: labels, alert: nil,
@@ -73,7 +73,7 @@ struct AlertStatusFinder {
         return alerts.filter { alert in
             let source = LabelSet(alert.labels.pairs.map { Label($0.name, $0.value) })
             return rules.contains { rule in
-                // An alert on both sides of a rule is not inhibited by another alert on both sides.
+                // Two alerts that both match a rule's source and target matchers do not inhibit each other.
                 let isTwoSided = rule.source.matches(labels) && rule.target.matches(source)
                 return rule.source.matches(source) && !isTwoSided
                     && rule.equal.allSatisfy { (source[$0] ?? "").sameBytes(as: labels[$0] ?? "") }
@@ -81,7 +81,8 @@ struct AlertStatusFinder {
         }
     }
 
-    /// The groups by the configuration alone.
+    /// Returns the groups that an alert would join, computed from the configuration without asking the
+    /// server.
     private func groupStatuses(of labels: LabelSet) -> [AlertStatusReport.GroupStatus] {
         router.match(labels).map(\.route).map { route in
             AlertStatusReport.GroupStatus(

@@ -31,7 +31,7 @@ extension Tool {
         } else {
             alerts = try await ask { () async throws(ClientError) in try await client.alerts(asked) }
         }
-        // Without a matching alert, plain `name=value` arguments are the labels of a possible one.
+        // If no alert matches, treat plain `name=value` arguments as the labels of a hypothetical alert.
         let isMeantAsLabels = alerts.isEmpty && !matchers.isEmpty && matchers.allSatisfy { $0.op == .equal }
         var finder = AlertStatusFinder(settings: try await runningSettings(client), now: system.now())
         if isMeantAsLabels || alerts.contains(where: { !$0.status.silencedBy.isEmpty }) {

@@ -6,7 +6,7 @@ struct ConfigBehaviour {
     let router: StandaloneRouter
     /// The inhibition rules as text.
     let rules: [String]
-    /// The two sides of the inhibition rules.
+    /// The source matchers and the target matchers of the inhibition rules.
     let sources: MatcherListIndex
     let targets: MatcherListIndex
     /// The definitions of the time intervals, by name.
@@ -21,7 +21,8 @@ struct ConfigBehaviour {
     }
 }
 
-/// What a configuration does with the alerts of one label set, apart from what depends on their times.
+/// What a configuration does with an alert that has given labels: its routes, groups and inhibition rules.
+/// Anything that depends on when the alert fires is left out.
 struct AlertTreatment {
     /// A route whose group an alert joins.
     struct MatchedRoute {
@@ -130,7 +131,7 @@ extension Route {
 }
 
 extension GroupBy {
-    /// As in a configuration, but sorted, as the order has no meaning.
+    /// The labels in the syntax of a configuration. They are sorted, because their order has no meaning.
     fileprivate var words: String {
         switch self {
         case .all: "[...]"

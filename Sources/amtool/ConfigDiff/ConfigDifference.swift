@@ -10,7 +10,7 @@ struct ConfigDifference {
     struct Change {
         /// One difference per line.
         var lines: [String]
-        /// In the order of the comparison.
+        /// The affected label sets, in the order in which they were compared.
         var labels: [LabelSet]
     }
 

@@ -1,12 +1,14 @@
 import AMCore
 import AMText
 
-/// Generated label sets on which configurations may differ: for every route and every side of an inhibition
-/// rule one that matches it, and variants of these that differ in one label.
+/// Generates label sets with which two configurations are compared if there are no real alerts. It makes one
+/// matching *base* set for each route and for the source and target of each inhibition rule, and *variants*
+/// of these that differ in one label.
 struct SampleAlerts {
     /// The maximum number of generated label sets.
     private static let maxCount = 5_000
-    /// The maximum number of variants of one label set, and values that are tried for a label.
+    /// The maximum number of variants of one base set. It also limits how many values are tried for one
+    /// label.
     private static let maxVariants = 64
 
     /// Without duplicates.
@@ -23,7 +25,7 @@ struct SampleAlerts {
             lists += settings.inhibitRules.flatMap { [$0.source, $0.target] }
         }
         for matcher in lists.joined() { collectValues(matcher) }
-        // These represent all values that no matcher names.
+        // Add "other" and the empty value, which stand for all values that no matcher names.
         for name in values.keys { values[name, default: []] += ["other", ""] }
         var bases: [[String: String]] = []
         for matchers in lists {
@@ -67,8 +69,8 @@ struct SampleAlerts {
         return labels
     }
 
-    /// Adds variants that differ in one label. With over `maxVariants` labels, each base tries a different
-    /// subset.
+    /// Adds variants of a base set that differ in one label. If there are more than `maxVariants` labels to
+    /// try, each base set tries a different subset of them.
     private mutating func addVariants(of base: [String: String], _ labels: [Label], from place: Int) {
         let count = min(labels.count, Self.maxVariants)
         let start = count < labels.count ? place * count : 0

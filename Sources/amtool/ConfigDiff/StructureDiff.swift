@@ -39,7 +39,8 @@ struct StructureDiff {
         }
     }
 
-    /// Template files are only named. Tools like `diff` show their changes.
+    /// Adds the names of template files that were added, removed or changed. Their contents are left to tools
+    /// like `diff`.
     private mutating func addTemplates(_ old: [String: [UInt8]], _ new: [String: [UInt8]]) {
         for name in Set(old.keys).union(new.keys).sorted() where old[name] != new[name] {
             let kind: Entry.Kind = old[name] == nil ? .added : new[name] == nil ? .removed : .changed
@@ -87,7 +88,7 @@ struct StructureDiff {
         var id: String
         var name: String
         var route: Route
-        /// Position of the parent in the list.
+        /// The index of the parent route in the flattened list of routes, or nil for the root.
         var parent: Int?
     }
 
@@ -184,7 +185,7 @@ struct StructureDiff {
 /// The rules of the new configuration that are not matched with an old one yet.
 private struct RemainingRules {
     private var rules: [InhibitRule?]
-    /// The indexes of equal rules. In descending order.
+    /// For each distinct rule, the indexes at which it occurs in `rules`, in descending order.
     private var same: [InhibitRule: [Int]] = [:]
     private var named: [String: [Int]] = [:]
 

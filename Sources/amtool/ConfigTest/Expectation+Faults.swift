@@ -80,7 +80,8 @@ extension TestSuite.Expectation {
 }
 
 extension TestSuite.Alerts {
-    /// Whether each alert has the labels of a different entry, and no entry is left over.
+    /// Whether the alerts are as expected. For `each`, alerts and expected label sets must pair up one to
+    /// one, so that each alert has all labels of its set.
     func isMet(by alerts: [NotifiedAlert]) -> Bool {
         switch self {
         case .count(let count): return count == alerts.count
@@ -92,7 +93,7 @@ extension TestSuite.Alerts {
             let wishes = wanted.map { one in
                 Pairing<Label?>.Wish(keys: one.isEmpty ? [nil] : one.labels.map { $0 }, range: nil)
             }
-            // An alert that has one of the labels may lack another.
+            // The index finds alerts by only one of the expected labels, so check all of them.
             let partners = pairing.find(wishes) { Self.has(alerts[$1].labels, wanted[$0]) }
             return partners.allSatisfy { $0 != nil }
         }

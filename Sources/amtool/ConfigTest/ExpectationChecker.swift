@@ -34,7 +34,7 @@ struct ExpectationChecker {
         var at: Timestamp
         var mark: Mark
         var cells: [String]
-        /// Lines that follow it.
+        /// Explanations that are printed below the line.
         var notes: [String] = []
     }
 
@@ -87,7 +87,7 @@ struct ExpectationChecker {
 extension ExpectationChecker {
     /// Assigns messages to expectations.
     private struct Alignment {
-        /// For each message its expectation.
+        /// For each message, the index of the expectation that it is assigned to, or nil if it has none.
         var owner: [Int?]
         /// Expectations without a message.
         var missing: [Int]
@@ -187,10 +187,11 @@ extension ExpectationChecker {
         return (sorted.map(\.element), false)
     }
 
-    /// The maximum number of messages on either side that are compared with an unmet expectation.
+    /// The maximum number of messages before and after the time of an unmet expectation that are compared
+    /// with it.
     private static let searchRadius = 32
 
-    /// For each unmet expectation the most similar message that is still free.
+    /// Returns the most similar unassigned message for each unmet expectation, both as indexes.
     private func nearest(_ all: Alignment) -> [Int: Int] {
         var pairs: [(weight: Int, distance: Int64, expected: Int, message: Int)] = []
         let free = notified.indices.filter { all.owner[$0] == nil }

@@ -1,4 +1,5 @@
-/// Finds a maximum matching between wishes (left) and candidates (right).
+/// Finds a maximum bipartite matching between *wishes* (left) and *candidates* (right). Configuration tests
+/// use it to pair expected notifications with sent ones, and expected label sets with alerts.
 ///
 /// The candidates are indexed by keys, so that a wish is compared only with those that have its keys.
 struct Pairing<Key: Hashable> {
@@ -10,14 +11,15 @@ struct Pairing<Key: Hashable> {
         var range: Range<Int>?
     }
 
-    /// The indexes of the candidates by key, one list after the other. Each list is in ascending order.
+    /// For each key, the indexes of the candidates that have it, in ascending order. All these lists are
+    /// concatenated, and `lists` has the range of each. A *slot* is a position in this array.
     private var slots: [Int] = []
     private var lists: [Key: Range<Int>] = [:]
     /// For each candidate its positions in `slots`.
     private var places: [[Int]]
-    /// For each candidate its wish.
+    /// For each candidate, the wish that it is assigned to, if any.
     private var holders: [Int?]
-    /// For each wish its candidate.
+    /// For each wish, the candidate that is assigned to it, if any.
     private var partners: [Int?] = []
     /// The slots of candidates without a wish.
     private var free: Remaining
@@ -57,7 +59,8 @@ struct Pairing<Key: Hashable> {
         return partners
     }
 
-    /// The shortest list that contains all possible partners.
+    /// Returns the slots in which to search for a wish's partner: the list of its rarest key, limited to its
+    /// range.
     private func slots(of wish: Wish) -> Range<Int> {
         var best: Range<Int>?
         for key in wish.keys {
@@ -137,9 +140,11 @@ struct Pairing<Key: Hashable> {
     }
 }
 
-/// The set of numbers below a count, with removal and fast search for the next one that is left.
+/// A set of integers that starts as `0..<count`. It supports removal, and quickly finds the next integer that
+/// has not been removed.
 private struct Remaining {
-    /// For each number a lower bound of the next one that is left; the number itself if it is left.
+    /// For each number, the number itself if it is still in the set. Otherwise a larger number at which the
+    /// search for the next member continues.
     private var next: [Int]
     /// The changes since the last `commit`, for `restore`.
     private var changes: [(place: Int, old: Int)] = []

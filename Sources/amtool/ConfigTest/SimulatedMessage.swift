@@ -37,7 +37,7 @@ struct MessageTexts {
         case none
         /// One text for each request with this path.
         case texts([String])
-        /// Several paths that end like this.
+        /// The searched path is a suffix of all these paths.
         case ambiguous([String])
     }
 
@@ -54,7 +54,7 @@ struct MessageTexts {
         return fields.map(\.path).filter { seen.insert($0).inserted }
     }
 
-    /// The text at a full path, or else at the only path that ends like this.
+    /// Returns the values of the field with this path, or else of the only field whose path ends with it.
     func text(at path: String) -> TextMatch {
         let wanted = Self.steps(path)
         let exact = fields.filter { Self.steps($0.path) == wanted }

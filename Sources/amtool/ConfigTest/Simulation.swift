@@ -37,7 +37,7 @@ struct Simulation {
     /// The client that posts an alert.
     private struct Sender {
         let alert: TestSuite.Alert
-        /// The index of its current window or post.
+        /// The index of its current entry in `alert.fires` or `alert.posts`.
         var index = 0
         /// The time of the next post, or nil if there is none.
         var nextAt: Timestamp?
@@ -63,7 +63,8 @@ struct Simulation {
     private var places: [UInt64: SourceLocation] = [:]
     private var nextRequest: UInt64 = 1
 
-    /// SNS usually gets its keys from the server's machine, which a test does not have.
+    /// Fake AWS credentials. SNS usually gets its credentials from the server's machine, which a test does
+    /// not have.
     private static let variables = [
         "AWS_ACCESS_KEY_ID": "SIMULATEDKEY", "AWS_SECRET_ACCESS_KEY": "simulated-secret",
     ]
@@ -152,7 +153,8 @@ extension Simulation {
             var draft = SilenceDraft(
                 matchers: silence.matchers, startsAt: silence.window.from, endsAt: silence.window.to,
                 createdBy: silence.createdBy, comment: silence.comment, annotations: silence.annotations)
-            // Silences of a suite are facts of the test, so rights and the silence policy do not apply.
+            // A suite's silences are part of the test's setup, so permissions and the silence policy do not
+            // apply.
             draft.permission = .unlimited
             if let text = draft.requestError(now: now.wall) {
                 outcome.refusals.append(SourceError(silence.place, text))
@@ -186,7 +188,7 @@ extension Simulation {
     private mutating func dueAlerts() -> [Input] {
         var inputs: [Input] = []
         for index in posts.take(until: now.wall) {
-            // A change in place would copy the whole array.
+            // Work on a copy of the sender, because changing it in place would copy the whole array.
             var sender = senders[index]
             while let at = sender.nextAt, at <= now.wall {
                 let posted = post(&sender, at)

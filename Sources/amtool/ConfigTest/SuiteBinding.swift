@@ -6,9 +6,9 @@ import AMText
 struct SuiteBinding {
     private let suite: TestSuite
     private let receivers: [String: Receiver]
-    /// In the order of the file.
+    /// The names of the receivers, in the order of the configuration.
     private let names: [String]
-    /// Unknown names, each with the advice in its error text.
+    /// The unknown receiver names found so far, each with the suggestion for its error message.
     private var unknown: [String: String] = [:]
     /// Errors about unknown names. In the order of the suite.
     private(set) var problems: [SourceError] = []
@@ -46,7 +46,7 @@ struct SuiteBinding {
                     check(named, of: receiver)
                 }
             }
-            // With `every`, one expectation of the file occurs many times.
+            // Check each expectation of the file once, although `every` expands it into many.
             var seen: Set<SourceLocation> = []
             for expected in test.expected where seen.insert(expected.place).inserted {
                 if let receiver = check(expected.receiver), let named = expected.integration {

@@ -58,7 +58,8 @@ struct SuiteClock {
     /// - Parameter shown: The local time, as if it were UTC.
     private static func moment(_ shown: Timestamp, in zone: Zone) -> Timestamp {
         var guess = shown - .seconds(Int64(zone.offset(at: shown)))
-        // The first guess may lie on the other side of a change of the offset.
+        // Repeat with the offset at the first guess, because a daylight saving change may lie between the two
+        // times.
         guess = shown - .seconds(Int64(zone.offset(at: guess)))
         return guess
     }
@@ -132,7 +133,7 @@ struct SuiteClock {
         return Window(from: from, to: isOpen ? max(from, end ?? from) : from)
     }
 
-    /// The maximum number of times of one `every`.
+    /// The maximum number of times that one `every …` expression may expand to.
     static let maxMoments = 10_000
 
     /// One period, or the times of `every DURATION from TIME to TIME`.

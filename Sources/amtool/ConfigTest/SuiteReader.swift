@@ -32,7 +32,7 @@ struct SuiteReader {
         return found
     }
 
-    /// A scalar as it is written, also if it is a number.
+    /// Returns a scalar as the string that is written in the file, even if it is a number.
     mutating func text(_ member: SourceNode.Member?) -> String? {
         guard let member else { return nil }
         return text(member.value, member.key)

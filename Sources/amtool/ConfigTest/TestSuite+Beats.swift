@@ -45,7 +45,8 @@ extension TestSuite.Beats {
 
 /// The beats of a test that are still to come.
 struct BeatSchedule {
-    /// For each entry of `beats`; `period` is set if it has no times of its own.
+    /// One sender for each beat entry of the test. If the entry lists no times, it beats every `period`,
+    /// which is half the heartbeat's timeout.
     private var senders: [(name: String, period: GoDuration?)] = []
     private var queue = MomentQueue()
 

@@ -5,8 +5,8 @@ import AMText
 extension TestSuite {
     /// The result of the calls and SMS that a receiver gets in a period.
     struct Call: Sendable {
-        /// The acknowledging key press, a Twilio status, or `mailbox` for a call that is picked up without a
-        /// key press.
+        /// How a call or SMS ends: `key` if the person presses the key that acknowledges, `mailbox` if the
+        /// call is picked up without a key press, or else a status that Twilio reports.
         enum Answer: String, Sendable, CaseIterable {
             case key
             case noAnswer = "no-answer"

@@ -53,7 +53,7 @@ extension TestSuite.Expectation {
         return nil
     }
 
-    /// A number of alerts, or the labels of each.
+    /// Parses `firing` or `resolved`, which is either the number of alerts or a list with the labels of each.
     private static func alerts(
         _ member: SourceNode.Member?, _ reader: inout SuiteReader
     ) -> TestSuite.Alerts? {
@@ -110,7 +110,7 @@ extension TestSuite.Expectation {
         _ reader: inout SuiteReader
     ) -> [TestSuite.TextCondition] {
         let nodes: [SourceNode]
-        // An empty string is a valid expectation.
+        // Treat null as the empty string, which is a valid expectation, and not as an empty list.
         if case .null = member.value.content {
             nodes = [member.value]
         } else {

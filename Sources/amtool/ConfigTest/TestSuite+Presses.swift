@@ -4,7 +4,7 @@ import AMNotify
 import AMText
 
 extension TestSuite {
-    /// A press of the button in the latest message with a button that a receiver has got.
+    /// A user presses the acknowledge button in the latest of a receiver's messages that has one.
     struct Press: Sendable {
         var place: SourceLocation
         var at: Timestamp

@@ -10,7 +10,7 @@ extension TestSuite.Test {
         "ignore",
         "expect",
     ]
-    /// How long a test without `until` continues after the last time in it.
+    /// How long a test without `until` continues after the latest time that it mentions.
     private static let defaultRest = GoDuration.hours(1)
 
     static func read(
@@ -72,7 +72,7 @@ extension TestSuite.Test {
         return test
     }
 
-    /// The last time in the test.
+    /// The latest time that the test mentions.
     private var lastMoment: Timestamp {
         var last = start
         for alert in alerts {
@@ -94,7 +94,7 @@ extension TestSuite.Alert {
         "labels", "annotations", "generator_url", "fires", "posted", "starts_at", "ends_at",
     ]
 
-    /// Marks the end of an alert that fires until the end of its test.
+    /// The sentinel end time of an alert that fires until the end of its test.
     static let open = Timestamp(seconds: .min / 4)
 
     static func read(

@@ -4,6 +4,7 @@ import AMText
 
 /// A file with tests of one configuration.
 struct TestSuite: Sendable {
+    /// Where the configuration under test comes from.
     enum Source: Sendable {
         /// A file, with its path relative to the working directory.
         case file(String, SourceLocation)

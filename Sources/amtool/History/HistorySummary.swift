@@ -6,7 +6,8 @@ import AMText
 struct HistorySummary {
     struct AlertName {
         /// Delivered notifications that listed an alert of this name. A notification that reaches one
-        /// receiver through several integrations counts once, and notices do not count.
+        /// receiver through several integrations counts once. Notices, such as of an acknowledgement or a
+        /// handover, do not count.
         var notifications = 0
         /// How many of `notifications` an escalation step caused.
         var escalations = 0
@@ -35,7 +36,8 @@ struct HistorySummary {
 
     /// Alerts that are meant to fire all the time.
     private static let alwaysFiring = ["Watchdog", "DeadMansSwitch"]
-    /// The maximum time between the deliveries of one notification, unless an integration has `after`.
+    /// Deliveries through different integrations of a receiver count as one notification if they are less
+    /// than this apart. An integration that is delayed with `after` may come later.
     private static let maxDeliveryGap = GoDuration.minutes(10)
 
     /// The newest comes first.
@@ -43,8 +45,8 @@ struct HistorySummary {
     private let matchers: [Matcher]
     private var byName: [String: AlertName] = [:]
     private var byReceiver: [String: Receiver] = [:]
-    /// The end times of each author's acknowledgements. One press may create many silences with the same end
-    /// time, so the set counts them once.
+    /// The end times of each author's acknowledgements. One button press may create many silences with the
+    /// same end time, so the set counts them once.
     private var byAuthor: [String: Set<Timestamp>] = [:]
 
     /// Counts only alerts that match, because a notification may list other alerts too.

@@ -27,7 +27,8 @@ extension OutputFormats {
     /// The minimum terminal width for a table. Below it, the columns would leave too little space for labels.
     private static let minHistoryTableWidth = 120
 
-    /// The time and the event, and below them the other cells over the whole width.
+    /// Formats a record for a narrow terminal: the time and the event on one line, and the other cells
+    /// wrapped below.
     private func stacked(_ row: [FittedTable.Cell], width: Int) -> String {
         let texts = row.dropFirst(2).filter { !$0.text.isEmpty }.flatMap { FittedTable.plain($0.text) }
         return "\(paint(row[0].text, .bold))  \(paint(row[1].text, row[1].style))\n"
@@ -125,8 +126,8 @@ extension OutputFormats {
         record.changedBy.isEmpty ? [] : ["by " + record.changedBy]
     }
 
-    /// Who changed a silence, then its author and comment. The author is labelled as such on an expiry, so
-    /// that they do not appear to have expired it.
+    /// Describes who changed a silence, followed by its author and comment. For an expiry, the author is
+    /// prefixed with "author", so that they do not appear to have expired the silence.
     private static func people(
         _ record: APIHistoryRecord, _ action: String, _ silence: PostableSilence
     ) -> [String] {

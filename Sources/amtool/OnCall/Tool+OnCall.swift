@@ -38,9 +38,10 @@ extension Tool {
         }
     }
 
-    /// For a user whose right is restricted to some labels, returns the values of those labels in the
-    /// matching alerts that the user may acknowledge. Each set needs a separate acknowledgement.
-    /// - Throws: `refusal` if the right is not confined, or why there is nothing to acknowledge.
+    /// For a user who may acknowledge only alerts with certain labels, returns the values of those labels in
+    /// the matching alerts that the user may acknowledge. Each label set needs a separate acknowledgement.
+    /// - Throws: `refusal` if the user's permission is not restricted by labels, or an error that says why
+    ///   there is nothing to acknowledge.
     private func scopeLabelsOfOwnAlerts(
         matching matchers: [Matcher], _ client: AlertmanagerClient, refusal: ClientError
     )
@@ -55,7 +56,7 @@ extension Tool {
             }
         guard !matching.isEmpty else { throw ToolError(Alertmanager.nothingToAcknowledge) }
         let own = matching.compactMap { labels in
-            // An alert without one of the labels belongs to no team.
+            // An alert that lacks one of the permission's labels belongs to no team, so leave it out.
             grants.first { $0.matches(labels) && $0.allSatisfy { labels[$0.name] != nil } }
                 .map { grant in LabelSet(grant.map { Label($0.name, labels[$0.name] ?? "") }) }
         }

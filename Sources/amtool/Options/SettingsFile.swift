@@ -3,7 +3,7 @@ import AMText
 
 /// The values of flags from settings files.
 struct SettingsFile {
-    /// The old name of a key.
+    /// The old name of the key `require-comment`.
     static let oldRequireComment = "comment_required"
     private static let url = "alertmanager.url"
 

@@ -60,7 +60,7 @@ extension Tool {
             } else if place == 0 && Self.isPlain(text) {
                 found.append("alertname=" + Quote.quote(text))
             } else {
-                // Only the first one is checked here; the server checks the others.
+                // Only the first argument is validated here. The server validates the others.
                 if place == 0, case .failure(let error) = parse(text) { throw ToolError(error.text) }
                 found.append(text)
             }
@@ -95,7 +95,8 @@ extension Tool {
         return try Self.labels(found, orElse: "annotations must be specified as key=value pairs")
     }
 
-    /// The labels of the command line, without the short form for the alert's name.
+    /// The labels of the command line. Unlike in `matchers()`, a first argument without an operator is not an
+    /// alert name.
     func testLabels() throws(ToolError) -> LabelSet {
         var found: [Matcher] = []
         for text in options.arguments {

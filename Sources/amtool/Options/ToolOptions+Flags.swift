@@ -18,7 +18,7 @@ extension ToolOptions {
         return FlagSet(program, version: ProgramVersion.text(of: "amtool"), initial: ToolOptions())
     }
 
-    /// The keys that a settings file may have: all long flags, and the old name of one.
+    /// The keys that a settings file may have: all long flags, and the old name of `require-comment`.
     static func settingNames(_ flags: FlagSet<ToolOptions>) -> Set<String> {
         Set(names(of: flags.program) + [SettingsFile.oldRequireComment])
     }

@@ -24,7 +24,7 @@ struct FittedTable {
     let whole: Set<Int>
 
     func text(width: Int, _ paint: TerminalStyle) -> String {
-        // A second line in the first column would look like a row.
+        // Keep line breaks out of the first column, because a second line there would look like a new row.
         let lines = rows.map { row in
             row.enumerated().map { $0 == 0 ? [VisibleText.line($1.text)] : Self.plain($1.text) }
         }

@@ -18,9 +18,9 @@ extension Tool {
             timeoutMilliseconds: max(1, Int(clamping: options.timeout.nanoseconds / 1_000_000)))
         // The request has no credentials, so it does not matter who receives it.
         request.options.tls.insecureSkipVerify = true
-        // TLS 1.3 rejects a missing client certificate after the handshake, and the TCP reset often arrives
-        // before that TLS alert. A server without TLS 1.2 says so in an alert, which counts as a response
-        // too.
+        // Use TLS 1.2. TLS 1.3 rejects a missing client certificate only after the handshake, and the TCP
+        // reset often arrives before that TLS alert. A server without TLS 1.2 sends a TLS alert, which counts
+        // as a response too.
         request.options.tls.maxVersion = "TLS12"
         request.options.followRedirects = false
 

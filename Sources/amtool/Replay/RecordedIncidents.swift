@@ -37,7 +37,8 @@ struct RecordedIncidents {
                 }
             case .resolved(let alert, let start, let end): resolve(alert, start, end, at: entry.time)
             case .notified(let firing, let reason, let took) where reason != .handover && reason != .silenced:
-                // In an export, an alert that fires throughout appears only in repeated notifications.
+                // An export has no list of current alerts, so an alert that fires throughout it appears only
+                // in repeated notifications.
                 let isOld = present == nil && reason == .repeatIntervalElapsed
                 for alert in firing { see(alert, at: entry.time - took, isOld: isOld) }
             case .serverStarted: starts.append(entry.time)
@@ -66,9 +67,9 @@ struct RecordedIncidents {
         }
     }
 
-    /// Ends an incident at the alert's `endsAt`, because a timeout is recorded only at the next flush. If the
-    /// sender has backdated `endsAt` to a time when the alert was still seen firing, the record's time is
-    /// used.
+    /// Ends an incident at the alert's `endsAt`, not at the record's time, because an expiry is recorded only
+    /// at the next flush. But if the sender has backdated `endsAt` to a time when the alert was still seen
+    /// firing, the record's time is used.
     private mutating func resolve(
         _ alert: Fingerprint, _ start: Timestamp, _ end: Timestamp, at time: Timestamp
     ) {

@@ -38,14 +38,15 @@ struct RecordedPast {
     /// The number of alert records whose labels do not match their fingerprint.
     private(set) var alteredAlerts = 0
 
-    /// The server lists the newest record first; a file may have been sorted since.
+    /// The entries in chronological order. The server lists the newest record first, but an exported file may
+    /// have been sorted since.
     var oldestFirst: [Entry] {
         let isAscending = entries.count > 1 && entries[0].time < entries[entries.count - 1].time
         return (isAscending ? entries : entries.reversed()).sorted { $0.time < $1.time }
     }
 
     mutating func add(_ record: APIHistoryRecord) {
-        // Records of shifts are kept for far longer than the others.
+        // Skip records of shifts. They are kept far longer than the others, and would make `span` too long.
         guard record.turn == nil else { return }
         let time = record.time.moment
         span = min(span?.lowerBound ?? time, time)...max(span?.upperBound ?? time, time)

@@ -3,9 +3,10 @@ import AMText
 
 /// What the senders of alerts and the authors of silences did, as inputs for an engine.
 ///
-/// An alert is posted once when it arrives and once when it resolves. Silences are merged like a peer's, so
-/// they keep their ids and bypass the silence policy. What happened before the window is replayed too but not
-/// counted, so that groups enter the window with the timers and log entries that they had.
+/// An alert is posted once when it arrives and once when it resolves. Silences are submitted as if a peer had
+/// sent them, so they keep their ids and bypass the silence policy. Notifications are counted only within
+/// `window`. Earlier events are replayed too, so that groups enter the window with the timers and log entries
+/// that they had.
 struct ReplayInputs {
     typealias Step = (at: Timestamp, input: Input)
 
@@ -19,7 +20,8 @@ struct ReplayInputs {
     let end: Timestamp
     /// Sorted by time.
     private(set) var steps: [Step] = []
-    /// The alerts that fired in the window, each with the arrival of its first such incident.
+    /// The alerts that fired in the window, each with the arrival time of its first incident that reaches
+    /// into the window.
     private(set) var alerts: [Fingerprint: Timestamp] = [:]
     private(set) var incidentCount = 0
     /// The number of silences that were active in the window.
@@ -30,7 +32,8 @@ struct ReplayInputs {
     /// themselves.
     private(set) var missing = (alerts: 0, silences: 0)
 
-    /// - Parameter settling: The time after which both files have sent their first notifications of an alert.
+    /// - Parameter settling: The time that both configurations need to send their first notifications of an
+    ///   alert.
     /// - Throws: If an alert is invalid.
     init(
         _ past: RecordedPast, in window: ClosedRange<Timestamp>, settling: GoDuration,
@@ -57,8 +60,8 @@ struct ReplayInputs {
         steps.sort { $0.at < $1.at }
     }
 
-    /// When to post an alert. One from before the window without a recorded arrival is posted early enough to
-    /// be notified before the window.
+    /// Returns when to post an alert. If it began before the window and its arrival is not recorded, it is
+    /// posted early enough to be notified before the window.
     private func arrival(of incident: RecordedIncidents.Incident, notifiedBy latest: Timestamp) -> Timestamp {
         if let arrival = incident.arrival { return max(start, arrival) }
         let began = incident.startsAt ?? start
@@ -92,8 +95,8 @@ struct ReplayInputs {
             let before = latest[silence.id]
             // If the creation is not recorded, the first known version applies from the silence's start.
             let time = before == nil && !isNew ? min(silence.updatedAt, silence.startsAt) : silence.updatedAt
-            // Submit it just after startup, so that an old acknowledgement comes after its alerts are
-            // notified.
+            // Submit a silence that is older than `start` just after `start`, so that an old acknowledgement
+            // comes after its alerts are notified.
             let at = max(time, start + .milliseconds(1))
             silence.updatedAt = max(at, (before?.updatedAt ?? .zero) + GoDuration(nanoseconds: 1))
             // The engine would ignore an update, such as an expiry, of a silence that is past its retention.

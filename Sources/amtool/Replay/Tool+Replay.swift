@@ -7,7 +7,8 @@ import AMText
 extension Tool {
     /// The maximum time that a replay plays. A wrong year in a record would otherwise keep it busy for hours.
     private static let maxReplayDuration = GoDuration.hours(24 * 400)
-    /// The maximum number of alerts read per notification. They serve only to correct backdated resolutions.
+    /// The maximum number of alerts that are read from each notification record. A few suffice, because they
+    /// serve only to correct an `endsAt` that a sender has backdated.
     private static let alertsOfNotification = 10
 
     /// Replays the history through both configurations. Returns nil if no replay was requested.

@@ -4,8 +4,9 @@ import AMText
 
 /// What a user must fix before switching to AMServer. It decides the exit code of `amtool shadow`.
 ///
-/// Two Alertmanagers differ now and then too, for example when one sends an alert just before it sees the source
-/// that inhibits it. A trial of some days that failed for each difference would never pass.
+/// Not every difference counts. Two Alertmanagers differ now and then too, for example when one sends an
+/// alert just before it gets the alert that inhibits it. If each difference failed the *trial*, which is the
+/// shadow's run beside the cluster, no trial of several days would pass.
 struct ShadowVerdict {
     let shadow: APIShadow
 
@@ -23,7 +24,8 @@ struct ShadowVerdict {
         let listed = shadow.differences.filter { $0.cause == cause.name }
         return switch ShadowDifference.Cause(rawValue: cause.name) {
         case .template, .otherReceiver, .otherGroup, .slowerTimers, .alertMissing: true
-        // An inhibiting alert or a silence can reach a node late, but a time interval cannot.
+        // Fail if a time interval muted the notification. That cannot be an accident of timing, unlike an
+        // inhibiting alert or a silence, which can reach a node late.
         case .muted where listed.contains(where: { $0.reason.contains("muted by ") }): true
         case .muted: cause.count > listed.count || !Self.areOneMistake(listed)
         case .otherState, .notDue, .notSent, .newIncident, .afterStart: false
@@ -33,12 +35,13 @@ struct ShadowVerdict {
 
     private func hasOtherTotals(_ receiver: APIShadow.Totals) -> Bool {
         let lost = receiver.theirs - receiver.ours
-        // Even if each lost notification is excused, losing more than half of them fails the trial.
+        // Fail if AMServer would send fewer than half of the cluster's notifications, even if the missing
+        // ones do not count as differences, for example because they are duplicates.
         if lost >= 10, lost > receiver.ours { return true }
         let kind: ShadowDifference.Kind = lost > 0 ? .onlyTheirs : .onlyOurs
         let unpaired = shadow.differences.filter { $0.receiver == receiver.name && $0.kind == kind.rawValue }
-        // The cluster's duplicates change the totals without being differences, and late retries are
-        // differences that leave the totals equal. So both numbers must exceed 5%.
+        // Require both the gap between the totals and the number of unpaired notifications to exceed 5%. The
+        // cluster's duplicates raise only the first, and late retries raise only the second.
         guard min(abs(lost), unpaired.count) * 20 > receiver.theirs else { return false }
         return min(receiver.theirs, receiver.ours) == 0 || !Self.areOneMistake(unpaired)
     }

@@ -3,7 +3,8 @@ import AMText
 
 /// The silences that a server has already, so that an interrupted import can be repeated without duplicates.
 struct KnownSilences {
-    /// What two equal silences have in common, besides their start. `endsAt` is in milliseconds.
+    /// The fields that must be equal for two silences to be duplicates, except for `startsAt`, which
+    /// `isSameStart` compares. `endsAt` is in milliseconds.
     private struct Content: Hashable {
         var matchers: [[String]]
         var endsAt: Int64

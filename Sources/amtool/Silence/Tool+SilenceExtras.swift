@@ -34,8 +34,8 @@ extension Tool {
         }
     }
 
-    /// Shows the alerts that a silence would match. For silences a missing label is empty, unlike for the
-    /// server's filters, so the matching is done here.
+    /// Shows the alerts that a silence would match. The matching is done here, because silences treat a
+    /// missing label as empty and the server's filters do not.
     func previewSilence() async throws(ToolError) {
         let matchers = try matchers()
         if matchers.isEmpty { throw ToolError("no matchers specified") }

@@ -15,8 +15,8 @@ extension Tool {
         }
     }
 
-    /// The silences that the matchers select. Servers since `firstWithStates` also filter by state; callers
-    /// filter again for the others.
+    /// Returns the silences that the matchers select. Only servers of version `firstWithStates` or later
+    /// filter them by `expired`, so callers must filter by state again.
     func silences(expired: Bool) async throws(ToolError) -> [APISilence] {
         var query = SilenceQuery(filters: try filters())
         let (client, version) = try await clientAndVersion()

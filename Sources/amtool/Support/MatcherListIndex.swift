@@ -14,7 +14,8 @@ struct MatcherListIndex {
     init(_ lists: [[Matcher]]) {
         self.lists = lists
         for (place, matchers) in lists.enumerated() {
-            // Lists often share a matcher; the least used one separates them best.
+            // Index the list by the matcher whose labels have the fewest entries so far. Lists often share a
+            // matcher, and indexing by that one would narrow down nothing.
             let choices = matchers.compactMap(Self.labels)
             if let labels = choices.min(by: { usage(of: $0) < usage(of: $1) }) {
                 for label in labels { byLabel[label, default: []].append(place) }
@@ -26,7 +27,7 @@ struct MatcherListIndex {
         }
     }
 
-    /// The length of the longest index entry among these labels.
+    /// Returns the largest number of lists that are already indexed under any one of these labels.
     private func usage(of labels: [Label]) -> Int { labels.map { byLabel[$0]?.count ?? 0 }.max() ?? 0 }
 
     /// The possible prefixes of the values that match a regular expression, or nil if there is no fixed set.
