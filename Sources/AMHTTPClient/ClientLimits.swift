@@ -1,14 +1,19 @@
 package import AMText
 
-/// The limits of the HTTP client.
+/// The limits of the HTTP client. The *owner* of a request is whoever sends it, usually one integration of
+/// one receiver. `FairQueue` divides the limits among the owners.
 package struct ClientLimits: Sendable {
-    /// The requests in flight to one host, divided evenly among their owners; see `FairQueue`.
+    /// The maximum number of requests in flight to one host. Each owner that uses the host gets an equal
+    /// share.
     package var perHost = 64
-    /// How long a request waits for its owner's share of `perHost` before it starts anyway. A fast host
-    /// responds to the engine's 256 attempts within this time, so it needs no further connections. With a
-    /// longer wait, a host that responds in 0.1 s would get only 640 requests a second.
+    /// How long a request waits, once its owner has used up its share of `perHost`, before it starts anyway.
+    ///
+    /// The engine makes up to 256 attempts per integration at once. A fast host responds to all of them
+    /// within this time, so no further connections are opened. With a longer wait, a host that takes 0.1 s
+    /// per request would be limited to 640 requests a second.
     package var patience = GoDuration.milliseconds(50)
-    /// The requests in flight to all hosts. A quarter is reserved for owners with no request in flight.
+    /// The maximum number of requests in flight to all hosts. A quarter is reserved for owners with no
+    /// request in flight.
     package var total = 2_048
     /// Concurrent TLS handshakes with one host, and with all hosts; see `HandshakeQueue`.
     package var handshakesPerHost = 8
@@ -17,11 +22,11 @@ package struct ClientLimits: Sendable {
     package var handshakePatience = GoDuration.milliseconds(20)
     /// The timeout for a TLS handshake. Source: prometheus/common config, TLSHandshakeTimeout.
     package var handshakeMilliseconds = 10_000
-    /// How long a request must be without a response before a newer one may evict it; see
-    /// `FairQueue.displace`.
+    /// How long a request must be without a response before it counts as hanging, and may be cancelled to
+    /// free capacity for a newer one; see `FairQueue.displace`.
     package var hungAfter = GoDuration.seconds(10)
-    /// The total of queued requests. Beyond it, a request fails at once unless its owner has fewer than
-    /// `perHost` queued.
+    /// The maximum number of queued requests. Once it is reached, a new request fails at once, unless its
+    /// owner has fewer than `perHost` requests queued.
     package var waiting = 100_000
     /// Unused connections that are kept open.
     package var idleConnections = 256
@@ -33,10 +38,10 @@ package struct ClientLimits: Sendable {
     package var fileMilliseconds = SecretFiles.maxWait
     /// The maximum size of a response header.
     package var headerBytes = 262_144
-    /// How much of a body is read and discarded beyond the part that is kept, before the connection is
-    /// closed.
+    /// The maximum number of bytes that are read and discarded after the part of a response body that the
+    /// caller wants. If the body is longer still, the connection is closed.
     package var drainedBytes = 262_144
-    /// Unused transfer handles that are kept.
+    /// The maximum number of idle libcurl handles (`Transfer`) that are kept for reuse.
     package var idleHandles = 512
     /// The number of cached `ClientProfile`s.
     package var profiles = 512

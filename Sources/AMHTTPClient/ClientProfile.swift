@@ -1,7 +1,7 @@
 import AMBytes
 
-/// One set of options, prepared for requests: secrets read, proxy rules parsed, and the transfer handles that
-/// are set up for it. Used only on the client's thread.
+/// Caches what all requests with equal `HTTPClientOptions` need: the secrets from files, the parsed proxy
+/// rules, and libcurl handles that are already configured. Used only on the client's thread.
 final class ClientProfile {
     let options: HTTPClientOptions
     let proxy: ProxyChoice
@@ -39,9 +39,11 @@ final class ClientProfile {
     /// Whether a certificate is checked against the system's CAs.
     var needsRoots: Bool { options.tls.ca == nil && !options.tls.insecureSkipVerify }
 
-    /// Updates the profile from the current contents of `paths`. Call it before each request. If nothing has
-    /// changed, `files` is replaced by the profile's copy, so that a thousand requests do not hold a thousand
-    /// CA bundles.
+    /// Updates the credentials, headers and certificates from `files`, the current contents of `paths`. Call
+    /// it before each request.
+    ///
+    /// If no file has changed, `files` is replaced by the profile's equal copy. A thousand requests then
+    /// share one CA bundle in memory instead of holding one each.
     func refresh(_ files: inout FileContents) {
         if let lastFiles, lastFiles == files {
             files = lastFiles

@@ -25,7 +25,7 @@ struct CurlOutcome {
     var proxy: TargetURL?
     /// The proxy's status for CONNECT, or 0 if there is none.
     var connectStatus = 0
-    /// Whether the connection was established before the TLS handshake.
+    /// Whether the TCP connection was established, even if the TLS handshake after it failed.
     var isConnected = false
     var isTLS = false
     /// Where the CA certificate comes from: `inline` or `file PATH`.
@@ -96,7 +96,8 @@ struct CurlOutcome {
 
     private var verificationFailure: String {
         switch result {
-        // libcurl checks the names before it reads OpenSSL's result, which is still "unspecified" then.
+        // 0 (valid) or 1 (unspecified) means that the host name did not match: libcurl checks the name first,
+        // and fails before it has stored OpenSSL's result.
         case 0, 1: NameMismatch.words(certificateNames, expected: expectedName)
         case 9, 10: "certificate has expired or is not yet valid: "
         case 26: "certificate specifies an incompatible key usage"

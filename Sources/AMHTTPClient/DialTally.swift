@@ -1,6 +1,6 @@
 import Synchronization
 
-/// What happened to the connections that were dialled under one name.
+/// Counters of the connection attempts for one `dialer_name` label of the metrics, such as `slack`.
 package struct DialCounts: Sendable, Equatable {
     /// Why a connection could not be established. Source: mwitkow/go-conntrack dialer_reporter.go.
     package enum Reason: String, Sendable, CaseIterable {
@@ -26,8 +26,8 @@ package struct DialCounts: Sendable, Equatable {
     }
 }
 
-/// Counts the connections of a client by the dialler names in its requests. Requests without a name are not
-/// counted.
+/// Counts the connections of a client for the metrics, by the `OutgoingRequest.dialer` name of the request
+/// that opened them. Requests with an empty name are not counted.
 final class DialTally: Sendable {
     private let counts = Mutex<[String: DialCounts]>([:])
 
@@ -38,8 +38,8 @@ final class DialTally: Sendable {
     }
 }
 
-/// One attempt to connect. It may open several sockets, of which one remains. Used only on the client's
-/// thread.
+/// Tracks one attempt to connect, and counts its outcome in a `DialTally`. An attempt may open a socket for
+/// each address of the host, and keeps one of them. Used only on the client's thread.
 final class ClientDial {
     private enum State { case dialling, established, over }
 
@@ -67,7 +67,7 @@ final class ClientDial {
         guard state == .dialling else { return }
         state = .established
         tally.add(name) { $0.established += 1 }
-        // A connection that breaks at once may be closed before this call.
+        // If the connection broke at once, its socket is already closed, so count the close now.
         endIfClosed()
     }
 

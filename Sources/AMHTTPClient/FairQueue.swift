@@ -1,23 +1,26 @@
 import AMSystem
 package import AMText
 
-/// Decides which requests or connections may start. It bounds their number, and keeps a slow or hanging owner
-/// from delaying the others. An owner is usually one integration of one receiver.
+/// Decides which requests or connections may start. It limits their number, and keeps one slow or hanging
+/// receiver from delaying the others.
 ///
-/// - The requests of one owner to one host form a lane, and start in FIFO order. Lanes are served
-///   round-robin.
-/// - Each lane of a host gets an equal share of `perHost`, and at least one request. The requests that a lane
-///   has in flight do not reduce the shares of the other lanes.
-/// - The share only serves to open fewer connections to a fast host. A request that has waited for `patience`
-///   starts even if the share is used up, as long as less than half of `total` is in flight.
-/// - With more in flight, a lane still starts its newest request as a probe, when its last probe has finished
-///   or is a second old. So a host that has recovered is noticed even if older requests never get a response.
+/// Each request has an *owner*, usually one integration of one receiver. The requests of one owner to one
+/// host form a *lane*.
+///
+/// - The requests of a lane start in FIFO order. The lanes take turns, one request each.
+/// - Each lane of a host may have an equal part of `perHost` in flight, at least one request. This is its
+///   *share*. It does not depend on how many requests the other lanes have in flight.
+/// - The share is a soft limit, which only saves connections to a fast host. A request that has waited for
+///   `patience` starts even if the share is used up, as long as less than half of `total` is in flight.
+/// - With more in flight, a lane exceeds its share only for a *probe*: it starts its newest request once
+///   its previous probe has finished or is a second old. So a host that has recovered gets a request even
+///   if the older ones never get a response.
 /// - The rest of `total` is reserved for lanes with few requests in flight; see `hasCapacity`.
-/// - If there is no capacity even for a probe, the probe evicts a request that hangs; see `displace`.
+/// - If there is no capacity even for a probe, a request that hangs is evicted for it; see `displace`.
 ///
 /// Not safe for concurrent use.
 package final class FairQueue<Item> {
-    /// One request from `add` to `remove`.
+    /// Represents one request in the queue, from `add` until `remove`.
     package final class Ticket {
         fileprivate let lane: Lane
         /// Nil after the ticket was removed.
@@ -32,7 +35,7 @@ package final class FairQueue<Item> {
         }
     }
 
-    /// The counts of one host or one owner.
+    /// The number of lanes, requests in flight and queued requests of one host or one owner.
     fileprivate final class Load {
         var lanes = 0
         var running = 0
@@ -55,8 +58,8 @@ package final class FairQueue<Item> {
         var waiting = 0
         /// The queued requests. May still contain removed tickets, but not as the first or last element.
         var tickets: ArraySlice<Ticket> = []
-        /// The probe in flight, and the time at which the next probe may start even if this one has not
-        /// finished.
+        /// The request that was last started beyond the share to test whether the host has recovered, while
+        /// it is in flight. At `until`, the next probe may start even if this one has not finished.
         var probe: (ticket: ObjectIdentifier, until: SteadyTime)?
         var isAmongIdle = false
         var isAmongBusy = false
@@ -76,7 +79,8 @@ package final class FairQueue<Item> {
     private var lanes: [Key: Lane] = [:]
     private var owners: [String: Load] = [:]
     private var hosts: [String: Load] = [:]
-    /// The lanes that wait to start a request: those with no request in flight, and the others.
+    /// The lanes whose next request is within their share. `idleLanes` have no request in flight and are
+    /// served first; `busyLanes` have at least one.
     private var idleLanes: [Lane] = []
     private var busyLanes = FIFOQueue<Lane>()
     /// All lanes with a request that waits.
@@ -113,7 +117,8 @@ package final class FairQueue<Item> {
         return ticket
     }
 
-    /// A request that may start. It counts as in flight until its ticket is removed.
+    /// Returns a request that may start within its lane's share, if any. It counts as in flight until its
+    /// ticket is removed.
     package func next(at now: SteadyTime = SystemClock.steady()) -> Item? {
         guard let lane = nextIdleLane() ?? nextBusyLane() else { return nil }
         return start(lane.tickets.removeFirst(), at: now)
@@ -122,8 +127,8 @@ package final class FairQueue<Item> {
     /// When `overdue` will return a request if no other request finishes first, or nil if never.
     package var dueAt: SteadyTime? { waitingLanes.lazy.compactMap { self.overdueAt($0) }.min() }
 
-    /// Returns the requests that have waited long enough to exceed their lane's share. Call it when `next`
-    /// returns nil.
+    /// Returns the requests that may start although their lane's share is used up, because they have waited
+    /// for `patience`. Call it when `next` returns nil.
     package func overdue(at now: SteadyTime) -> [Item] {
         var items: [Item] = []
         var round = waitingLanes[...]
@@ -138,15 +143,15 @@ package final class FairQueue<Item> {
     /// When `displace` will return a request if no other request finishes first, or nil if never.
     package var displacementDueAt: SteadyTime? { nextDisplacement?.dueAt }
 
-    /// Evicts a request that hangs, which the caller must cancel, and starts a probe instead. Without this, a
-    /// receiver that has recovered would get no page until the hanging requests time out, minutes later. Call
-    /// it when `overdue` returns nothing.
+    /// Evicts a request that hangs, which the caller must cancel, and starts a queued request instead.
+    /// Without this, a receiver that has recovered would get no page until the hanging requests time out,
+    /// minutes later. Call it when `overdue` returns nothing.
     package func displace(at now: SteadyTime) -> (hung: Item, next: Item)? {
         guard let (lane, ticket, dueAt) = nextDisplacement, dueAt <= now, let hung = ticket.item else {
             return nil
         }
-        // With capacity for only one request, the requests to a slow receiver would otherwise evict each
-        // other forever.
+        // If the evicted request was the only one of its lane, give the lane's next request more time.
+        // Otherwise each request to a slow receiver would be evicted by the next one, forever.
         if ticket.lane.running == 1 { ticket.lane.extraTime = ticket.lane.extraTime + hungAfter }
         if exchange(&lane.isAmongIdle, with: false) { idleLanes.removeAll { $0 === lane } }
         defer { remove(ticket) }
@@ -191,8 +196,9 @@ package final class FairQueue<Item> {
 
     private typealias Displacement = (lane: Lane, hung: Ticket, dueAt: SteadyTime)
 
-    /// The next eviction. A lane evicts one of its own requests. A lane with none in flight evicts the
-    /// request of another lane that became evictable first.
+    /// The eviction that is due first, or nil if none is needed. A lane with queued requests evicts one of
+    /// its own requests in flight. If it has none, it evicts the request of another lane that became
+    /// evictable first.
     private var nextDisplacement: Displacement? {
         guard !hasCapacityForProbes, waiting > 0 else { return nil }
         let ofAnyLane =
@@ -206,8 +212,8 @@ package final class FairQueue<Item> {
         }.min { $0.dueAt < $1.dueAt }
     }
 
-    /// The request of a lane that may be evicted, and from when. The older half is never evicted, so a
-    /// receiver that is only slow has time to respond.
+    /// Returns the request of a lane that may be evicted, and the time from which it may be. The older half
+    /// of the requests in flight is never chosen, so a receiver that is only slow has time to respond.
     private func displaceable(in lane: Lane) -> (ticket: Ticket, from: SteadyTime)? {
         guard lane.running > 0 else { return nil }
         let ticket = lane.started[lane.running / 2]

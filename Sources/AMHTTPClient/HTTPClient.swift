@@ -6,8 +6,8 @@ import Synchronization
 
 /// Sends HTTP requests. One thread of its own handles all of them.
 ///
-/// The requests in progress are limited, and their owners are served round-robin (`FairQueue`), so that a
-/// service that hangs does not delay the others.
+/// The number of requests in flight is limited. The integrations that send them take turns (`FairQueue`), so
+/// that a service that hangs does not delay the others.
 /// Connections are reused for requests with the same options, over HTTP/2 where the server offers it.
 package final class HTTPClient: Sendable {
     package typealias Outcome = Result<IncomingResponse, TransportFailure>
@@ -62,7 +62,7 @@ package final class HTTPClient: Sendable {
     /// Cancels a request. It ends with a failure of the kind `cancelled` unless it has ended before.
     package func cancel(_ id: SendID) { _ = queue.post(.cancel(id)) }
 
-    /// What happened to the connections, by the dialler names in the requests.
+    /// The connection counters for the metrics, by `OutgoingRequest.dialer`.
     package var dialCounts: [String: DialCounts] { dials.all }
 
     /// Returns `Bearer TOKEN` for a use other than an HTTP request, such as a login at a mail server.

@@ -11,14 +11,15 @@ import AMText
 /// A handshake that waits for a distant or hanging host uses no CPU time. So after
 /// `ClientLimits.handshakePatience` it continues outside the queue, and the next one begins.
 struct HandshakeQueue<Item> {
-    /// One request from `add` to `remove`.
+    /// Represents one request in the queue, from `add` until `remove`.
     final class Ticket {
         fileprivate var queued: FairQueue<(Item, Ticket)>.Ticket?
     }
 
     private let queue: FairQueue<(Item, Ticket)>
     private let patience: GoDuration
-    /// The requests that have begun, the oldest first.
+    /// The requests whose handshake is in progress, oldest first, each with the time at which it stops
+    /// counting against the limits.
     private var begun: [(ticket: Ticket, givesWayAt: SteadyTime)] = []
 
     init(_ limits: ClientLimits) {
@@ -40,7 +41,8 @@ struct HandshakeQueue<Item> {
         return item
     }
 
-    /// When `next` may return a request even if none is removed before.
+    /// When the oldest handshake stops counting against the limits, so that `next` may return another
+    /// request. Nil if no request is waiting.
     var dueAt: SteadyTime? { queue.waiting > 0 ? begun.first?.givesWayAt : nil }
 
     /// Removes a request that has a connection or has ended. Does nothing the second time.

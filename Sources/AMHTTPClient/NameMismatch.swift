@@ -4,7 +4,8 @@ import AMSystem
 /// The error message for a certificate that is not valid for the expected name. Source: Go crypto/x509
 /// HostnameError.
 package enum NameMismatch {
-    /// `names` as OpenSSL lists them: `DNS:a.test, IP Address:127.0.0.1`.
+    /// Returns the error message.
+    /// - Parameter names: The certificate's names as OpenSSL lists them: `DNS:a.test, IP Address:127.0.0.1`.
     package static func words(_ names: String, expected: String) -> String {
         var domains: [Substring] = []
         var addresses: [Substring] = []

@@ -8,7 +8,8 @@ struct NoProxyRules: Sendable, Equatable {
     private enum Rule: Sendable, Equatable {
         case address(IPAddress, port: String)
         case block(IPAddress, bits: Int)
-        /// `suffix` begins with a dot; `alsoItself`: the name without the dot matches too.
+        /// A domain's subdomains, by a `suffix` such as `.example.com`. With `alsoItself`, `example.com`
+        /// matches too.
         case domain(suffix: String, alsoItself: Bool, port: String)
     }
 

@@ -16,7 +16,6 @@ package struct ProxyChoice: Sendable {
     private var isCGI = false
     private var problem: String?
 
-    /// `environment` has the environment variables.
     package init(_ option: HTTPClientOptions.Proxy, environment: [String: String]) {
         switch option {
         case .none: break

@@ -7,7 +7,8 @@ final class QueuedRequest {
     var request: OutgoingRequest
     let completion: @Sendable (Result<IncomingResponse, TransportFailure>) -> Void
     private let firstPlace: Place
-    /// The request that is sent now; redirects replace it.
+    /// The current *hop*: the original request at first, and after a redirect the request to the new
+    /// location.
     var hop: Hop { didSet { place = Place(hop.url) } }
     /// The URL of `hop` with the strings derived from it.
     private(set) var place: Place
@@ -18,19 +19,21 @@ final class QueuedRequest {
     var deadline: UInt64
     /// Its index in the deadline heap; -1 if it is not there.
     var heapIndex = -1
-    /// Counts the current hop as waiting or in progress.
+    /// The current hop's entry in the `FairQueue`, while it is queued or in flight.
     var ticket: FairQueue<QueuedRequest>.Ticket?
     /// Set while the request waits for a TLS connection.
     var handshake: HandshakeQueue<QueuedRequest>.Ticket?
-    /// The last handshake that the request has begun for that connection.
+    /// The latest TLS handshake while connecting. With an HTTPS proxy there may be two: one with the proxy,
+    /// then one with the server.
     var lastHandshake: TLSHandshake?
-    /// The files of its options that have been read.
+    /// The contents of the secret and certificate files that have been read for this request so far.
     var files = FileContents()
     /// The file read or DNS lookup that the request is waiting for.
     var awaited: TransferLoop.Reading?
     /// The resolved addresses of the current hop as `HOST:PORT:ADDRESS,ADDRESS`, or nil before the lookup.
     var addresses: String?
-    /// Whether the current hop has lost a connection, so that it needs a new one.
+    /// Whether the current hop is being sent again because a reused connection broke. It then needs a new
+    /// connection.
     var isRetry: Bool = false
     /// The transfer that sends it, or nil while it waits.
     var transfer: Transfer?
@@ -84,7 +87,8 @@ final class QueuedRequest {
 
     /// The failure of this request at its current URL.
     func failure(_ kind: TransportFailure.Kind, _ cause: String) -> TransportFailure {
-        // The URL of a redirect comes from a server and may hold a secret.
+        // After a redirect, show the URL without its query, because it comes from a server and may hold a
+        // secret.
         let shown = hop.before > 0 ? hop.url.place : hop.url.shown
         return TransportFailure(kind, operation: operation, url: shown, cause: cause)
     }

@@ -59,7 +59,7 @@ package enum RedirectRule {
         do {
             target = try hop.url.resolving(location)
         } catch {
-            // Without the URL, which may hold a secret.
+            // Remove the quoted URL from the error message, because it may hold a secret.
             let words = AddressMask.withoutQuotes(error.text)
             return .fail(url: hop.url.shown, cause: "failed to parse Location header: \(words)")
         }
@@ -80,7 +80,7 @@ package enum RedirectRule {
         if next.hasLeftFirstHost {
             next.headers.all.removeAll { sensitive.contains($0.name.lowercased()) }
         }
-        // Not from https to http: the URL would be readable on the network.
+        // Send no Referer from https to http, because it would expose the previous URL on the network.
         let sendsReferer = !(hop.url.scheme == "https" && target.scheme == "http")
         next.referer = sendsReferer && next.headers["Referer"] == nil ? hop.url.withoutUser : nil
         return .follow(next)

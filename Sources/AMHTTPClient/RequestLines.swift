@@ -10,11 +10,11 @@ enum RequestLines {
         var text: String
     }
 
-    /// The inputs besides the hop itself.
+    /// What the header lines depend on, besides the request's own URL and headers.
     struct Additions: Equatable {
         /// The value of the Authorization header from the options.
         var authorization: String?
-        /// `http_headers`.
+        /// The headers of the setting `http_headers`.
         var fields: [HTTPFields.Field] = []
         /// The Host header, if it differs from libcurl's.
         var host: String?

@@ -4,9 +4,11 @@ import Glibc
 
 /// The sockets that libcurl waits for, and the epoll set that waits for them.
 ///
-/// The socket of an idle connection stays in the set, so that the next request on it costs no system call. If the
-/// server closes it meanwhile, it is shut down and removed. This is safe for sockets that are opened and closed
-/// through this table; others (the resolver's) are removed at once.
+/// The socket of an idle connection stays in the epoll set, so that the next request on it costs no system
+/// call. If the server closes the connection meanwhile, the socket is shut down and removed from the set.
+///
+/// This works only for sockets that libcurl opens and closes through this table. Other sockets, such as those
+/// of its resolver, are removed as soon as libcurl stops waiting for them.
 final class SocketTable {
     private struct Slot {
         /// Opened by `open` and not closed yet.
@@ -37,8 +39,8 @@ final class SocketTable {
 
     deinit { _ = Glibc.close(epoll) }
 
-    /// What libcurl waits for on one socket: CURL_POLL_IN, CURL_POLL_OUT, CURL_POLL_INOUT or
-    /// CURL_POLL_REMOVE.
+    /// Sets the events that libcurl waits for on a socket. `what` is CURL_POLL_IN, CURL_POLL_OUT,
+    /// CURL_POLL_INOUT or CURL_POLL_REMOVE.
     func want(_ what: Int32, on fd: Int32) {
         grow(to: fd)
         var mask: UInt32 = 0
@@ -85,10 +87,11 @@ final class SocketTable {
     /// Marks a socket that new requests must not use.
     func distrust(_ fd: Int32) { slots[Int(fd)].isDistrusted = true }
 
-    /// Whether a socket is marked; false for a later socket with the same number.
+    /// Whether `distrust` has marked the socket. False if it was closed since, even if a new socket has the
+    /// same number.
     func isDistrusted(_ fd: Int32) -> Bool { slots[Int(fd)].isDistrusted }
 
-    /// Shuts a marked socket down.
+    /// Shuts a socket down if `distrust` has marked it.
     func end(_ fd: Int32) {
         if isDistrusted(fd) { shutDown(fd) }
     }
@@ -103,10 +106,12 @@ final class SocketTable {
         }
     }
 
-    /// Handles an event of a socket that libcurl does not wait for: it is idle, or was closed during this batch.
+    /// Handles an event on a socket that libcurl does not wait for. The socket is idle, or it was closed
+    /// while an earlier event of the same `epoll_wait` was handled.
     private func handleIdle(_ fd: Int32, events: UInt32) {
         guard isOpen(fd) else { return register(0, on: fd) }
-        // Bytes alone, such as a PING of HTTP/2, are left to libcurl. The hang-up may still follow.
+        // If only data has arrived, such as an HTTP/2 PING, leave it for libcurl to read later. From now on,
+        // watch only for the server closing the connection.
         guard events & (EPOLLRDHUP.rawValue | EPOLLHUP.rawValue | EPOLLERR.rawValue) != 0 else {
             return register(EPOLLRDHUP.rawValue, on: fd)
         }

@@ -2,8 +2,8 @@ package import AMBytes
 import Glibc
 import Synchronization
 
-/// The CAs that the system trusts: those in the first bundle that can be read, and those in each file of the
-/// directories, whose names may be hashes. They are read once, when the first connection needs them.
+/// The CAs that the system trusts: those in the first bundle file that can be read, and those in all files of
+/// the certificate directories. They are read once, when the first connection needs them.
 /// Source: Go crypto/x509 root_unix.go (loadSystemRoots), root_linux.go.
 package final class SystemRoots: Sendable {
     /// Where to look for CAs.
@@ -31,8 +31,8 @@ package final class SystemRoots: Sendable {
     private let places: Places
     private let ready = Mutex<CertificateAuthorities?>(nil)
 
-    /// `environment` may name the places: SSL_CERT_FILE is one bundle, SSL_CERT_DIR a list of directories
-    /// separated by `:`.
+    /// - Parameter environment: May override the default locations: SSL_CERT_FILE names one bundle file, and
+    ///   SSL_CERT_DIR a list of directories separated by `:`.
     package init(environment: [String: String]) { places = Places(environment) }
 
     /// The CAs, prepared to verify certificates. The first call reads them, and may block.
@@ -54,7 +54,8 @@ package final class SystemRoots: Sendable {
     /// Reads the CA certificates, in DER format.
     package func certificates() -> [[UInt8]] { blocks().filter(PEMCertificates.isCertificate) }
 
-    /// Like `certificates`, but without parsing the blocks, so some may not be certificates.
+    /// Returns the decoded PEM blocks. Unlike `certificates`, it does not check that each is a valid
+    /// certificate.
     func blocks() -> [[UInt8]] {
         var seen: Set<[UInt8]> = []
         var found: [[UInt8]] = []

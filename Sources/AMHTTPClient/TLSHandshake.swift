@@ -1,6 +1,7 @@
 import CCurl
 
-/// One handshake, with a server or with an HTTPS proxy. Used only on the client's thread.
+/// Reports whether one TLS handshake, with a server or with an HTTPS proxy, has finished. Used only on the
+/// client's thread.
 final class TLSHandshake {
     private let context: UnsafeMutableRawPointer
 

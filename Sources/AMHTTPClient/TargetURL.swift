@@ -22,7 +22,7 @@ package struct TargetURL: Sendable, Equatable {
     package var host = ""
     /// As written; empty if there is none.
     package var port = ""
-    /// Escaped.
+    /// The path, percent-encoded.
     package var path = ""
     /// The part after `?`, escaped, or nil without a `?`.
     package var query: String?

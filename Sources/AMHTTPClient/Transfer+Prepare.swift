@@ -2,9 +2,9 @@ import AMBytes
 import CCurl
 
 extension Transfer {
-    /// Sets the handle up for the request's current hop.
-    /// - Parameter isAlone: Whether to open a new connection.
-    /// - Parameter store: Nil if neither the server nor the proxy speaks TLS.
+    /// Sets the handle up to send the request to its current URL, which redirects may have changed.
+    /// - Parameter needsFreshConnection: Whether to open a new connection instead of reusing one.
+    /// - Parameter store: The CAs to trust, or nil if neither the server nor the proxy uses TLS.
     /// - Throws: If a header is invalid, or libcurl rejects an option.
     func prepare(
         _ job: QueuedRequest, through route: ProxyChoice.Route, needsFreshConnection: Bool,
@@ -46,9 +46,10 @@ extension Transfer {
         }
     }
 
-    /// If the options set a server name, the URL for libcurl has that name as its host, so that SNI and the
-    /// verification of the certificate use it. CONNECT_TO directs the connection to the real host, and the
-    /// Host header is set explicitly. libcurl keeps such connections apart from others to the same host.
+    /// Sets the URL. With the option `server_name`, libcurl gets a URL with that name as its host, so that it
+    /// uses the name for SNI and to verify the certificate. CONNECT_TO then directs the connection to the
+    /// real host, and the Host header is set explicitly. libcurl does not share such a connection with other
+    /// requests to the same host.
     private func setURL(of place: QueuedRequest.Place) {
         let name = profile.options.tls.serverName
         var text = place.requested

@@ -6,15 +6,16 @@ import CCurl
 /// Alertmanager also resends such a request, with its next attempt. A request that fails on a new connection
 /// or after a part of the response is not retried here.
 extension Transfer {
-    /// Called when the request is sent on a reused connection.
+    /// Makes a possible retry use a new connection. Called when the request is sent on a reused one.
     ///
-    /// In most cases libcurl retries the request itself, but on up to five more idle connections. They may
-    /// all be closed, or the server may process each copy. So this sets CURLOPT_FRESH_CONNECT, which libcurl
-    /// reads whenever it needs a connection.
+    /// If that connection turns out to be closed, libcurl usually retries by itself, on up to five other idle
+    /// connections. They may all be closed too, or the server may process each copy of the request.
+    /// CURLOPT_FRESH_CONNECT prevents this even when it is set so late, because libcurl reads it whenever it
+    /// needs a connection.
     func prepareRetry() {
         setFreshConnection(true)
-        // The addresses may have expired from libcurl's cache by the retry, and libcurl must not resolve the
-        // name itself.
+        // Mark the host as unresolved. If its addresses have expired from libcurl's cache by the time of the
+        // retry, the loop then looks them up again, which libcurl must not do itself.
         job?.addresses = nil
     }
 

@@ -72,7 +72,8 @@ extension Transfer {
     private func setSocketCallbacks(_ me: UnsafeMutableRawPointer) {
         let onLookup: am_curl_lookup_cb = { _, _, user in Transfer.of(user)?.unresolvedName == nil ? 0 : 1 }
         let onOpen: am_curl_open_cb = { user, _, address in Transfer.of(user)?.openSocket(address) ?? -1 }
-        // A connection outlives the handle that opened it, but not the table.
+        // This callback gets the `SocketTable` instead of the transfer, because a connection may outlive the
+        // handle that opened it.
         let onClose: am_curl_close_cb = { user, fd in
             guard let user else { return -1 }
             return Unmanaged<SocketTable>.fromOpaque(user).takeUnretainedValue().close(fd)
@@ -115,7 +116,8 @@ extension Transfer {
 
     private func openSocket(_ address: UnsafePointer<curl_sockaddr>) -> Int32 {
         if dialled.isEmpty, let offset = MemoryLayout<curl_sockaddr>.offset(of: \.addr) {
-            // An IPv6 address is longer than the declared field.
+            // Copy through a raw pointer, because an IPv6 address is longer than the `sockaddr` that `addr`
+            // is declared as.
             let start = UnsafeRawPointer(address) + offset
             let count = min(Int(address.pointee.addrlen), MemoryLayout<sockaddr_storage>.size)
             dialled.append(contentsOf: UnsafeRawBufferPointer(start: start, count: count))
@@ -125,8 +127,9 @@ extension Transfer {
         return loop.sockets.open(address.pointee, for: dial)
     }
 
-    /// No request waits to see whether another one's connection will offer HTTP/2 (CURLOPT_PIPEWAIT), because one
-    /// handshake that hangs would then hold up all requests to its host.
+    /// Chooses the HTTP version. CURLOPT_PIPEWAIT stays off: it makes a request wait to see whether another
+    /// request's new connection offers HTTP/2, so one hanging handshake would hold up all requests to that
+    /// host.
     private func setVersion() {
         // A libcurl that was built without HTTP/2 rejects this option, and HTTP/1.1 is used instead.
         let offersHTTP2 =
@@ -136,7 +139,8 @@ extension Transfer {
         set(CURLOPT_SSL_ENABLE_ALPN, offersHTTP2 ? 1 : 0, for: "enable_http2")
         guard profile.options.requiresHTTP2 else { return }
         set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE), for: "gRPC")
-        // libcurl 7.88 fails the second request on a connection that began this way.
+        // Use each connection only once, because libcurl 7.88 fails the second request on a connection that
+        // began with HTTP/2 without negotiation.
         set(CURLOPT_FORBID_REUSE, 1)
     }
 }

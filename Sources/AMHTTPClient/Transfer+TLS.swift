@@ -2,11 +2,12 @@ import AMBytes
 import CCurl
 
 extension Transfer {
-    /// The offered ciphers. OpenSSL's default security level rejects keys and groups of 1,024 bits, which Go
-    /// accepts. Ciphers that Go does not offer come last, because a server may choose a smaller group with
-    /// them.
+    /// The cipher list. It lowers OpenSSL's security level, because the default level rejects 1,024-bit keys
+    /// and Diffie-Hellman groups, which Go accepts. It moves the DHE ciphers, which Go does not offer, to the
+    /// end, because with them a server may choose a group that is too small.
     private static let ciphers = "DEFAULT:+kDHE:@SECLEVEL=1"
-    /// The same for old TLS versions, which only level 0 allows, whatever the configured range.
+    /// The cipher list if `min_version` is below TLS 1.2. OpenSSL allows those versions only at security
+    /// level 0.
     private static let oldCiphers = "DEFAULT:+kDHE:@SECLEVEL=0"
 
     /// Sets the TLS options that have changed since the handle's last request.
@@ -41,11 +42,13 @@ extension Transfer {
         set(CURLOPT_SSL_CTX_DATA, pointer: Unmanaged.passUnretained(self).toOpaque(), for: "tls_config")
         // An encrypted key must fail and not ask for a password on the terminal.
         set(CURLOPT_KEYPASSWD, text: "")
-        // The names in the certificate, for error messages. Costs a little time per handshake only.
+        // Collect the certificate's names for error messages. This costs a little time per handshake, and
+        // none per request.
         if checks == 1 { set(CURLOPT_CERTINFO, 1) }
     }
 
-    /// Each handshake gets the store from the callback above, so libcurl must load no CAs itself.
+    /// Makes handshakes trust only the CAs of `store`. The handshake callback in `setFixedTLSOptions`
+    /// installs the store, so this keeps libcurl from loading any CAs itself.
     private func trust(_ store: TrustStore) {
         trusted = store
         let setting = "tls_config.ca_file"
@@ -54,20 +57,21 @@ extension Transfer {
         for option in [CURLOPT_CAPATH, CURLOPT_PROXY_CAPATH] {
             set(option, text: "/dev/null/none", for: setting)
         }
-        // libcurl insists on some CA, so give it one certificate, which is much faster to parse than a
-        // bundle.
+        // If it is given no CA at all, libcurl 8.17 and later may load a built-in bundle. Give it one
+        // certificate of the store instead, which is much faster to parse.
         guard CurlLibrary.insistsOnBundle, let sample = store.sample else { return }
         for option in [AM_CURLOPT_CAINFO_BLOB, AM_CURLOPT_PROXY_CAINFO_BLOB] {
             set(option, bytes: sample, for: setting)
         }
     }
 
-    /// Sets the ciphers, and with them the profile's `connectionKey`.
+    /// Sets the cipher list, which also keeps profiles with different TLS or proxy settings from sharing
+    /// connections.
     ///
     /// libcurl reuses a connection if certain options are equal. It does not know about the trust store, and
-    /// depending on its version ignores the private key, the proxy login, and even the CA directory (8.17).
-    /// But all versions compare the cipher list, and OpenSSL skips unknown names, so the key is appended as a
-    /// fake cipher.
+    /// depending on its version ignores the private key, the proxy credentials, and even the CA directory
+    /// (8.17). But all versions compare the cipher list, and OpenSSL skips unknown names. So the profile's
+    /// `connectionKey`, a hash of those settings, is appended as a fake cipher.
     private func setCiphers() {
         guard connectionKey != profile.connectionKey else { return }
         connectionKey = profile.connectionKey

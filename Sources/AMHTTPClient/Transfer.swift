@@ -2,14 +2,14 @@ import AMBytes
 import CCurl
 import Glibc
 
-/// One libcurl handle with its buffers. It is set up once for a profile's options and then reused. Used only
-/// on the client's thread.
+/// One libcurl easy handle with its buffers. It is configured once for one set of options (a
+/// `ClientProfile`), and then sends one request after another. Used only on the client's thread.
 final class Transfer {
-    /// Which limit ended the transfer.
+    /// Which size limit the response has exceeded, if any.
     enum Overflow { case none, header, body }
 
     let easy: UnsafeMutableRawPointer
-    /// The loop never drops a profile with a request in progress.
+    /// Safe as `unowned`, because the loop never drops a profile with a request in progress.
     unowned let profile: ClientProfile
     unowned let loop: TransferLoop
     /// The request in progress, or nil while idle.
@@ -17,7 +17,7 @@ final class Transfer {
     /// The error message for the first option that libcurl has rejected. Such a handle sends nothing.
     var setupError: String?
 
-    // The last values, so that only changes are passed to libcurl.
+    // The option values that were last set on the handle, so that only changes are passed to libcurl.
     var form: Form?
     var url = ""
     var proxy = ""
@@ -145,7 +145,7 @@ final class Transfer {
         return bytes.count
     }
 
-    /// The response. Only for a transfer whose status is known.
+    /// Returns the response and clears the body buffer. Call it only after the header is complete.
     func takeResponse(bodyFailure: TransportFailure?) -> IncomingResponse {
         defer { received = [] }
         return IncomingResponse(

@@ -5,11 +5,11 @@ import Glibc
 
 /// Decides what happens to a connection after a request on it has ended.
 ///
-/// A request that ends without a response leaves its connection in doubt: a firewall may have forgotten it,
-/// or the server may have stalled. libcurl closes such an HTTP/1.1 connection but keeps an HTTP/2 one, on
-/// which every later request would time out as well. Therefore new requests must not use it. It is shut down
-/// as soon as no other request is in progress on it; until then each new request to that host opens a
-/// connection.
+/// If a request ends without a response, its connection may be dead: a firewall may have dropped its state,
+/// or the server may have stalled. libcurl closes such a connection for HTTP/1.1, but keeps it for HTTP/2,
+/// where every later request would time out as well. So the connection is marked as *distrusted*, and is shut
+/// down as soon as no other request is in progress on it. Until then, each new request to that host opens a
+/// new connection.
 extension TransferLoop {
     /// Removes a transfer from libcurl and checks its connection.
     func detachTransfer(_ transfer: Transfer, from host: HostConnections) {
@@ -17,7 +17,7 @@ extension TransferLoop {
         let doubtful = transfer.result == nil ? sockets(of: transfer) : []
         curl_multi_remove_handle(multi, transfer.easy)
         if let at = host.transfers.firstIndex(where: { $0 === transfer }) { host.transfers.remove(at: at) }
-        // libcurl may have closed some of them already.
+        // Removing the handle may have closed some of these sockets already.
         for socket in doubtful where sockets.isOpen(socket) {
             sockets.distrust(socket)
             host.distrusted.insert(socket)

@@ -1,14 +1,15 @@
 import AMBytes
 import AMSystem
 
-/// Lets requests wait while other threads read their files. The loop itself reads none, because a file may
-/// hang.
+/// Lets requests wait while other threads read their files or look up their hosts. The loop does neither
+/// itself, because both may hang.
 extension TransferLoop {
+    /// Something that another thread fetches for a request.
     enum Reading: Hashable, Sendable {
         case file(String)
         /// The CAs of the system.
         case authorities
-        /// The addresses of `HOST:PORT`, with commas between them.
+        /// A DNS lookup for `HOST:PORT`. Its result is a comma-separated list of addresses.
         case name(String)
     }
 

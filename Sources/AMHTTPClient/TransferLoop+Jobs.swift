@@ -33,7 +33,7 @@ extension TransferLoop {
         return place
     }
 
-    /// Lets the request's current hop wait in the queue.
+    /// Queues the request for its current URL, or fails it if the URL is unusable or the queue is full.
     private func route(_ job: QueuedRequest) {
         if let obstacle = job.hop.url.obstacle {
             var failure = job.failure(.setup, obstacle)
@@ -53,7 +53,8 @@ extension TransferLoop {
         while let job = queue.next(at: now) ?? handshakes.next(at: now) { launch(job) }
     }
 
-    /// Starts the requests that have waited too long for their share.
+    /// Starts the requests that have waited too long for the per-host limit, and cancels hanging requests
+    /// whose capacity they need.
     func startOverdue() {
         let now = SystemClock.steady()
         for job in queue.overdue(at: now) { launch(job) }
@@ -64,7 +65,8 @@ extension TransferLoop {
         pump()
     }
 
-    /// Sends a request that the queue admits, or lets it wait for the next thing that it needs.
+    /// Sends a request that the queue has admitted. If it still needs a file, the system's CAs or permission
+    /// to begin a TLS handshake, it waits for that, and this method is called again.
     func launch(_ job: QueuedRequest) {
         let profile = profile(for: job.request.options)
         if let path = profile.paths.first(where: { !job.files.has($0) }) {

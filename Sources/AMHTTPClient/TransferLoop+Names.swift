@@ -7,8 +7,8 @@ import Glibc
 /// Resolves host names instead of libcurl. libcurl would start a thread for each connection, and before 7.87
 /// it waits for that thread when a request is aborted, so one hanging lookup would block all notifications.
 ///
-/// A transfer that finds neither a connection nor cached addresses ends at once. Its request waits for a
-/// lookup, which is shared by all requests for that name, and then restarts with the addresses.
+/// If a transfer has neither a connection to reuse nor cached addresses, it is aborted at once. Its request
+/// waits for a lookup, which all requests for that name share, and then restarts with the addresses.
 extension TransferLoop {
     func lookUp(_ name: String) {
         SystemThread.detached(name: "NameLookup", isBrief: true) { [inbox] in
@@ -31,7 +31,8 @@ extension TransferLoop {
 
     /// Resolves a host to addresses of the form `1.2.3.4` or `[::1]`.
     private static func addresses(of host: String) -> [String] {
-        // RFC 6761 reserves these names, and a container may have no /etc/hosts.
+        // Resolve `localhost` and its subdomains without DNS: RFC 6761 reserves them for loopback, and a
+        // container may have no /etc/hosts.
         if ".\(host.lowercased())".hasSuffix(".localhost") { return ["127.0.0.1", "[::1]"] }
         var hints = addrinfo()
         hints.ai_socktype = CInt(SOCK_STREAM.rawValue)
@@ -57,8 +58,8 @@ extension Transfer {
         return host.contains(":") || IPAddress(host) != nil ? nil : "\(host):\(port)"
     }
 
-    /// Whether the transfer has ended because the host is not resolved yet. The code depends on libcurl's
-    /// version.
+    /// Whether the transfer was aborted because the host is not resolved yet. Which error code reports that
+    /// depends on libcurl's version.
     var lacksAddresses: Bool {
         [CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_RESOLVE_PROXY, CURLE_ABORTED_BY_CALLBACK].contains(result)
     }

@@ -15,8 +15,9 @@ extension TransferLoop {
         return store
     }
 
-    /// Starts the handshake timeout. libcurl has only one timeout for connecting and the handshake together.
-    /// Alertmanager aborts a handshake sooner, and its next attempt may reach a server that works.
+    /// Starts a separate timeout for the TLS handshake, because libcurl has only one for connecting and the
+    /// handshake together. Alertmanager also aborts a handshake sooner, so that the next attempt may reach a
+    /// server that works.
     func beginHandshake(_ handshake: TLSHandshake, of job: QueuedRequest) {
         job.lastHandshake = handshake
         job.transfer?.dial?.connected()
@@ -30,8 +31,9 @@ extension TransferLoop {
         setDeadline(of: job, to: job.end)
     }
 
-    /// Whether the current deadline belongs to a handshake that has already finished. libcurl does not report
-    /// the end of a handshake with an HTTPS proxy, after which the request waits for the response to CONNECT.
+    /// Whether the request's current deadline is the timeout of a handshake that has already finished, and
+    /// must be ignored. This happens with an HTTPS proxy: libcurl does not report the end of that handshake,
+    /// and the request goes on to wait for the response to CONNECT.
     func hasMetHandshakeDeadline(_ job: QueuedRequest) -> Bool {
         job.deadline != job.end && job.lastHandshake?.isFinished == true
     }

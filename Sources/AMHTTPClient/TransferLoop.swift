@@ -15,14 +15,14 @@ final class TransferLoop {
     let inbox: TransferQueue
     let limits: ClientLimits
     let environment: [String: String]
-    /// Trusted if the options name no CAs.
+    /// The system's CAs, which are trusted if the options name none.
     let roots: SystemRoots
     /// The certificates of `roots` in PEM, once a request has needed them.
     var rootsText: [UInt8]?
     var trustStores = TrustStores()
     let dials: DialTally
     let files: SecretFiles
-    /// What other threads are reading, with the requests that wait for it.
+    /// The file reads and DNS lookups in progress on other threads, each with the requests that wait for it.
     var readings: [Reading: Set<SendID>] = [:]
     var profiles: [HTTPClientOptions: ClientProfile] = [:]
     /// The profile of the last request, which the next one often shares.
@@ -131,8 +131,9 @@ final class TransferLoop {
     }
 
     private func notifyCurl(_ fd: Int32, _ events: Int32) {
-        // libcurl counts busy connections against this limit too. With a fixed one, it would close each
-        // connection of a storm after one response, and the next request would need a new handshake.
+        // Raise the size of the connection cache by the number of requests, because libcurl counts busy
+        // connections against it too. With a fixed size, an alert storm would close each connection after one
+        // response, and each next request would need a new handshake.
         require(am_curlm_set_long(multi, CURLMOPT_MAXCONNECTS, limits.idleConnections + jobs.count))
         var stillRunning: Int32 = 0
         curl_multi_socket_action(multi, fd, events, &stillRunning)

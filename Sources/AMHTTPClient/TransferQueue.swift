@@ -69,7 +69,8 @@ final class TransferQueue: Sendable {
         _ = write(wakeEvent, &one, 8)
     }
 
-    /// Swaps the commands for the emptied list of the last call, so that neither list allocates memory.
+    /// Moves the queued commands into `commands`, which must be empty. The two arrays are swapped, so that
+    /// their storage is reused.
     func take(into commands: inout [TransferCommand]) {
         content.withLock { content in
             content.isLoopAsleep = false

@@ -1,18 +1,19 @@
 package import AMHTTPClient
 import Glibc
 
-/// Divides the file descriptors that the process may open. Each part has its own share, so clients that open
-/// thousands of connections leave enough for notifications, peers, the journal, the configuration's files and
-/// the log.
+/// Divides the file descriptors that the process may open among their uses. Each use has its own limit, so
+/// HTTP clients that open thousands of connections leave enough for notifications, peers, the journal, the
+/// configuration's files and the log.
 package struct DescriptorBudget: Sendable, Equatable {
-    /// Files, the journal, event queues, timers and listening sockets.
+    /// The descriptors reserved for files, the journal, event queues, timers and listening sockets.
     package let files: Int
-    /// Connections with other members of the cluster.
+    /// The maximum number of connections with other nodes of the cluster.
     package let peers: Int
-    /// Requests to receivers in progress.
+    /// The maximum number of HTTP requests to receivers in flight.
     package let requests: Int
-    /// Open connections with mail servers.
+    /// The maximum number of open connections with mail servers.
     package let mails: Int
+    /// The maximum number of connections that the HTTP server accepts.
     package let clients: Int
 
     /// A request may hold this many descriptors while it tries IPv6 and IPv4 in parallel, and one afterwards.
@@ -35,7 +36,8 @@ package struct DescriptorBudget: Sendable, Equatable {
     /// The minimum number of descriptors that a server needs to run.
     package static func minDescriptors(hasPeers: Bool) -> Int { hasPeers ? 48 : 32 }
 
-    /// The limit that the manual and the systemd units ask for. Each part then has its maximum share.
+    /// The descriptor limit that the manual and the systemd units ask for. With it, no other limit has to be
+    /// lowered.
     package static let recommended = 65_536
 
     /// Whether a higher limit would let more requests to receivers be in flight.
@@ -48,7 +50,7 @@ package struct DescriptorBudget: Sendable, Equatable {
         return isKnown ? Int(min(limit.rlim_cur, 1 << 30)) : 1_024
     }
 
-    /// The shares of this process.
+    /// The budget for the descriptor limit of this process.
     package static func current(hasPeers: Bool = false) -> DescriptorBudget {
         DescriptorBudget(descriptors: allowed, hasPeers: hasPeers)
     }

@@ -3,10 +3,12 @@ import Dispatch
 import NIOCore
 import NIOPosix
 
-// SwiftNIO reports a shutdown on Swift's global thread pool unless it is given a queue; `Tasks` explains why
-// that pool is not used. A shutdown error only means that the threads have exited already. A queue needs a
-// thread, and Dispatch waits forever if the system cannot create one. In that case the threads are left
-// running until the process exits.
+// Shuts down SwiftNIO's threads without using Swift's global thread pool (`Tasks` explains why). SwiftNIO
+// calls the completion on that pool unless it is given a Dispatch queue, so each call passes one.
+//
+// A queue needs a thread, and Dispatch waits forever if the system cannot create one. So if no thread can
+// start, the shutdown is skipped, and SwiftNIO's threads run until the process exits. Shutdown errors are
+// ignored, because they only mean that the threads have exited already.
 
 extension EventLoopGroup {
     /// Ends the threads. The latch opens after that.

@@ -11,7 +11,7 @@ package struct ConfigurationStatus: Sendable {
     package var hash: UInt64
     /// Whether the last attempt to load succeeded.
     package var isCurrent: Bool
-    /// When and why it failed.
+    /// When and why the last reload failed, or nil if it succeeded.
     package var failure: (at: Timestamp, text: String)?
     /// What is probably wrong with the current configuration.
     package var warnings: [String] = []
@@ -47,7 +47,8 @@ package struct ResponseContext: Sendable {
     package var configuration: ConfigurationStatus
     /// Renders the labels of a route for a group; called only for routes that have labels.
     package var routeLabels: @Sendable (RouteLabelsRequest) -> LabelSet
-    /// Warnings about buttons whose presses do not reach this node, as complete sentences.
+    /// Warnings that presses of the Acknowledge button in notifications do not reach this node, as complete
+    /// sentences.
     package var buttonWarnings: [String] = []
     /// Warnings about senders that this node rejects, as complete sentences.
     package var senderWarnings: [String] = []
@@ -85,7 +86,8 @@ package indirect enum WebAction: Sendable {
     case inspect(@Sendable (ResponseContext) -> WebAction)
     /// Submit the input to the engine, then send the response that is built from the reply.
     case input(@Sendable (RequestID) -> Input, answer: @Sendable (Reply) -> HTTPResponse)
-    /// Load the configuration again, then send the response. The user is for the history.
+    /// Reload the configuration, then send the response. The history records `user` as the author of the
+    /// reload.
     case reload(user: String?, answer: @Sendable (ReloadOutcome) -> HTTPResponse)
     /// Collect the metrics, get a view, then send the response, on a reader thread.
     case scrape(@Sendable (ResponseContext, ScrapeFacts) -> HTTPResponse)
@@ -131,8 +133,8 @@ package struct WebRoute: Sendable {
     package var countsSize: Bool
     /// Whether the request is counted even if the limit of concurrent requests rejects it.
     package var isAPI: Bool
-    /// Whether the request waits in a queue instead of counting against the limit of concurrent requests.
-    /// A response that is ready does not wait.
+    /// Whether the request waits in a queue instead of counting against the limit of concurrent requests. An
+    /// action that already is a response (`answer`) skips the queue.
     package var isQueued = false
     package var log: [LogLine]
 

@@ -58,7 +58,7 @@ package struct WebOptions: Sendable {
     package var perAlertnameLimit = 0
     @Indirect package var interface = InterfaceOptions()
 
-    /// The prefix is normalised.
+    /// Removes extra slashes from both ends of `routePrefix`.
     package init(routePrefix: String = "", version: VersionInfo, startedAt: Timestamp) {
         let parts = routePrefix.split(separator: "/", omittingEmptySubsequences: false)
         let inner = parts.drop { $0.isEmpty }

@@ -12,7 +12,7 @@ final class TokenCache: Sendable {
 
     private struct Kept {
         var authorization: String
-        /// The secret that it was fetched with.
+        /// The client secret or private key with which the token was fetched.
         var secret: String
         /// When the token expires, in nanoseconds of the steady clock, or nil if it never does.
         var end: UInt64?
@@ -25,9 +25,10 @@ final class TokenCache: Sendable {
 
     private struct Storage {
         var states: [OAuth2Options: State] = [:]
-        /// How each token URL accepts the client credentials.
+        /// For each token URL, whether it expects the client credentials in a header or in the body.
         var styles: [String: TokenForm.Style] = [:]
-        /// How often all tokens were forgotten.
+        /// Increases whenever all tokens are forgotten, so that a fetch that began earlier does not cache its
+        /// token.
         var generation = 0
     }
 
@@ -198,7 +199,8 @@ extension TokenCache {
         if let style = storage.withLock({ $0.styles[url] }) {
             return try await requestToken(tokenRequest, style, send)
         }
-        // The first fetch finds out which form the endpoint accepts.
+        // It is not known yet where this endpoint expects the credentials. Try the header, then the body, and
+        // remember which worked.
         do throws(TransportFailure) {
             let token = try await requestToken(tokenRequest, .header, send)
             storage.withLock { $0.styles[url] = .header }
@@ -235,7 +237,8 @@ extension TokenCache {
         var request = OutgoingRequest(
             method: "POST", url: tokenRequest.options.tokenURL, headers: headers, body: body, options: client,
             keptBodyLimit: Self.maximumBytes)
-        // Several receivers may wait for this token, so it must not queue behind the requests of one of them.
+        // Several receivers may wait for this token. Give the request its own `owner`, and so its own queue,
+        // so that it does not wait behind the requests of one of them.
         request.owner = "token \(tokenRequest.options.hashValue)"
         let response = try await sendToEndpoint(request, tokenRequest, send)
         var content = response.body
@@ -252,9 +255,9 @@ extension TokenCache {
         }
     }
 
-    /// Sends a token request. A proxy that is shared with the receiver may not reach the endpoint; then the
-    /// request is repeated without the proxy. The proxy gets half of the time, because it may not respond at
-    /// all for hosts that it cannot reach.
+    /// Sends a token request. If it inherits the receiver's proxy and does not reach the token endpoint
+    /// through it, the request is repeated without a proxy. The first try gets only half of the time, because
+    /// a proxy may never respond for a host that it cannot reach.
     private func sendToEndpoint(
         _ request: OutgoingRequest, _ tokenRequest: TokenRequest, _ send: Send
     ) async throws(TransportFailure) -> IncomingResponse {
@@ -269,7 +272,7 @@ extension TokenCache {
         direct.options.proxy = .none
         direct.options.proxyConnectHeaders = []
         let other = await Self.sendCompletely(direct, by: tokenRequest.deadline, send)
-        // The operator configured the proxy, so its failure is the one to report.
+        // If both tries failed, report the one through the proxy, because the operator configured the proxy.
         return try (Self.isOfEndpoint(other) ? other : outcome).get()
     }
 

@@ -10,14 +10,15 @@ struct TokenResponse {
         var lifetime: Int64?
     }
 
-    /// Why there is no token. The text follows `Post "URL": `.
+    /// Why there is no token. In the final error message, the text follows `Post "URL": `.
     struct TokenError: Error, Equatable {
         var text: String
     }
 
     /// The token in a response.
     /// Source: golang.org/x/oauth2 internal/token.go doTokenRoundTrip; RFC 6749 §5.
-    /// - Parameter isNamed: Whether to read the error code of the response, as for clients with a secret.
+    /// - Parameter readsErrorCode: Whether to report the `error` field of the response. Go does so for
+    ///   clients with a secret, but not for those with a signed assertion.
     static func token(
         _ response: IncomingResponse, _ body: [UInt8], readsErrorCode: Bool
     ) throws(TokenError) -> Token {

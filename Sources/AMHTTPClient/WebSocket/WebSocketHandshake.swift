@@ -8,7 +8,7 @@ package struct WebSocketHandshake: Sendable {
         /// Encrypt what follows. The certificate must be for this host.
         case encrypt(host: String, isProxy: Bool)
         case send([UInt8])
-        /// The handshake is over, and these bytes begin the frames.
+        /// The handshake is complete. The bytes were received after it, and are the start of the first frame.
         case open([UInt8])
     }
 
@@ -114,7 +114,8 @@ package struct WebSocketHandshake: Sendable {
     }
 
     private mutating func tunnelIsOpen() throws(TransportFailure) -> [Step] {
-        // These bytes arrived in plain text, and must not be mistaken for data received over TLS.
+        // Reject bytes that follow the proxy's response. They were not encrypted by the server, and must not
+        // be mistaken for data that it sent over TLS.
         guard received.isEmpty else {
             throw TransportFailure(.connection, "the proxy sends data before it is asked")
         }

@@ -2,14 +2,17 @@ import AMGossip
 import NIOCore
 import NIOPosix
 
-/// A connection that another node opened, until it gets its response or is closed. Over TLS it may carry
-/// packets instead of a stream. After a user message it waits for another stream. Confined to its event loop.
+/// A TCP connection that another node has opened. Confined to its event loop.
+///
+/// It normally carries one *stream*: a message, and possibly a reply, after which it is closed. After a *user
+/// message* (application data that is too large for a packet), it stays open for the next stream. With TLS,
+/// which has no UDP, it may carry gossip packets instead.
 final class AcceptedStream {
     private var number: UInt64
     private let streams: GossipStreams
     private let connection: StreamConnection
     private var carriesPackets = false
-    /// When the peer last sent something, or `.distantFuture` while the peer waits for this node.
+    /// When the peer last sent something, or `.distantFuture` while the peer waits for this node's reply.
     private(set) var idleSince = NIODeadline.now()
 
     init(_ number: UInt64, _ streams: GossipStreams) {
@@ -41,7 +44,8 @@ final class AcceptedStream {
         }
         try pipeline.addHandler(connection)
         let bound = NIOLoopBound(self, eventLoop: streams.eventLoop)
-        // The channel is not active before it is registered.
+        // Begin in the next task of the event loop, because the channel is not registered, and so not active,
+        // yet.
         streams.eventLoop.execute { bound.value.begin() }
     }
 
@@ -50,7 +54,7 @@ final class AcceptedStream {
         connection.beginReading()
     }
 
-    /// The connection carries packets and has no timeout.
+    /// Handles a packet. A connection that carries packets stays open, so its timeout is removed.
     private func sawPacket() {
         idleSince = .now()
         guard !carriesPackets else { return }
@@ -58,7 +62,7 @@ final class AcceptedStream {
         connection.clearLimit()
     }
 
-    /// From here on the connection carries a stream.
+    /// Handles the start of a stream, which must complete within the timeout.
     private func sawStream() {
         idleSince = .now()
         carriesPackets = false
@@ -96,7 +100,8 @@ final class AcceptedStream {
         connection.beginReading()
     }
 
-    /// This node must respond now, within the timeout.
+    /// Starts the timeout within which this node must reply. Until then, the connection does not count as
+    /// idle.
     private func awaitReply() {
         idleSince = .distantFuture
         connection.limit(deadline)

@@ -3,8 +3,8 @@ import AMGossip
 import NIOCore
 import NIOPosix
 
-/// A stream that this node opens: it connects, writes the message and reads the reply if there is one. It
-/// ends with exactly one event. Confined to its event loop.
+/// One exchange with a peer on a new TCP connection: this node connects, writes a message, and reads the
+/// reply if it expects one. The outcome is reported as exactly one `GossipEvent`. Confined to its event loop.
 final class DialledStream {
     private let dial: Dial
     private let streams: GossipStreams

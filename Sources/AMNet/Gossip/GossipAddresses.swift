@@ -81,8 +81,9 @@ package struct GossipAddresses: Sendable, Equatable {
             "address \(address): invalid port: strconv.Atoi: parsing \(Quote.quote(digits)): \(why)")
     }
 
-    /// The address to advertise: the configured one; the listen address; or, if that means all addresses, the
-    /// first private address of the machine, or with `allowsPublic` its first public one.
+    /// Returns the address to advertise. This is `--cluster.advertise-address` if it is set, and otherwise
+    /// the listen address. If the listen address is a wildcard, it is the machine's first private address, or
+    /// failing that, with `allowsPublic`, its first public one.
     /// - Throws: Alertmanager's error message.
     package func advertised(
         bound: Endpoint, machine: MachineAddresses, allowsPublic: Bool

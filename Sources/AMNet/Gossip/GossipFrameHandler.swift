@@ -2,8 +2,8 @@ import AMBytes
 import AMGossip
 import NIOCore
 
-/// Reads the frames at the beginning of a connection of the TLS transport. It delivers packets, and passes on
-/// everything after the frame that begins a stream.
+/// Reads the frames of a TLS connection from a peer. A frame either contains a gossip packet, which is
+/// delivered, or announces a stream. In the latter case, all further bytes go to the next handler unchanged.
 /// Source: cluster/tls_connection.go read; cluster/tls_transport.go handle.
 final class GossipFrameHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
@@ -54,7 +54,9 @@ final class GossipFrameHandler: ChannelInboundHandler {
         shared.deliver(packet, from: sender)
     }
 
-    /// The address that the sender listens on. A sender that listens on all addresses states only its port.
+    /// Returns the address that a packet's sender listens on. This is `text`, the address that the frame
+    /// states. If its IP address is a wildcard, the connection's remote IP address is used with the stated
+    /// port.
     static func sender(_ text: String, _ remote: NIOCore.SocketAddress?) -> Endpoint? {
         let peer = remote.flatMap(Endpoint.init)
         guard let stated = Endpoint(literal: text) else { return peer }

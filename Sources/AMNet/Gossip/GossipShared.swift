@@ -43,7 +43,7 @@ final class GossipShared: Sendable {
 
     func deliver(_ event: GossipEvent) { receiver.withLock { $0 }?.deliver(event) }
 
-    /// Delivers a packet, unless too many wait.
+    /// Delivers a packet, or drops it if too many earlier packets are not handled yet.
     func deliver(_ packet: [UInt8], from endpoint: Endpoint) {
         guard backlog.admit(packet.count) else {
             tally.add(\.packetsDropped)
@@ -68,7 +68,7 @@ final class GossipShared: Sendable {
     }
 }
 
-/// Limits the bytes that several holders use together.
+/// A limit on the total memory that several buffers use.
 final class MemoryBudget: Sendable {
     private let held = Mutex(0)
     private let limit: Int
@@ -104,7 +104,6 @@ final class Backlog: Sendable {
     private let count: Int
     private let bytes: Int
 
-    /// `count` and `bytes` are the limits.
     init(count: Int, bytes: Int) {
         self.count = count
         self.bytes = bytes

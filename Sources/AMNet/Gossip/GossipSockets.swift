@@ -31,7 +31,8 @@ struct GossipSockets {
                 self = try Self(host: settings.host, port: settings.port, isPlain: settings.tls == nil)
                 return
             } catch {
-                // A port that is free for TCP may be in use for UDP.
+                // The system may choose a port that is free for TCP but in use for UDP. In that case, try
+                // another.
                 if settings.port == 0, error.isTaken, attempt < Self.attempts {
                     attempt += 1
                     continue
@@ -47,7 +48,7 @@ struct GossipSockets {
 
     private init(host: String, port: UInt16, isPlain: Bool) throws(Failure) {
         let isLiteral = IPAddress(literal: host)
-        // A name means all addresses, as with Alertmanager.
+        // For a host name, listen on all addresses, as Alertmanager does.
         let address = isLiteral.flatMap { $0.isUnspecified ? nil : $0 }
         let what = isPlain ? "TCP" : "TLS"
         let listener = try Self.open(address, host, port, isStream: true, what)

@@ -2,7 +2,8 @@ import AMGossip
 import NIOCore
 import NIOPosix
 
-/// The streams of a gossip transport, accepted and dialled. Confined to its event loop.
+/// Manages the *streams* of a gossip transport, both incoming (accepted) and outgoing (dialled). A stream is
+/// one message over TCP, with at most one reply. Confined to its event loop.
 final class GossipStreams {
     let shared: GossipShared
     let eventLoop: any EventLoop
@@ -10,7 +11,8 @@ final class GossipStreams {
     let tls: GossipTLSContexts?
     let kept = KeptConnections()
     private var accepted: [UInt64: AcceptedStream] = [:]
-    /// The memory of user messages that are delivered and not handled yet, by the number of their stream.
+    /// The user messages (application data) that were delivered and are not handled yet, by stream number.
+    /// Each `intake` keeps its message counted in the memory budget.
     private var unhandled: [UInt64: (intake: StreamIntake, timer: Scheduled<Void>)] = [:]
     private var nextNumber: UInt64 = 1
     private var dialled = 0
@@ -44,12 +46,14 @@ final class GossipStreams {
         return nextNumber
     }
 
-    /// Whether a connection may go on to its next stream. False if too many user messages are not handled
-    /// yet.
+    /// Whether a connection may stay open for another message. False if too many delivered user messages are
+    /// not handled yet.
     var canAdvance: Bool { unhandled.count < shared.settings.limits.accepted }
 
-    /// Moves an accepted connection on to its next stream, after a user message was read.
-    /// - Parameter intake: Holds the memory of the message until its stream is closed, or the deadline passes.
+    /// Gives an accepted connection a new stream number after a user message was read, so that it can carry
+    /// the next message.
+    /// - Parameter intake: Keeps the message that was read counted in the memory budget, until its stream is
+    ///   closed or the deadline passes.
     /// - Returns: The number of the next stream.
     func advance(from number: UInt64, holding intake: StreamIntake, until deadline: NIODeadline) -> UInt64 {
         let bound = NIOLoopBound(self, eventLoop: eventLoop)
@@ -75,7 +79,7 @@ final class GossipStreams {
         shared.tally.add(\.connectionsShed)
         shared.notice("shed", "too many connections of the gossip: the one that waits longest is closed")
         let oldest = accepted.values.min { $0.idleSince < $1.idleSince }
-        // Connections that wait for this node are not closed for a new one.
+        // If every connection is waiting for a reply from this node, reject the new one instead.
         guard let oldest, oldest.idleSince < .distantFuture else {
             throw GossipTransportError("too many connections")
         }

@@ -22,7 +22,7 @@ package struct GossipTLS: Sendable {
         self.environment = environment
     }
 
-    /// Checks both parts.
+    /// Checks the server and the client settings.
     /// Source: cluster/tls_transport.go NewTLSTransport.
     /// - Throws: `invalid TLS server config: …` or `invalid TLS client config: …`.
     func check() throws(GossipTransportError) {

@@ -8,14 +8,14 @@ package struct GossipTransportCounts: Sendable, Equatable {
     /// TLS streams that this node opened, and that others opened.
     package var streamsSent: UInt64 = 0
     package var streamsReceived: UInt64 = 0
-    /// Messages of this node that needed no new connection.
+    /// Messages that this node sent on a reused connection.
     package var streamsOnKeptConnections: UInt64 = 0
     /// Accepted TLS connections that ended while packets were expected, with or without an error.
     package var readErrors: UInt64 = 0
     /// Packets, and streams, that could not be sent over TLS.
     package var packetWriteErrors: UInt64 = 0
     package var streamWriteErrors: UInt64 = 0
-    /// Received packets that were dropped because too many waited.
+    /// Received packets that were dropped because too many earlier ones were not handled yet.
     package var packetsDropped: UInt64 = 0
     /// Datagrams for which `sendto` failed, or whose address the socket cannot reach.
     package var datagramsUnsent: UInt64 = 0

@@ -11,8 +11,9 @@ package struct GossipTransportSettings: Sendable {
     package var label: [UInt8] = []
     /// The timeout for reading the message of an accepted stream, and for writing the reply.
     package var streamTimeout = Nanoseconds.seconds(10)
-    /// How long a message on a reused connection waits for its receipt. It is short enough that a retry on a
-    /// new connection arrives before the sender asks other nodes to relay the message.
+    /// How long to wait for the peer to confirm a message that was sent on a reused connection. It is short
+    /// enough that a retry on a new connection arrives before this node asks other nodes to relay the
+    /// message.
     package var receiptTimeout = Nanoseconds.milliseconds(500)
     /// The settings to send everything over TLS, without UDP, or nil for no encryption.
     package var tls: GossipTLS?
@@ -28,24 +29,26 @@ package struct GossipTransportSettings: Sendable {
 
 /// The limits of a gossip transport.
 package struct GossipTransportLimits: Sendable {
-    /// Packets that were delivered and not reported as handled, and their bytes; more are dropped.
+    /// The maximum number and total size of received packets that are not handled yet. Further packets are
+    /// dropped.
     package var waitingPackets = 4096
     package var waitingPacketBytes = 8 << 20
-    /// Accepted connections; a new one replaces the one whose peer has been silent for longest.
+    /// The maximum number of incoming connections. At the limit, a new one replaces the one whose peer has
+    /// been silent for longest.
     package var accepted = 512
     /// The bytes that all streams together may buffer, from their arrival until the response or the close.
     package var streamBytes = 256 << 20
-    /// Dialled streams in progress; further ones wait. Idle connections are kept open only within the unused
-    /// part of this limit.
+    /// The maximum number of outgoing streams in progress; further ones wait. Idle connections that are kept
+    /// for reuse count too, but are closed when a new stream needs the capacity.
     package var dialled = 128
-    /// Connections for packets that are kept open (TLS only), and packets that wait for one of them.
+    /// With TLS only: the maximum number of connections that are kept open for sending packets, and of
+    /// packets that are queued for one of them while it connects.
     package var pooled = 1024
     package var waitingForConnection = 64
 
     package init() {}
 
-    /// The same limits, reduced to the connections that this many descriptors allow beside those of the HTTP
-    /// server.
+    /// Returns these limits, lowered so that gossip uses only a small part of the process's file descriptors.
     func affordable(descriptors: Int) -> GossipTransportLimits {
         var limits = self
         limits.accepted = min(accepted, max(descriptors / 8, 8))

@@ -2,11 +2,11 @@ import AMBytes
 import AMGossip
 import NIOCore
 
-/// Connections that have carried a user message of this node, and may carry the next one. Confined to their
-/// event loop.
+/// A pool of idle connections to peers, so that not every *user message* (application data that is too large
+/// for a packet) needs a new connection. Confined to its event loop.
 ///
-/// A peer that accepts further messages on a connection sends a receipt. Alertmanager and older AMServer
-/// nodes close the connection instead.
+/// A peer that accepts further messages on a connection confirms each with one byte, the *receipt*. Only then
+/// is the connection reused. Alertmanager and older AMServer nodes close the connection instead.
 final class KeptConnections {
     private struct Entry {
         let connection: StreamConnection
@@ -17,7 +17,7 @@ final class KeptConnections {
     /// Least recently used first.
     private var entries: [Entry] = []
 
-    /// Keeps the connection of a message that is written.
+    /// Adds a connection to the pool after a message was written on it.
     func keep(_ connection: StreamConnection, after dial: Dial, hasReceipt: Bool) {
         entries.append(Entry(connection: connection, peer: dial.to, hasReceipt: hasReceipt))
         connection.serve { [self] event in handle(event, of: connection) }
@@ -26,7 +26,7 @@ final class KeptConnections {
         connection.expectReceipts()
     }
 
-    /// Removes and returns a connection on which a peer expects a message.
+    /// Removes and returns a reusable connection to the peer, or nil if there is none.
     func take(to peer: Endpoint) -> StreamConnection? {
         entries.lastIndex { $0.peer == peer && $0.hasReceipt }.map { entries.remove(at: $0).connection }
     }

@@ -1,9 +1,9 @@
 import AMGossip
 import NIOCore
 
-/// A user message on a reused connection. The connection may have died unnoticed, so the message counts as
-/// written only when its receipt arrives. Otherwise it is resent on a new connection, and may arrive twice.
-/// Confined to its event loop.
+/// Sends one message on a connection from `KeptConnections`. The connection may have died unnoticed, so the
+/// message counts as written only when the peer confirms it with a *receipt*. Otherwise it is resent on a new
+/// connection, and may arrive twice. Confined to its event loop.
 final class KeptStream {
     /// The maximum message size in bytes. A larger message gets a new connection, because on a slow network
     /// its receipt would time out.
@@ -13,7 +13,7 @@ final class KeptStream {
     private let streams: GossipStreams
     private let connection: StreamConnection
 
-    /// Fails if the stream needs a new connection.
+    /// Fails if the message is not suitable for a reused connection, or if there is none to its peer.
     init?(_ dial: Dial, _ streams: GossipStreams) {
         guard case .user(let bytes) = dial.message, bytes.count <= Self.maxMessageBytes, !dial.awaitsAnswer,
             let connection = streams.kept.take(to: dial.to)

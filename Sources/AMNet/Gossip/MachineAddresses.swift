@@ -84,8 +84,9 @@ extension MachineAddresses {
         return entries
     }
 
-    /// The interface of the default route with the lowest metric. It reads the kernel's table, one line for
-    /// each route: name, destination, gateway, flags, three counters of which the last is the metric, mask.
+    /// Returns the interface of the default route with the lowest metric.
+    /// - Parameter table: The content of `/proc/net/route`. Its columns are interface, destination, gateway,
+    ///   flags, reference count, use count, metric and mask.
     package static func defaultInterface(in table: String) -> String? {
         var best: (name: String, metric: Int)?
         for line in table.split(separator: "\n").dropFirst() {

@@ -5,22 +5,23 @@ import NIOCore
 import NIOPosix
 import NIOTLS
 
-/// The connections for packets when everything is encrypted: one for each address, dialled for its first
-/// packet and kept. Confined to its event loop.
+/// Sends gossip packets over TLS connections, which replace UDP if the cluster uses TLS. There is one
+/// connection per peer address, which is opened for the first packet and then kept. Confined to its event
+/// loop.
 /// Source: cluster/connection_pool.go; cluster/tls_transport.go WriteTo.
 final class PacketPool {
     private let shared: GossipShared
     private let eventLoop: any EventLoop
     private let tls: GossipTLSContexts
-    /// The address that this node states as its own.
+    /// The address of this node, which each frame names as its sender.
     private let from: String
     private var connections: [Endpoint: PacketConnection] = [:]
     private var uses: UInt64 = 0
 
     /// The longest time to connect. Source: cluster/cluster.go DefaultTCPTimeout.
     static let connectTimeout = TimeAmount.seconds(10)
-    /// How long sent bytes may stay unacknowledged before the connection is closed: a firewall may have
-    /// forgotten it, and every further packet would be lost.
+    /// How long sent bytes may stay unacknowledged before the connection is closed. Without this limit, every
+    /// further packet would be lost if a firewall has dropped the connection's state.
     static let unacknowledgedMilliseconds = 10_000
 
     init(_ shared: GossipShared, _ eventLoop: any EventLoop, _ tls: GossipTLSContexts, from: String) {
@@ -59,7 +60,8 @@ final class PacketPool {
 final class PacketConnection: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
-    /// The pool's use counter at the last use.
+    /// The value of `PacketPool.uses` when this connection was last used, for evicting the least recently
+    /// used one.
     var lastUse: UInt64 = 0
     private let shared: GossipShared
     private let eventLoop: any EventLoop

@@ -5,7 +5,8 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// One request to the resolver until its result. Confined to the resolver's event loop.
+/// Performs one `PeerResolver.Request`: looks up the peers' names, retries if requested, and reports the
+/// result. Confined to the resolver's event loop.
 final class PeerSearch {
     /// The state of one peer.
     private enum Peer {
@@ -60,14 +61,14 @@ final class PeerSearch {
             return .failed("address \(text): missing port in address")
         }
         guard let port = UInt16(parts.port), port > 0 else { return .failed("address \(text): invalid port") }
-        // `Endpoint` has no zone, so it is dropped.
+        // Drop an IPv6 zone such as `%eth0`, because `Endpoint` cannot store it.
         if let address = IPAddress(literal: String(parts.host.prefix { $0 != "%" })) {
             return .resolved([Endpoint(address, port)])
         }
         return .unresolved(host: parts.host, port: port)
     }
 
-    /// Looks up each missing name once.
+    /// Starts one lookup for each distinct host name that is not resolved yet.
     private func startLookups() {
         var indexes: [String: [Int]] = [:]
         var hosts: [String] = []
@@ -102,8 +103,8 @@ final class PeerSearch {
         if pendingLookups == 0 { lookupsEnded() }
     }
 
-    /// All lookups have ended. The result is complete, unless no peer has an address and there is time to
-    /// look again.
+    /// Reports the result after all lookups have ended. If no peer has an address, the request has
+    /// `waitsIfEmpty` and there is time left, it pauses and looks up again instead.
     private func lookupsEnded() {
         let isFound = peers.contains {
             if case .resolved(let endpoints) = $0 { !endpoints.isEmpty } else { false }

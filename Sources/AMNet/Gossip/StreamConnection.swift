@@ -2,8 +2,8 @@ import AMGossip
 import NIOCore
 import NIOTLS
 
-/// A connection that carries one stream at a time: its bytes in both directions and its deadline. It does not
-/// interpret the message. Confined to its event loop.
+/// Reads, writes and enforces the timeouts of a TCP connection between two nodes. It carries one *stream* at
+/// a time: a message with at most one reply. It does not interpret the message. Confined to its event loop.
 final class StreamConnection: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
@@ -15,13 +15,14 @@ final class StreamConnection: ChannelInboundHandler {
         case unreadable(WireError)
         /// All bytes have been written to the socket.
         case written
-        /// The peer has read a user message, and waits for the next stream.
+        /// The peer has confirmed that it read the message, and accepts another on this connection.
         case receipt
         /// The connection failed and is closed. `hasBegun` is false if no byte was received.
         case failed(String, hasBegun: Bool)
     }
 
-    /// The byte of a receipt. No message begins with it.
+    /// The byte with which a node confirms a message and offers to reuse the connection. No message begins
+    /// with it.
     static let receipt: UInt8 = 0xA5
 
     private var intake: StreamIntake
@@ -37,12 +38,11 @@ final class StreamConnection: ChannelInboundHandler {
     private var outgoing: [UInt8] = []
     private var written = 0
 
-    /// How many bytes are given to the channel at a time. A whole state at once would block the event loop
-    /// and need twice the memory.
+    /// How many bytes are given to the channel at a time. Writing a node's full state at once would block the
+    /// event loop and need twice the memory.
     private static let piece = 256 << 10
 
-    /// Whether to read before the message is expected and after it, as the TLS handshakes at the beginning
-    /// and the end require.
+    /// Whether to read even when no message is expected. TLS needs this for its handshake and its shutdown.
     private let readsAhead: Bool
 
     init(_ intake: StreamIntake, readsAhead: Bool = false) {
@@ -60,7 +60,7 @@ final class StreamConnection: ChannelInboundHandler {
         self.context = nil
     }
 
-    /// Expects the message from now on.
+    /// Starts to read and decode a message.
     func beginReading() {
         isReading = true
         if intake.isWorking { return decode() }
@@ -75,7 +75,7 @@ final class StreamConnection: ChannelInboundHandler {
         context?.read()
     }
 
-    /// Switches to the intake of the next stream, and returns the previous intake.
+    /// Replaces the decoder with one for the next message, and returns the previous decoder.
     func replaceIntake(_ next: StreamIntake) -> StreamIntake { exchange(&intake, with: next) }
 
     /// Writes bytes. The event `written` follows when all have been written to the socket.
@@ -121,7 +121,7 @@ final class StreamConnection: ChannelInboundHandler {
     func fail(_ text: String) {
         finish(text)
         guard let context else { return }
-        // TLS must read the peer's closing alert.
+        // Turn reading on, because the TLS layer must receive the peer's close_notify to finish closing.
         if readsAhead { try? context.channel.syncOptions?.setOption(.autoRead, value: true) }
         context.close(promise: nil)
     }
@@ -195,8 +195,8 @@ final class StreamConnection: ChannelInboundHandler {
         context.close(promise: nil)
     }
 
-    /// Handles the end of the input. With `isWhole`, the output is closed too. Bytes that were received
-    /// before may still be on a coder thread, and may complete the message.
+    /// Handles the end of the input. With `isWhole`, the output is closed too. If bytes are still being
+    /// decoded, the failure waits for the result, because they may complete the message.
     private func inputEnded(_ text: String, isWhole: Bool) {
         if ending == nil { ending = text == "EOF" && intake.hasBegun ? "unexpected EOF" : text }
         guard let ending else { return }

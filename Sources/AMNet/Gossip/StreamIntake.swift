@@ -3,9 +3,12 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// Decodes the one message of a stream. A compressed one goes to the coder threads, because decompressing a whole
-/// state takes time. For a plain one, changing threads would cost more than the decoding.
-/// Confined to the stream's event loop.
+/// Buffers and decodes one incoming gossip message from a TCP connection. Confined to the connection's event
+/// loop.
+///
+/// A compressed message is decoded on a *coder* thread (`GossipShared.coders`), because decompressing a
+/// node's full state takes time. An uncompressed one is decoded directly, because switching threads would
+/// cost more.
 final class StreamIntake {
     /// The result of decoding the bytes so far.
     enum Outcome {
@@ -104,7 +107,8 @@ final class StreamIntake {
         case .success(nil): return then(.more)
         case .success(let message?):
             isOver = true
-            // The reader has released its bytes; the message takes memory until it is handled.
+            // The raw bytes are freed now. Count the decoded message in the budget instead, until it is
+            // handled.
             let size = Self.size(of: message)
             shared.memory.addUnchecked(size - held)
             held = size

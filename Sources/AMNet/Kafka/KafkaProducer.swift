@@ -13,7 +13,7 @@ package final class KafkaProducer {
     }
 
     private final class CallbackState {
-        /// The threads of librdkafka read it.
+        /// Read by the certificate callback, on librdkafka's threads.
         let tls: KafkaTLS?
         /// What the callbacks collect during `poll`.
         var codes: [CInt] = []
@@ -89,11 +89,12 @@ package final class KafkaProducer {
         if let client { kafka.destroy(client) }
     }
 
-    /// Whether a file of its TLS settings has changed. Only a new producer reads it.
+    /// Whether a certificate or key file has changed since the producer was created. Only a new producer
+    /// reads the new content.
     package var hasOldCertificates: Bool { callbacks.tls?.haveFilesChanged ?? false }
 
-    /// The error after which the producer can no longer send, for example when a broker has lost its message
-    /// sequence.
+    /// The error after which the producer can no longer send, or nil if there is none. One cause is a broker
+    /// that has lost track of the producer's sequence numbers.
     package var fatalFailure: KafkaFailure? {
         var details = [CChar](repeating: 0, count: 512)
         let code = kafka.fatalCode(client, &details, details.count)
@@ -113,7 +114,7 @@ package final class KafkaProducer {
 
     /// Sends the queued messages without the delay of `linger.ms`, and waits at most this long for them.
     package func poll(waitingMilliseconds: Int32 = 0) -> News {
-        // A timeout shows in `pendingCount`.
+        // Ignore the result: after a timeout, the unsent messages simply remain in `pendingCount`.
         _ = kafka.flush(client, waitingMilliseconds)
         _ = kafka.poll(client, 0)
         pendingCount -= callbacks.codes.count

@@ -5,13 +5,14 @@ import CCurl
 import Glibc
 import NIOSSL
 
-/// TLS settings as librdkafka properties. librdkafka has no equivalent of `maxVersion`.
+/// Translates TLS settings into librdkafka properties. `maxVersion` is ignored, because librdkafka has no
+/// equivalent.
 final class KafkaTLS {
     private(set) var properties = ["security.protocol": "ssl"]
     /// The name that a certificate must be valid for instead of the broker's name, or nil to leave the check
     /// to librdkafka.
     let serverName: String?
-    /// The files that the properties name, as they were before librdkafka read them.
+    /// The certificate and key files with their initial contents, for `haveFilesChanged`.
     private var files: [(path: String, content: [UInt8]?)] = []
     /// The descriptor of an in-memory file with an inline certificate, or negative if there is none.
     private var certificateFile: Int32 = -1
@@ -22,8 +23,8 @@ final class KafkaTLS {
         serverName = verifies && !tls.serverName.isEmpty ? tls.serverName : nil
         properties["enable.ssl.certificate.verification"] = String(verifies)
         properties["ssl.endpoint.identification.algorithm"] = verifies && serverName == nil ? "https" : "none"
-        // This disables TLS 1.2 and older: the list applies only to those versions, and its suites need a
-        // pre-shared key, which the client does not have.
+        // To require TLS 1.3, offer only cipher suites that need a pre-shared key, which the client does not
+        // have. The list applies only to TLS 1.2 and older, so those versions cannot connect.
         if tls.minVersion == "TLS13" { properties["ssl.cipher.suites"] = "kPSK" }
         for (name, pem) in [("ca", tls.ca), ("certificate", tls.certificate), ("key", tls.key)] {
             switch pem {
@@ -40,7 +41,8 @@ final class KafkaTLS {
 
     deinit { if certificateFile >= 0 { close(certificateFile) } }
 
-    /// librdkafka reads its files only once.
+    /// Whether a certificate or key file has changed. librdkafka would not notice, because it reads them only
+    /// once.
     var haveFilesChanged: Bool { files.contains { Self.content(of: $0.path) != $0.content } }
 
     /// Whether a certificate, in DER, is valid for `serverName`.
@@ -54,7 +56,8 @@ final class KafkaTLS {
     /// The content of a file, or nil if it cannot be read. librdkafka reports that error.
     private static func content(of path: String) -> [UInt8]? { try? SystemFile.read(path, limit: 4 << 20) }
 
-    /// librdkafka itself would look only into OpenSSL's directory, which a container may lack.
+    /// Returns the system's CAs in PEM format. librdkafka itself would look only in OpenSSL's directory,
+    /// which a container may lack.
     private static func systemAuthorities(_ environment: [String: String]) throws(KafkaFailure) -> String {
         let certificates = SystemRoots(environment: environment).certificates()
         guard !certificates.isEmpty else {

@@ -3,12 +3,14 @@ import AMSystem
 import AMText
 import Synchronization
 
-/// Limits the open connections with mail servers. Tasks wait as `FairQueue` decides.
+/// Limits the number of open connections with mail servers. Each email waits for a *slot* before it connects,
+/// and `FairQueue` decides the order.
 final class ConnectionSlots: Sendable {
     /// The right to one connection.
     final class Slot: Sendable {
         fileprivate let granted = Promise<Void>()
-        /// Fulfilled when a newer email has evicted this slot's holder, which must then close its connection.
+        /// Fulfilled when this slot's connection hangs and a newer email needs the capacity. The connection
+        /// must then be closed.
         let displaced = Promise<Void>()
     }
 
@@ -32,9 +34,9 @@ final class ConnectionSlots: Sendable {
         }
     }
 
-    /// How long an email waits for its share of a server's connections before it starts anyway. This is
-    /// longer than for HTTP, because an email takes several round trips, and mail servers limit the
-    /// connections per client.
+    /// How long an email waits, once its integration has used up its share of a server's connections, before
+    /// it connects anyway. This is longer than for HTTP, because an email takes several round trips, and mail
+    /// servers limit the connections per client.
     static let patience: GoDuration = .milliseconds(250)
 
     private let state: Mutex<State>
@@ -57,8 +59,8 @@ final class ConnectionSlots: Sendable {
             return state.advance()
         }
         for promise in promises { promise.fulfil(()) }
-        // The queue has no timer, so each task polls: first after `patience`, then whenever a probe may
-        // start.
+        // The queue has no timer, so each waiting task advances it: first after `patience`, then every
+        // `probeInterval`.
         var pause: GoDuration = Self.patience
         while await slot.granted.value(until: min(end, SystemClock.steady() + pause)) == nil {
             guard SystemClock.steady() < end, !Task.isCancelled else {

@@ -28,7 +28,8 @@ final class MailChannel: MailConnection {
 
     func send(_ bytes: [UInt8]) async throws(TransportFailure) {
         try await wait { (reader, channel) -> EventLoopFuture<Void> in
-            // The cause of the failure is more precise than an error of the closed channel.
+            // If the connection has already failed, report that cause instead of a general "channel is
+            // closed" error.
             if let failure = reader.failure { return channel.eventLoop.makeFailedFuture(failure) }
             return channel.writeAndFlush(channel.allocator.buffer(bytes: bytes))
         }

@@ -61,7 +61,7 @@ final class MailChannelHandler: ChannelInboundHandler {
         return promise.futureResult
     }
 
-    /// The end of the TLS handshake.
+    /// Returns a future that completes when the TLS handshake does.
     func secured(on eventLoop: any EventLoop) -> EventLoopFuture<Void> {
         if isSecured { return eventLoop.makeSucceededVoidFuture() }
         if let failure { return eventLoop.makeFailedFuture(failure) }

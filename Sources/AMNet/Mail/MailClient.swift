@@ -16,8 +16,9 @@ package final class MailClient: Sendable {
     /// Creates a client.
     /// - Parameters:
     ///   - environment: SSL_CERT_FILE and SSL_CERT_DIR name the CAs to trust.
-    ///   - connections: The maximum number of open connections. The owners at one server share a quarter.
-    ///   - hungAfter: The age after which a connection may be evicted for a newer email.
+    ///   - connections: The maximum number of open connections. A quarter of it is the soft limit per server.
+    ///   - hungAfter: The age after which a connection counts as hanging, and may be closed for a newer
+    ///     email.
     package init(
         environment: [String: String] = [:], connections: Int = 256,
         hungAfter: GoDuration = ClientLimits().hungAfter, files: SecretFiles = SecretFiles(),
@@ -75,7 +76,8 @@ package final class MailClient: Sendable {
                 }
         } catch {
             slots.leave(slot)
-            // The handler closes the channel at the deadline, which looks like the end of a stream.
+            // After the deadline, report a timeout: the handler has closed the channel then, so the error
+            // would only say EOF.
             guard .now() < deadline else { throw StreamDialer.late("dial tcp \(place)") }
             if await slot.displaced.value(until: SystemClock.steady()) != nil { throw MailFailures.displaced }
             throw MailFailures.connecting(error, host: server.host, port: server.port)

@@ -14,7 +14,7 @@ struct MailTLS: Sendable {
         name = server.tls.serverName.isEmpty ? server.host : server.tls.serverName
     }
 
-    /// Call before `encrypt`.
+    /// Waits until the system's CAs are read, if they are needed. Call it before `encrypt`.
     func awaitRoots() async throws(TransportFailure) { try await dialer.awaitRoots(of: context) }
 
     /// Adds the TLS handler at the front of the pipeline.

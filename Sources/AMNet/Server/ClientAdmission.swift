@@ -31,7 +31,8 @@ final class ClientCertificateCheck: ChannelInboundHandler {
         context.fireUserInboundEventTriggered(event)
     }
 
-    /// The TLS layer goes on decrypting while it closes the connection of a rejected client.
+    /// Drops all data until the client is accepted, because the TLS layer goes on decrypting while it closes
+    /// the connection of a rejected client.
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         if isAccepted { context.fireChannelRead(data) }
     }
@@ -62,8 +63,8 @@ final class ClientAdmission {
 }
 
 extension ServerTLSContext {
-    /// What the TLS library does not check in a handshake: the allowed names and, in a resumed session,
-    /// whether the certificate has expired since.
+    /// Returns why a client certificate is rejected, or nil. It checks what the TLS library does not: the
+    /// allowed names, and whether the certificate of a resumed session has expired since the first handshake.
     func problem(atHandshakeOf certificate: NIOSSLCertificate?) -> String? {
         if verifiesClients, let certificate, certificate.notValidAfter < time(nil) {
             return "tls: failed to verify certificate: x509: certificate has expired or is not yet valid"

@@ -16,7 +16,7 @@ final class ConnectionLimiter: ChannelDuplexHandler {
 
     /// The limit is reached; the next connection is accepted when one closes.
     private var isFull = false
-    /// Counts how often accepting has resumed, so that tasks scheduled before can be ignored.
+    /// Increases each time accepting resumes. A task that was scheduled under an earlier value does nothing.
     private var rounds = 0
     /// Accepting has failed and is tried again after `pause`.
     private var isPaused = false
@@ -57,7 +57,7 @@ final class ConnectionLimiter: ChannelDuplexHandler {
         }
         isFull = true
         shared.wait(NIOLoopBound(self, eventLoop: context.eventLoop))
-        // The last connection may have closed between the check and the registration.
+        // Check again, because a connection may have closed between the check above and `wait`.
         if shared.counters.openConnections < limit { resumeAccepting() } else { closeIdleIfNeeded() }
     }
 

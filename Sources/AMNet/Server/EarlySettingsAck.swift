@@ -41,7 +41,7 @@ final class EarlySettingsAck: ChannelInboundHandler {
     private func passHeader(to out: inout ByteBuffer) {
         defer { header.removeAll(keepingCapacity: true) }
         frames += 1
-        // The first frame has the client's own settings.
+        // Insert the acknowledgement after the first frame, which must be the client's own SETTINGS.
         if frames == 2 { out.writeBytes(Self.ack) }
         isDone = frames > 1 && header[..<4] == Self.ack[..<4] && header[4] & 1 == 1
         if isDone { return }

@@ -94,7 +94,8 @@ final class HTTP2Connection: ChannelInboundHandler, OpenConnection, NIOHTTP2Fram
 
     func channelInactive(context: ChannelHandlerContext) { forget() }
 
-    /// The library does not forward `channelInactive` for a connection that was closed before HTTP/2 began.
+    /// Cleans up here too, because swift-nio-http2 does not forward `channelInactive` for a connection that
+    /// was closed before HTTP/2 began.
     func handlerRemoved(context: ChannelHandlerContext) { forget() }
 
     private func forget() {
@@ -124,7 +125,8 @@ final class HTTP2Connection: ChannelInboundHandler, OpenConnection, NIOHTTP2Fram
         }
     }
 
-    /// The library reports errors of one stream and of the connection alike, but sends GOAWAY for the latter.
+    /// Records a fatal protocol error. swift-nio-http2 passes errors of a single stream and of the whole
+    /// connection to `errorCaught` alike, but sends GOAWAY only for the latter.
     func wroteFrame(_ frame: HTTP2Frame) {
         if case .goAway(_, let code, _) = frame.payload, code != .noError { hasFailed = true }
     }

@@ -53,8 +53,8 @@ final class HTTP2StreamWriter: ChannelOutboundHandler {
         guard isComplete, unsentBytes == 0,
             let codec = try? pipeline.context(handlerType: HTTP2FramePayloadToHTTP1ServerCodec.self)
         else { return context.close(promise: promise) }
-        // The client is still sending a rejected request. With any code but NO_ERROR it may discard the
-        // response.
+        // The response is complete, but the client is still sending the request, which was rejected. Reset
+        // the stream with NO_ERROR, because with any other code the client may discard the response.
         // Source: RFC 9113 §8.1.
         codec.writeAndFlush(NIOAny(HTTP2Frame.FramePayload.rstStream(.noError)), promise: promise)
     }

@@ -101,7 +101,7 @@ package final class HTTPServer: Sendable {
             let made = eventLoop.submit {
                 NIOLoopBound(ServerLoop(shared: shared, eventLoop: eventLoop), eventLoop: eventLoop)
             }
-            // A new event loop accepts work.
+            // This cannot fail, because a new event loop always accepts work.
             return try? made.wait()
         }
     }
@@ -117,7 +117,7 @@ package final class HTTPServer: Sendable {
                     try channel.pipeline.syncOperations.addHandler(limiter)
                 }
             }
-            // One at a time, so that the limiter checks the limit before each.
+            // Accept one connection at a time, so that the limiter checks the limit before each.
             .serverChannelOption(.maxMessagesPerRead, value: 1)
             .childChannelOption(.allowRemoteHalfClosure, value: true)
             .childChannelInitializer { channel in

@@ -46,16 +46,16 @@ package struct HTTPServerLimits: Sendable, Equatable {
     /// longest, or waits in the kernel's queue if none is idle. At startup, the limit is lowered to
     /// `DescriptorBudget.clients`.
     package var connections = 8_192
-    /// The requests of one connection that may wait for their responses; the server reads no more until one
-    /// is sent.
+    /// The maximum number of pipelined requests on one connection that wait for their responses. At the
+    /// limit, the server stops reading until a response is sent.
     package var pipelined = 32
     /// The maximum number of concurrent requests on one HTTP/2 connection. It is advertised to the client.
     package var streams = 100
     /// How long a request's header section may take, with the TLS handshake on a new connection.
     package var headMilliseconds = 30_000
-    /// How long a connection may be idle before its first request and between requests. The default, 0, means
-    /// no limit: a request that is sent while the server closes the connection is lost, and clients do not
-    /// resend those alerts. Some clients and load balancers keep connections for hours.
+    /// How long a connection may be idle before its first request and between requests. The default is 0, no
+    /// limit. Some clients and load balancers keep connections for hours. If one sends alerts just as the
+    /// server closes the connection, they are lost, because clients do not resend them.
     package var idleMilliseconds = 0
     /// The time in which a client that sends a body, or reads a response, must make progress.
     package var stallMilliseconds = 60_000

@@ -14,7 +14,7 @@ struct HeadRewriter {
         case framing
     }
 
-    /// The lines so far, without the end of the last one.
+    /// The rewritten lines so far, without a line ending after the last one.
     private var head = ByteBuffer()
     /// A line whose end has not arrived.
     private var partial = ByteBuffer()
@@ -26,9 +26,9 @@ struct HeadRewriter {
     private var length: [UInt8]?
     private var hasCoding = false
 
-    /// Whether some lines end in CRLF and others in LF. A proxy may have treated a bare LF as part of a
-    /// value, so what follows this request cannot be trusted. An LF within a folded value does not count,
-    /// because both readings give one value.
+    /// Whether some lines end in CRLF and others in a bare LF. A proxy may have treated the bare LF as part
+    /// of a value, so the bytes after this request cannot be trusted. A bare LF before a continuation line
+    /// does not count, because the lines form one value either way.
     var isAmbiguous: Bool { hasBareEnd && hasFullEnd }
 
     /// Consumes bytes up to the end of the header section.
@@ -41,7 +41,8 @@ struct HeadRewriter {
                     bytes.moveReaderIndex(forwardBy: 1)
                     continue
                 }
-                // A client that speaks another protocol may never send a line end.
+                // Check the first byte at once, because a client that speaks another protocol may never send
+                // a line ending.
                 guard first > 0x20, first < 0x7F else { throw .badRequest("malformed request line") }
                 head.reserveCapacity(min(bytes.readableBytes + 2, 1_024))
             }
@@ -94,7 +95,8 @@ struct HeadRewriter {
         guard line.suffix(9).starts(with: " HTTP/".utf8) else { throw .badRequest("malformed request line") }
         last = .request
         guard line.withUnsafeBytes({ $0.contains { $0 >= 0x80 } }) else { return append(line) }
-        // curl and browsers send `?filter=team="müller"` as it is typed.
+        // Percent-encode non-ASCII bytes, because curl and browsers send `?filter=team="müller"` as it is
+        // typed.
         for byte in line {
             if byte < 0x80 {
                 head.writeInteger(byte)
@@ -122,7 +124,8 @@ struct HeadRewriter {
 
     private mutating func parseContinuation(_ text: ByteBufferView) throws(ServerErrorResponse) {
         guard last != .request else { throw .badRequest("white space before the first header") }
-        // A proxy that does not join lines would find another length of the body.
+        // Reject folding that involves the body's length, because a proxy that does not join the lines would
+        // see a different length.
         guard last != .framing, Self.value(of: "content-length", in: text) == nil,
             Self.value(of: "transfer-encoding", in: text) == nil
         else { throw .badRequest("folded Content-Length or Transfer-Encoding") }

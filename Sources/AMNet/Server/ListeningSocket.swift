@@ -1,4 +1,5 @@
-// Swift attributes the socket declarations to the first C module that loads them, which may be CCurl.
+// The socket types need `import CCurl`, because Swift attributes them to the first C module that loads them,
+// which may be CCurl instead of Glibc.
 import AMSystem
 import CCurl
 import Glibc
@@ -82,7 +83,7 @@ struct ListeningSocket {
         var on: CInt = 1
         var off: CInt = 0
         let size = socklen_t(MemoryLayout<CInt>.size)
-        // For datagrams this option would let two programs bind the same port.
+        // Set SO_REUSEADDR only for TCP. For UDP it would let two programs bind the same port.
         if isStream { _ = setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &on, size) }
         if name.isAnyV6 { _ = setsockopt(descriptor, CInt(IPPROTO_IPV6), IPV6_V6ONLY, &off, size) }
         var fault: SocketCallError?

@@ -1,8 +1,8 @@
 import Synchronization
 
-/// Produces the pieces of one streamed response on a thread pool, at most one piece ahead of the requests.
-/// While the client keeps up, one thread produces pieces continuously and the event loop sends them
-/// meanwhile.
+/// Produces the pieces of one streamed response on a thread pool. It prepares at most one piece beyond those
+/// that the connection has asked for. While the client keeps up, one thread produces the next piece while the
+/// event loop sends the previous one.
 final class PieceProducer: Sendable {
     /// Nil marks the end of the response.
     typealias Piece = [UInt8]?
@@ -31,7 +31,8 @@ final class PieceProducer: Sendable {
         (self.next, self.submit, self.deliver) = (next, submit, deliver)
     }
 
-    /// Asks for a piece. The one before it must have been delivered, and must not be the end.
+    /// Asks for the next piece. Call it only after the previous piece was delivered, and never after the
+    /// final nil.
     func request() {
         let before = state.withLock { state in
             let isReady = if case .ready = state { true } else { false }

@@ -15,7 +15,8 @@ struct RequestHead {
     private var coding: String?
     private var hosts = 0
 
-    /// `keepsAlive` is what the version and the field `Connection` say.
+    /// - Parameter keepsAlive: Whether the HTTP version and the `Connection` header allow reusing the
+    ///   connection.
     init(
         method: String, target: String, fields: [HTTPFields.Field], isHTTP10: Bool = false,
         keepsAlive: Bool = true
@@ -37,11 +38,12 @@ struct RequestHead {
             default: break
             }
         }
-        // The parser treats the bytes after such a request as another protocol.
+        // Never reuse the connection after CONNECT or `Upgrade`, because the parser treats the following
+        // bytes as another protocol.
         self.keepsAlive = keepsAlive && !endsHTTP
     }
 
-    /// Over HTTP/2 a body need not be declared.
+    /// Whether the headers announce a body. Over HTTP/2, a request may have a body even if they do not.
     var declaresBody: Bool { coding != nil || bodyLength ?? 0 > 0 }
 
     /// Whether the client waits for a `100 Continue` before it sends the body.

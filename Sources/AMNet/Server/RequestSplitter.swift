@@ -13,7 +13,7 @@ struct RequestSplitter {
         /// In a body of which this many bytes are left.
         case body(Int)
         case chunks
-        /// After input that was rejected.
+        /// After invalid input. Nothing more is passed to the parser.
         case lost
     }
 
@@ -48,7 +48,8 @@ struct RequestSplitter {
         }
     }
 
-    /// The bytes up to the next LF that may end an empty line, as the last one of a chunked body does.
+    /// Returns the number of bytes up to the next possible end of a chunked body, which is an LF that may end
+    /// an empty line. Returns the count of all bytes if there is none.
     private static func possibleEnd(ofChunks bytes: ByteBufferView) -> Int {
         var from = bytes.startIndex
         while let end = bytes[from...].firstIndex(of: 0x0A) {

@@ -84,7 +84,7 @@ extension ServerConnection {
         receivedBytes += bytes.count
         incoming.pending.heldBytes += bytes.count
         let isWithinLimit = counters.holdBody(bytes.count) <= limits.allBodiesBytes
-        // With a second reference, the body would be copied.
+        // Drop the stored copy of `incoming` first. With two references to the body, appending would copy it.
         receiving = .nothing
         if isWithinLimit { incoming.append(bytes) }
         receiving = .body(incoming)
@@ -150,8 +150,8 @@ extension ServerConnection {
 }
 
 extension ServerConnection.IncomingRequest {
-    /// Appends a part of the body. Memory for a declared length is reserved up to 1 MiB at first, and
-    /// completely after that much has arrived.
+    /// Appends a part of the body. At first, at most 1 MiB of the declared length is reserved. The rest is
+    /// reserved only once that much has really arrived.
     fileprivate mutating func append(_ bytes: [UInt8]) {
         let before = request.body.count
         let after = before + bytes.count

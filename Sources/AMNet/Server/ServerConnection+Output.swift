@@ -3,9 +3,8 @@ import AMText
 
 /// Writes responses.
 extension ServerConnection {
-    /// More is written only while at most this many bytes are unsent. It equals the high watermark of a
-    /// SwiftNIO channel, so above it the channel reports a writability change once the client has read
-    /// enough.
+    /// Writing pauses while more than this many bytes are unsent. It equals the high watermark of a SwiftNIO
+    /// channel, so the channel reports a writability change when writing can resume.
     static let maxUnsentBytes = 64 << 10
 
     private var hasCapacity: Bool { unsentBytes <= Self.maxUnsentBytes }
@@ -93,7 +92,8 @@ extension ServerConnection {
         } else {
             send(head.encoded(at: now.wall)[...])
         }
-        // The pending request would otherwise keep a large body in memory until its last byte is written.
+        // Clear the stored body. Otherwise `pending` would keep a large one in memory until its last byte is
+        // written.
         pending[0].response?.body = .bytes([])
         switch response.body {
         case .bytes(let bytes) where head.hasBody && !bytes.isEmpty:
@@ -166,7 +166,7 @@ extension ServerConnection {
         if case .ended = receiving { close() }
     }
 
-    /// Source: Go net/http server.go `serve`.
+    /// Responds to a plain HTTP request on a TLS port. Source: Go net/http server.go `serve`.
     mutating func refusePlainRequest() {
         send("HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n")
         closeOutput()

@@ -12,14 +12,14 @@ extension ServerConnection {
         case head
         /// The rest of a body.
         case body
-        /// The end of the client's side after the last response.
+        /// The client closing its side of the connection, after the last response.
         case end
     }
 
-    /// A time in which the client must make progress.
+    /// A period in which the client must send or read enough bytes, or it times out.
     struct ProgressWindow {
         var end: SteadyTime
-        /// The bytes received, or sent, before it.
+        /// The total number of bytes that had been received, or sent, when the period began.
         var bytesBefore: Int
     }
 

@@ -24,8 +24,9 @@ struct ServerConnection {
         case response(HTTPResponse, to: Int)
         /// A further piece of the streamed response to the request with this number, or nil at its end.
         case piece([UInt8]?, of: Int)
-        /// The number of bytes that are not sent yet. Expected after the actions while `waitsForClient` is
-        /// true, and before `timer`, `stop` and the input `closed`.
+        /// Reports how many written bytes have not been sent yet. The handler must pass this event after
+        /// performing actions if `waitsForClient` is true, and before the events `timer`, `stop` and
+        /// `received(.closed)`.
         case unsent(Int)
         /// All bytes are sent, and the server's side is closed.
         case outputClosed
@@ -58,7 +59,8 @@ struct ServerConnection {
         case sendHead(status: Int, [HTTPFields.Field])
         /// Call the closure on another thread. The result arrives as the event `piece`, with this number.
         case produce(@Sendable () -> [UInt8]?, number: Int)
-        /// Ask a live body for its next piece, which arrives as the event `piece`, with this number.
+        /// Ask an endless body, such as an event stream, for its next piece, which arrives as the event
+        /// `piece`, with this number.
         case subscribe(@Sendable (@escaping HTTPBody.Deliver) -> Void, number: Int)
         /// Close the server's side when all bytes are sent. The event `outputClosed` follows.
         case closeOutput
@@ -104,7 +106,8 @@ struct ServerConnection {
         var isHTTP10 = false
         /// The bytes of the request's body as counted in `ServerCounters.bodyBytes`.
         var heldBytes = 0
-        /// When `lateAnswer` is sent instead, or nil if there is no timeout.
+        /// When the timeout response `lateAnswer` is sent if the application has not responded, or nil if
+        /// there is no timeout.
         var deadline: SteadyTime?
         /// Nil until the application responds.
         var response: HTTPResponse?

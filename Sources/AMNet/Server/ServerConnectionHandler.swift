@@ -30,12 +30,13 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
     private var output = ByteBuffer()
     /// Set while a streamed response is sent.
     private var producer: PieceProducer?
-    /// Between a read and its completion. The responses to the requests of one read are sent together.
+    /// True between a read and `channelReadComplete`. Flushing waits meanwhile, so that the responses to the
+    /// requests of one read are sent together.
     private var isReading = false
     /// Whether a `read` of the channel was deferred because of backpressure.
     private var readIsHeld = false
-    /// The timer is rescheduled only for an earlier time, because each event of a busy connection moves
-    /// `wakeAt`.
+    /// The timer for `connection.wakeAt`. It is rescheduled only if that time moves earlier, because each
+    /// event of a busy connection moves it later.
     private var timer: (task: Scheduled<Void>, time: SteadyTime)?
 
     init(loop: ServerLoop, remote: String, stream: HTTP2StreamWriter? = nil) {
@@ -240,7 +241,8 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
         }
     }
 
-    /// A live body has no end, so the client is checked for each piece as it is for each request.
+    /// Sends a piece of an endless body, such as an event stream. The client's certificate is checked again
+    /// for each piece, because no further request arrives at which it could be checked.
     private func sendLive(_ piece: [UInt8], of number: Int) {
         if context != nil, let problem = admission?.problem() { return refuseClient(problem) }
         handle(.piece(piece, of: number))

@@ -3,7 +3,8 @@ import AMText
 import NIOCore
 import NIOSSL
 
-/// What the server does with a connection, or with a stream of HTTP/2.
+/// A connection or HTTP/2 stream, with the operations that the server needs for shutdown and for evicting
+/// idle connections.
 protocol OpenConnection: AnyObject {
     /// Closes it after the response to the last request.
     func stop()
@@ -11,7 +12,8 @@ protocol OpenConnection: AnyObject {
     func close()
     /// Closes it without waiting for the client.
     func drop()
-    /// Nil if a request is in progress.
+    /// Returns its priority for being closed when there are too many connections, or nil if a request is in
+    /// progress.
     func idleRank(at now: SteadyTime) -> ServerConnection.IdleRank?
 }
 

@@ -5,7 +5,7 @@ import Synchronization
 
 /// The state that all connections of one server share, on any thread.
 final class ServerShared: Sendable {
-    /// The configuration, with the limits of this machine.
+    /// The configuration, with the connection limit lowered to what the file descriptor limit allows.
     let configuration: HTTPServerConfiguration
     let handler: HTTPServer.Handler
     /// Runs the closures of streamed responses.

@@ -49,7 +49,8 @@ package struct ServerTLS: Sendable, Equatable {
     package var curves: [String] = []
     package var allowsHTTP2 = false
 
-    /// Whether clients may choose HTTP/2. They would reject it with old versions and ciphers.
+    /// Whether HTTP/2 is offered. It is not with a maximum version below TLS 1.2 or with CBC ciphers, because
+    /// clients reject HTTP/2 with those.
     /// Source: RFC 9113 §9.2.
     package var offersHTTP2: Bool {
         allowsHTTP2 && !["TLS10", "TLS11"].contains(maxVersion)

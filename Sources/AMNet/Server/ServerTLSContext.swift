@@ -70,7 +70,8 @@ struct ServerTLSContext {
     private static func setClientAuth(
         of tls: inout TLSConfiguration, _ settings: ServerTLS
     ) throws(HTTPServerError) {
-        // These are only listed to clients; `PeerVerification` verifies the certificates.
+        // These CAs are only announced to clients in the handshake. `PeerVerification` verifies the
+        // certificates.
         var roots: [NIOSSLCertificate] = []
         if let bundle = settings.clientCA {
             guard settings.clientAuth != .noClientCert else {

@@ -1,4 +1,5 @@
-// Swift attributes the socket declarations to the first C module that loads them, which may be CCurl.
+// The socket types need `import CCurl`, because Swift attributes them to the first C module that loads them,
+// which may be CCurl instead of Glibc.
 import CCurl
 import Glibc
 
@@ -47,7 +48,8 @@ struct SocketName {
 
     /// Copies a socket address. Fails for families other than IPv4 and IPv6.
     init?(_ address: UnsafeMutablePointer<sockaddr>) {
-        // Which C module declares the member `sa_family` depends on the order of loading.
+        // Read the family from raw memory, because the C module that declares `sa_family` depends on the
+        // order in which modules are loaded.
         switch CInt(UnsafeRawPointer(address).loadUnaligned(as: sa_family_t.self)) {
         case AF_INET: self.init(raw: address, length: socklen_t(MemoryLayout<sockaddr_in>.size))
         case AF_INET6: self.init(raw: address, length: socklen_t(MemoryLayout<sockaddr_in6>.size))

@@ -27,7 +27,8 @@ struct ClientTLSContext: Sendable {
         settings.acceptAllKindsOfKey()
         settings.minimumTLSVersion = Self.version(tls.minVersion) ?? .tlsv12
         settings.maximumTLSVersion = Self.version(tls.maxVersion)
-        // `PeerVerification` checks certificates: the library accepts only self-signed trust anchors.
+        // Give the library no CAs, and let `PeerVerification` check certificates instead, because the library
+        // accepts only self-signed CAs as trust anchors.
         settings.certificateVerification = tls.insecureSkipVerify ? .none : .noHostnameVerification
         settings.trustRoots = .certificates([])
         // A peer that does not send its closing TLS alert is not waited for.
@@ -50,7 +51,7 @@ struct ClientTLSContext: Sendable {
     /// The TLS handler of one connection.
     /// - Parameter name: The name or address that the server's certificate must have.
     func layer(on channel: any Channel, expecting name: String) throws -> NIOSSLClientHandler {
-        // SNI carries names only.
+        // Send no SNI for an IP address, because SNI allows only host names.
         let sent = IPAddress(name) == nil ? name : nil
         let authorities: CertificateAuthorities
         switch trust {

@@ -18,20 +18,22 @@ struct PeerVerification: Sendable {
             guard let problem = problem(with: chain, expecting: name) else {
                 return promise.succeed(.certificateVerified)
             }
-            // As a client, report the reason. As a server, reject: the client receives a TLS alert.
+            // If the peer is a client, just fail the handshake, which sends it a TLS alert. If it is a
+            // server, first report the reason to the caller.
             guard role == .server else { return promise.succeed(.failed) }
             let failure = TransportFailure(
                 .connection, "tls: failed to verify certificate: \(problem)")
             channel.eventLoop.execute {
-                // The library's own error, which follows, is less precise.
+                // Fire this error first, because the library's own error, which follows, does not give the
+                // reason.
                 channel.pipeline.fireErrorCaught(failure)
                 promise.succeed(.failed)
             }
         }
     }
 
-    /// Why a certificate is not valid. `chain` begins with it; the certificates that the peer sent along
-    /// follow.
+    /// Returns why the peer's certificate is not valid, or nil if it is. `chain` has that certificate first,
+    /// followed by the intermediate certificates that the peer sent.
     func problem(with chain: [NIOSSLCertificate], expecting name: String?) -> String? {
         let der: [[UInt8]]
         do {

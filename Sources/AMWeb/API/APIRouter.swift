@@ -80,7 +80,7 @@ struct APIError: Error, Equatable {
     var text: String
 }
 
-/// The forms of a UUID that the schema accepts. Source: google/uuid Parse, by go-openapi/strfmt.
+/// The forms of a UUID that the OpenAPI schema accepts. Source: google/uuid Parse, through go-openapi/strfmt.
 enum UUIDForm {
     /// Whether a string is a UUID: with or without dashes, after `urn:uuid:`, or in braces. Case-insensitive.
     static func isValid(_ text: String) -> Bool {

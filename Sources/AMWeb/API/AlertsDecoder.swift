@@ -88,7 +88,7 @@ struct AlertsDecoder: ~Copyable {
         var fault: BodyError?
     }
 
-    /// A time and its range in the body.
+    /// A parsed timestamp, and the position of its JSON text in the body.
     private struct ReadTime {
         var json: Range<Int> = 0..<0
         var value: PostedTime?

@@ -23,7 +23,8 @@ private struct AlertList: ResponseWriter {
     private let slots: [AlertSlot]
     private var next = 0
     private var writer: AlertWriter
-    /// A cache, indexed by route set. An element is nil until it is first needed.
+    /// Caches the `receivers` JSON for each distinct list of routes, indexed by an alert's `routeSet`. An
+    /// element is nil until it is first needed.
     private var routings: [AlertRouting?]
 
     init(_ view: AlertmanagerView, _ slots: [AlertSlot], zone: Zone, at now: Timestamp) {

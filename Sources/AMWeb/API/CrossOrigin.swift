@@ -20,8 +20,8 @@ enum CrossOrigin: Sendable, Equatable {
     /// Whether every browser sends a preflight before it lets a page of another origin make this request.
     static func needsPreflight(_ request: HTTPRequest) -> Bool {
         if request.method == "DELETE" { return true }
-        // Browsers disagree on which type of a list they check, as in `application/json;, text/plain`, so a
-        // list does not count.
+        // A `Content-Type` with several types, such as `application/json;, text/plain`, may skip the
+        // preflight, because browsers disagree on which type they check.
         let type = request.headers.values("Content-Type").joined(separator: ",")
         return !type.utf8.contains(UInt8(ascii: ","))
             && String(type.prefix { $0 != ";" }).trimmingWhiteSpace().equalsIgnoringASCIICase(
@@ -62,7 +62,8 @@ enum CrossOrigin: Sendable, Equatable {
         }
     }
 
-    /// Whether all headers are allowed; they must be in lower case and sorted, as browsers send them.
+    /// Whether all headers in `asked`, the value of `Access-Control-Request-Headers`, are allowed. They must
+    /// be in lower case and sorted, as browsers send them.
     private func areKnown(_ asked: String) -> Bool {
         if case .matched = self { return true }
         let headers =

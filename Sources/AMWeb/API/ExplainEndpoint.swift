@@ -71,7 +71,9 @@ private struct ExplanationList: ResponseWriter {
 }
 
 extension ExplainEndpoint {
-    /// - Parameter alert: The alert that was asked for, if any.
+    /// Returns the JSON of a group: its state, its last notifications and its upcoming ones.
+    /// - Parameter alert: The alert that the request asks about, if any. Upcoming notifications that do not
+    ///   include it are marked.
     static func object(
         _ group: GroupExplanation, _ forecast: Forecast, for alert: Fingerprint?, showsRepeats: Bool = false
     ) -> JSONObject {

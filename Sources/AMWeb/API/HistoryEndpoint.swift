@@ -83,7 +83,7 @@ enum HistoryEndpoint {
     private struct Export {
         /// A page that was read and is not sent yet.
         var ready: HistoryPage?
-        /// Where the next page ends, or nil if the export is over.
+        /// The history position from which the next page is read backwards, or nil if the export is complete.
         var next: HistoryPosition?
         var left: Int
         /// Accumulates the time range in which records may be missing, over all pages.

@@ -3,7 +3,8 @@ internal import AMText
 
 extension JSONObject {
     /// Adds the upcoming notifications of a group, and its escalation if one is running.
-    /// - Parameter alert: The alert that was asked for, if any.
+    /// - Parameter alert: The alert that the request asks about, if any. Notifications that do not include it
+    ///   get `forOtherAlerts`.
     mutating func add(_ forecast: Forecast, of group: GroupExplanation, for alert: Fingerprint?) {
         if let since = group.escalatingSince {
             var escalation = JSONObject()

@@ -2,7 +2,8 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// GET /api/amserver/v1/shadow: where a shadow and its peers differ.
+/// GET /api/amserver/v1/shadow: how the notifications that a shadow node would have sent differ from those
+/// that its peers did send.
 enum ShadowEndpoint {
     static func get(_ call: inout EndpointCall) -> WebAction {
         .read { context in

@@ -67,7 +67,7 @@ struct SilenceDecoder {
 }
 
 extension SilenceDecoder {
-    /// Alertmanager's Go type for the first pass over the body, as its errors name it.
+    /// The Go type that Alertmanager's error message names if the body is not an object.
     private static let bodyType = #"struct { ID string "json:\"id,omitempty\"" }"#
 
     private mutating func silence(_ reader: inout JSONReader) throws(BodyError) {

@@ -55,7 +55,7 @@ enum SilencesEndpoint {
         }
     }
 
-    /// POST /silences. The `author` of the caller replaces the posted author.
+    /// POST /silences. If the caller is a known user, that name replaces the posted `createdBy`.
     static func post(_ call: inout EndpointCall) -> WebAction {
         let (request, caller) = (call.request, call.caller)
         if let refusal = RequestBody.problem(request, name: "silence") { return .answer(refusal) }
@@ -85,7 +85,8 @@ enum SilencesEndpoint {
         guard draft.annotations[SilenceAnnotation.override] != nil else {
             return .input({ .setSilence(draft, $0) }) { answer($0, warning: draft.warning) }
         }
-        // The warning depends on the other overrides, and only a full view (`inspect`) contains them.
+        // This silence is an on-call override. Its warning depends on the other overrides, which only the
+        // full view of `inspect` contains.
         return .inspect { context in
             let warning = context.view.settings.warning(aboutOverride: draft, at: context.now.wall)
             return .input({ .setSilence(draft, $0) }) { answer($0, warning: warning) }
@@ -130,8 +131,8 @@ private struct SilenceList: ResponseWriter {
     private let silences: [Silence]
     private let now: Timestamp
     private var next = 0
-    /// How many more silences may be checked for contradictions, which can be slow. At 0, no warnings are
-    /// added.
+    /// How many more silences may be checked for matchers that exclude each other, which can be slow. At 0,
+    /// no more warnings are added.
     private var remainingChecks: Int
 
     init(_ silences: [Silence], at now: Timestamp, warns: Bool) {

@@ -5,7 +5,8 @@ package import AMCore
 package struct Caller: Sendable {
     /// The name that the history records for a change: a user or `token:NAME`. Nil if the caller is unknown.
     package var name: String?
-    /// The user who replaces the posted author of a silence, or nil to keep that author.
+    /// The authenticated user, whose name replaces the posted `createdBy` of a silence. Nil keeps the posted
+    /// name.
     package var author: String?
     /// The name of the token with which the caller has authenticated, if any.
     var token: String?
@@ -14,8 +15,8 @@ package struct Caller: Sendable {
     /// Whether the caller has only the rights that an access file gives to `anyone`.
     var isAnonymous = false
     var origin = CrossOrigin.any
-    /// The origin of a cross-origin request for a change, if it is allowed only because the API is open to
-    /// every web page.
+    /// The origin of the foreign web page that sent this modifying request, if it is allowed only because no
+    /// origin restriction is configured. Otherwise nil.
     package var uncheckedOrigin: String?
     /// The successful password check of this request, if any. `stillAllows` reuses it instead of running
     /// bcrypt.
@@ -28,7 +29,8 @@ package struct Caller: Sendable {
         author = user
     }
 
-    /// A caller with the combined rights of all grants to these subjects.
+    /// Creates a caller with all rights that the access file grants to any of `subjects`, such as its user,
+    /// groups or token.
     init(_ subjects: Set<AccessRules.Subject>, _ rules: AccessRules) {
         let grants = rules.grants.filter { !$0.subjects.isDisjoint(with: subjects) }
         func scopes(of right: Access.Right) -> [SilencePermission.Scope] {

@@ -12,8 +12,8 @@ package struct OriginRule: Sendable {
 
     /// `--web.cors.origin`, or nil if it was not given.
     private let pattern: Regexp?
-    /// The host and port of the external URL. It is accepted besides the `Host` header, which a proxy may
-    /// replace.
+    /// The host and port of the external URL. An `Origin` with this host counts as the server's own, like one
+    /// that matches the `Host` header, because a proxy may replace that header.
     private let externalHost: String?
 
     package init(pattern: Regexp? = nil, externalURL: String = "") {
@@ -39,7 +39,7 @@ package struct OriginRule: Sendable {
     /// Other clients send neither `Sec-Fetch-Site` nor `Origin`.
     /// Source: Go net/http CrossOriginProtection.
     func isChangeFromElsewhere(_ request: HTTPRequest, needing right: Access.Right) -> Bool {
-        // With the right `send`, even a GET changes state, because it can be a heartbeat's beat.
+        // A GET that needs the right `send` does change state, because it reports a beat to a heartbeat.
         if right != .send, ["GET", "HEAD", "OPTIONS"].contains(request.method) { return false }
         if let site = request.headers["Sec-Fetch-Site"] { return site != "same-origin" && site != "none" }
         guard let origin = request.headers["Origin"] else { return false }

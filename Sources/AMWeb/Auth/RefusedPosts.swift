@@ -2,9 +2,9 @@ package import AMBytes
 package import AMCore
 package import AMText
 
-/// Tracks rejected requests that carried alerts or beats. Their sender cannot page anybody about the
-/// rejection, so the log, the status and a metric report it. Not synchronised: the request handler protects
-/// it with a lock.
+/// Tracks rejected requests that carried alerts or the beats of a heartbeat. Such a rejection would otherwise
+/// go unnoticed, because it pages nobody, so the log, the status and a metric report it. Not synchronised:
+/// the request handler protects it with a lock.
 package struct RefusedPosts: Sendable {
     /// How long the status warns after a rejection. Prometheus posts again within two minutes.
     private static let shownFor = GoDuration.minutes(10)
@@ -20,7 +20,7 @@ package struct RefusedPosts: Sendable {
         var reason: String
     }
 
-    /// By status.
+    /// The number of rejections, by HTTP status code.
     private(set) var counts: [Int: UInt64] = [401: 0, 403: 0, 429: 0]
     private var last: Refusal?
     /// The number of rejections since the status began to warn.

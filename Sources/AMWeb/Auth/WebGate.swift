@@ -29,7 +29,8 @@ package struct WebGate: Sendable {
     package func decide(_ request: HTTPRequest, needing access: Access, _ passwords: BasicAuthCache)
         -> Decision
     {
-        // Signed links bypass the login proxy, so their headers cannot be trusted. Only the token counts.
+        // A signed link is authorised only by the token in its URL, which the endpoint checks. Its headers
+        // are ignored, because such requests bypass the login proxy.
         if access.isSigned { return .allowed(Caller(named: nil)) }
         let origin = origins.permission(of: request, listed: rules?.origins)
         if let cause = originRefusal(of: request, needing: access) { return deny(403, cause, origin) }
@@ -59,10 +60,12 @@ package struct WebGate: Sendable {
     /// Returns why a cross-origin request is rejected, or nil if it is allowed or does not come from a web
     /// page.
     ///
-    /// Over plain HTTP, behind a proxy that replaces `Host`, the server's own page looks cross-origin. So a
-    /// request that needs a preflight passes here: if the page really is foreign, the preflight fails and the
-    /// browser never sends the request. This exception does not apply with an access file. There the request
-    /// carries a user's rights, and a proxy that handles preflights itself could give them away.
+    /// Without an access file, a request that needs a CORS preflight is never rejected here. It may come from
+    /// the server's own page, which looks cross-origin over plain HTTP behind a proxy that replaces `Host`.
+    /// If the page really is foreign, the preflight fails, and the browser never sends the request.
+    ///
+    /// With an access file there is no such exception. The request then carries a user's rights, and a proxy
+    /// that responds to preflights itself could let a foreign page use them.
     package func originRefusal(of request: HTTPRequest, needing access: Access) -> String? {
         guard !access.isSigned, origins.permission(of: request, listed: rules?.origins) == .refused,
             origins.isChangeFromElsewhere(request, needing: access.right),
@@ -145,7 +148,8 @@ package struct WebGate: Sendable {
     private func identify(
         _ request: HTTPRequest, _ rules: AccessRules, _ passwords: BasicAuthCache
     ) -> Identification {
-        // A proxy may pass on the credentials with which it has signed the user in.
+        // Check the proxy's user first, because the proxy may also forward the `Authorization` header of its
+        // own login.
         if let user = proxyUser(request, rules.proxy) { return .known(user) }
         guard let header = request.headers["Authorization"], !header.isEmpty else {
             return .known(Identity())

@@ -2,7 +2,8 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// The routes of `inbound_webhooks`. Most of their senders can set no header, so they get a signed URL.
+/// The endpoints of `inbound_webhooks`, which turn requests of other services into alerts. Most of those
+/// services cannot set an `Authorization` header, so each webhook also has a signed URL.
 enum InboundEndpoint {
     static let namedPath = Endpoint.ownRoot + "inbound/"
     static let postPath = namedPath + "{name}"

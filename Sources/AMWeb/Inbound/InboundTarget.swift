@@ -36,7 +36,8 @@ enum InboundTarget {
 }
 
 extension WebApp {
-    /// The maximum size of the body of a request to a link or a calendar, in bytes.
+    /// The maximum size of the body of a request to an acknowledgement link or a signed calendar URL, in
+    /// bytes.
     private static let maxLinkBodyBytes = 64 << 10
 
     /// Decides how to read the body of a request whose headers have arrived. Signed paths are reachable
@@ -50,7 +51,8 @@ extension WebApp {
             ? .readAtMost(Self.maxLinkBodyBytes) : .read
     }
 
-    /// Describes a rejected request to an inbound webhook, whichever layer has produced the response.
+    /// Describes a rejected request to an inbound webhook, whether the endpoint rejected it or an earlier
+    /// check did.
     /// - Returns: Nil if the request has succeeded or is not for an inbound webhook.
     package func refusal(
         of request: HTTPRequest, with response: HTTPResponse, _ context: () -> ResponseContext

@@ -2,9 +2,9 @@ package import AMBytes
 package import AMCore
 package import AMText
 
-/// Tracks requests that inbound webhooks have rejected. Most senders post only once, so each is a lost alert,
-/// which the log, the status and a metric report. Not synchronised: the request handler protects it with a
-/// lock.
+/// Tracks requests that inbound webhooks have rejected. Most senders do not retry, so each rejection is a
+/// lost alert, which the log, the status and a metric report. Not synchronised: the request handler protects
+/// it with a lock.
 package struct RefusedBodies: Sendable {
     /// The label `reason` of the metric.
     enum Reason: String, Sendable {

@@ -2,7 +2,8 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// GET /api/amserver/v1/alerts: the alerts that have changed since a revision, or all of them.
+/// GET /api/amserver/v1/alerts: the alerts that have changed since the revision (version of the alert list)
+/// that the client has, or all of them.
 enum AlertChangesEndpoint {
     static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
         let (options, live) = (call.options, call.app.live)
@@ -32,7 +33,7 @@ struct RoutedAlertList: ResponseWriter {
     private var next = 0
     private var writer: AlertWriter
     private var muting: MutingReader
-    /// A cache, keyed by route set.
+    /// Caches the route-dependent JSON for each distinct list of routes, by an alert's `routeSet`.
     private var routings: [UInt32: AlertRouting] = [:]
 
     /// - Parameter head: The other members of the object; at least one.

@@ -2,7 +2,7 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// Members that several endpoints write.
+/// Helpers for JSON members that several endpoints write.
 extension JSONObject {
     /// Adds a time, unless it is nil.
     mutating func time(_ key: String, _ value: Timestamp?) {

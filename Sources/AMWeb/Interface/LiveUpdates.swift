@@ -3,8 +3,12 @@ internal import AMCore
 internal import AMText
 internal import Synchronization
 
-/// Keeps open pages up to date. The server calls `publish` about once a second while a stream is open. It
-/// announces the revisions of what has changed, and renders the changed alerts once for all pages.
+/// Keeps the web interface up to date in open browser tabs, through server-sent events. The server calls
+/// `publish` about once a second while an event stream is open.
+///
+/// An event carries only a *revision*, which identifies the current version of the alerts, silences, status
+/// or notifications. The browser then fetches what has changed. The changed alerts are rendered once for all
+/// browsers.
 package final class LiveUpdates: Sendable {
     /// A pre-rendered response that updates a client from any revision in `revisions` to the last one.
     struct PreparedChanges {
@@ -20,8 +24,9 @@ package final class LiveUpdates: Sendable {
     private let prefix: String
     private let streams: EventStreams
     private let revisions = Mutex(AlertRevisions())
-    /// The last announced revision. It has its own lock, so that connection threads do not wait while
-    /// `revisions` compares views.
+    /// The revision of the alerts that was last sent to the streams, with its prepared response. It has its
+    /// own lock, so that connection threads do not wait while `revisions` is locked for a slow comparison of
+    /// all alerts.
     private let announced = Mutex<(revision: UInt64, changes: PreparedChanges?)?>(nil)
 
     init(_ options: WebOptions) {
@@ -113,7 +118,8 @@ package final class LiveUpdates: Sendable {
             revisions: revisions, compressed: Compression.marked(Responses.json(200, body)))
     }
 
-    /// Covers reloads, the storage, the cluster, failing integrations and active time intervals.
+    /// Returns a hash that changes with reloads, the storage, the cluster, failing integrations and active
+    /// time intervals.
     private static func statusDigest(_ context: ResponseContext) -> ContentDigest {
         let view = context.view
         var digest = ContentDigest()

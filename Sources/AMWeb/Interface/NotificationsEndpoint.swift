@@ -4,7 +4,8 @@ internal import AMText
 
 /// What was sent, what has failed, and what comes next.
 enum NotificationsEndpoint {
-    /// GET /api/amserver/v1/groups: groups as `explain` shows them, with what they wait for.
+    /// GET /api/amserver/v1/groups: the groups in the format of the `explain` endpoint, each with what its
+    /// next notification waits for.
     static func groups(_ call: inout EndpointCall) throws(APIError) -> WebAction {
         let (query, fingerprint) = (try call.reader.alerts(), try call.query.fingerprint())
         let forecastsAll =

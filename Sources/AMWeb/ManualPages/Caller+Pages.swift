@@ -2,9 +2,11 @@ internal import AMCore
 internal import AMText
 
 extension Caller {
-    /// Callers without credentials share one identity if there is an access file, so that a new name does not lift the
-    /// rate limit.
-    /// - Parameter given: The name that the client gives, which counts only without a login.
+    /// Returns the identity that owns the caller's manual pages, and to which the rate limit applies. With an
+    /// access file, all callers without credentials share one identity, so that giving a new name does not
+    /// evade the limit.
+    /// - Parameter given: The name that the client gives for itself. It is used only without a login and
+    ///   without an access file.
     func pageSender(naming given: String?) -> PageSender {
         if let token { return PageSender(identity: "token:" + token) }
         if let name { return PageSender(identity: "user:" + name) }

@@ -23,7 +23,7 @@ struct PageWriter: Sendable {
         return out
     }
 
-    /// A page that is about to be stored.
+    /// Returns the JSON of a new page, before the engine has stored it.
     func raised(_ posted: PostedPage, on route: PageRoute) -> JSONObject {
         let preview = PagePreview(route, in: view, at: now)
         var out = outlook(route.labels, preview.pages, preview.obstacles)
@@ -53,7 +53,8 @@ struct PageWriter: Sendable {
         return out
     }
 
-    /// A copy to an archive or a chat, through a route with `continue`, does not count as delivered.
+    /// Returns the `state` of a page. Only notifications to the recipients of the schedule's routes count for
+    /// it. A copy that a route with `continue` sends elsewhere, such as to an archive or a chat, does not.
     private func state(_ status: PageStatus, _ labels: LabelSet) -> String {
         if status.isResolved { return "resolved" }
         if status.acknowledgedBy != nil { return "acknowledged" }

@@ -2,9 +2,11 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// /api/amserver/v1/pages: a person pages a schedule, follows the page and resolves it.
+/// /api/amserver/v1/pages: manual pages. A person pages whoever is on call for a schedule, checks the page's
+/// status, and resolves it.
 enum PagesEndpoint {
-    /// The maximum number of pages in a list. It is low because each page needs a forecast.
+    /// The maximum number of pages in a list. It is low because the upcoming notifications must be computed
+    /// for each page.
     private static let maxListed = 50
 
     /// GET /pages/preview.
@@ -94,7 +96,8 @@ enum PagesEndpoint {
         StoredPage.all(in: context.view.alerts, context.view.labels)
     }
 
-    /// Handles a retry, whose request ID has already raised a page. That page is unchanged, even if resolved.
+    /// Handles a retry, whose request ID has already created a page. It responds with that page's status, and
+    /// does not page again, even if the page is resolved.
     private static func repeated(
         _ posted: PostedPage, as known: StoredPage, _ context: ResponseContext, _ writer: PageWriter
     ) -> WebAction {

@@ -9,7 +9,7 @@ struct PostedPage {
 
     let requestID: String
     let schedule: String
-    /// On one line.
+    /// The summary, with line breaks replaced by spaces.
     let summary: String
     /// May be empty.
     let link: String
@@ -46,7 +46,8 @@ struct PostedPage {
         return line
     }
 
-    /// Rejects the characters that would end the URL in the markup of a message.
+    /// Whether a string is an acceptable http or https URL. It must not contain characters that would end the
+    /// URL in the markup of a message.
     private static func isLink(_ text: String) -> Bool {
         let endsURL = text.unicodeScalars.contains {
             $0.properties.isWhitespace || [.control, .format].contains($0.properties.generalCategory)

@@ -4,7 +4,8 @@ internal import AMText
 /// The numbers behind the metrics of the event recorder.
 package struct EventRecorderStats: Sendable {
     package struct Output: Sendable {
-        /// By type of event.
+        /// The events that the output accepted, those that it failed on, and the accepted bytes, by event
+        /// type.
         package var accepted: [String: UInt64] = [:]
         package var failed: [String: UInt64] = [:]
         package var bytes: [String: UInt64] = [:]
@@ -19,7 +20,7 @@ package struct EventRecorderStats: Sendable {
     }
 
     package var queueLength = 0
-    /// By type of event.
+    /// The events that the queue of any output dropped, by event type.
     package var dropped: [String: UInt64] = [:]
     /// By name.
     package var outputs: [String: Output] = [:]

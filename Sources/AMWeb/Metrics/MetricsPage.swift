@@ -94,7 +94,8 @@ struct MetricsPage {
         page.add(MetricCatalogue.integrations, Double(used.reduce(0) { $0 + $1.integrations.count }))
     }
 
-    /// The receivers that a route or a handover uses, each once. In the order of the routes.
+    /// The receivers that are notified by a route or about an on-call handover, each once, in the order of
+    /// the routes.
     var usedReceivers: [Receiver] {
         var seen: Set<String> = []
         let handoverReceivers = view.settings.receivers.reachedByHandovers(of: view.settings.schedules)
@@ -197,7 +198,8 @@ struct MetricsPage {
         page.addSummary(MetricCatalogue.silenceGC, sum: 0, count: 0)
         page.add(MetricCatalogue.silenceGCErrors, 0.0)
         page.add(MetricCatalogue.silenceMaintenance, counters.silenceMaintenance)
-        // Only silences from the journal may fail to compile: posted ones are checked first.
+        // The stage `index` is always 0: posted silences are validated first, so only those loaded from the
+        // journal can fail to compile.
         page.add(MetricCatalogue.silenceCompileErrors, 0.0, ("stage", "index"))
         page.add(
             MetricCatalogue.silenceCompileErrors, counters.silenceCompileErrors, ("stage", "load_snapshot"))

@@ -71,7 +71,7 @@ package struct ServerSnapshot: Sendable {
     package var checkpointFailures: UInt64 = 0
     /// Journal files that were set aside because they were damaged.
     package var damagedFiles = 0
-    /// How many of `silences` and `nflog` cannot be read.
+    /// How many of Alertmanager's two snapshot files, `silences` and `nflog`, cannot be read.
     package var unreadSnapshotFiles = 0
     /// Pages in the journal's write-ahead log.
     package var logFrames = 0
@@ -90,7 +90,8 @@ package struct ServerSnapshot: Sendable {
     package var refusedRecipients: UInt64 = 0
     /// Connections to receivers, by kind of integration.
     package var dials: [String: DialSnapshot] = [:]
-    /// Whether button presses reach this node, for each kind of integration whose presses it fetches.
+    /// For each kind of integration from which this node fetches presses of the Acknowledge button, whether
+    /// that currently works.
     package var ackChannels: [String: Bool] = [:]
     /// The snapshot file of silences.
     package var silenceSnapshots = SnapshotTally()

@@ -2,15 +2,15 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// The button Resolve on the page of a link.
+/// The Resolve button on the web page behind an acknowledgement link.
 extension AckPage {
     /// Returns the resolvable alert with this fingerprint, or an empty array.
     func resolvable(withFingerprint text: String) -> [Alert] {
         resolvable.filter { $0.fingerprint == Fingerprint(hex: text) }
     }
 
-    /// Asks for confirmation. Resolving cannot be undone, as the senders of such alerts do not post them
-    /// again.
+    /// Returns the page that asks whether to resolve an alert. Resolving cannot be undone, because it is
+    /// offered only for alerts that their sender is not expected to post again.
     func resolveConfirmationPage(_ fingerprint: String) -> HTTPResponse {
         guard let alert = resolvable(withFingerprint: fingerprint).first,
             let sent = linked.sent.first(where: { $0.fingerprint == alert.fingerprint })

@@ -38,6 +38,7 @@ struct AckPage {
             status, title, body(news, author: linked.receiver, isAcknowledged: holder != nil))
     }
 
+    /// Returns the page that confirms an acknowledgement.
     /// - Parameter isKept: Whether the acknowledgement is on disk.
     func confirmation(_ draft: SilenceDraft, isKept: Bool = true) -> HTTPResponse {
         let end = draft.furtherParts.map(\.endsAt).reduce(draft.endsAt, min)

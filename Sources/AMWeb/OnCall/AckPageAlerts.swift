@@ -1,10 +1,14 @@
 internal import AMCore
 internal import AMText
 
-/// What the page of a link says about its alerts: what is wrong, where, and what to do about it.
+/// Renders the alerts on the web page behind an acknowledgement link: what is wrong, where, and what to do
+/// about it. Alerts with the same name, severity and state are shown together, as one *kind*.
 struct AckPageAlerts {
-    /// How much the page shows. `counted`: kinds of alerts above the form. `kinds`: kinds below it. `open`:
-    /// expanded alerts per kind. `listed`: alerts in total, divided evenly among the kinds.
+    /// How much the page shows.
+    /// - `counted`: the lines of the overview above the form, one per kind.
+    /// - `kinds`: the kinds that are listed below the form.
+    /// - `open`: the alerts per kind that are visible without expanding the list.
+    /// - `listed`: the alerts in total, divided evenly among the kinds.
     private static let limits = (counted: 5, kinds: 200, open: 3, listed: 50)
     /// The maximum length of a summary, a description or the value of a label, in Unicode scalars.
     private static let maxTextLength = 500
@@ -48,8 +52,8 @@ struct AckPageAlerts {
         let named = all.prefix(Self.limits.counted - (all.count > Self.limits.counted ? 1 : 0))
         let lines = named.map { kind in
             let short = AlertPlaces(of: kind, among: all, pageLabels: pageLabels)
-            // With several kinds there is little space above the form, so their further labels appear only
-            // below it.
+            // Add more labels to the line only if there is a single kind. With several, space above the form
+            // is short, so those labels appear only below it.
             let places = short.showing(all.count == 1 ? short.furtherLabels : []).phrase
             let state = kind.state != .firing ? "acknowledged" : kind.isNew ? "new" : "firing"
             let marksNews = kind.isNew && !all.allSatisfy(\.isNew)
@@ -88,7 +92,8 @@ struct AckPageAlerts {
         let order = LabelOrder(of: listed.map(\.labels), shared: pageLabels).names
         let own = order.filter { common[$0] == nil }
         let entries = listed.map { row($0, entry($0, labels: own, hasSummary: summary == nil)) }
-        // A summary of this length is fully visible at the top of the page, so it is not repeated.
+        // If there is only one kind and its summary is short, the top of the page shows it in full, so it is
+        // not repeated here.
         let isShown = kinds.count == 1 && summary?.count ?? 0 <= 90
         var html = summary.map { isShown ? "" : "<p>\(Self.linkedText($0))</p>" } ?? ""
         html += entries.prefix(Self.limits.open).joined()

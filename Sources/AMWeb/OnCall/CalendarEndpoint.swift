@@ -2,7 +2,8 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// The shifts for calendars. Calendar services send no passwords, so they get a signed URL.
+/// Serves on-call shifts as a calendar subscription. Calendar services send no passwords, so they get a
+/// signed URL.
 enum CalendarEndpoint {
     /// The path below the base URL of signed links. The token and `suffix` follow it.
     static let path = "/calendar/"

@@ -2,7 +2,7 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// GET /api/amserver/v1/oncall: who is on call for each on-call receiver, now or in a range of time.
+/// GET /api/amserver/v1/oncall: who is on call for each schedule, now or in a range of time.
 enum OnCallEndpoint {
     static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
         let (start, end) = (try call.query.time("start"), try call.query.time("end"))

@@ -2,7 +2,8 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// GET /api/amserver/v1/oncall/me: the caller's receiver, shifts and calendar.
+/// GET /api/amserver/v1/oncall/me: the receiver that represents the caller in schedules, with its shifts and
+/// its calendar URL.
 enum OwnShiftsEndpoint {
     static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
         let (caller, given, base) = (call.caller, try call.query.givenName(), call.options.ackBaseURL)

@@ -2,7 +2,8 @@ internal import AMCore
 internal import AMText
 
 extension PostedObject {
-    /// Who resolves, escalates or swaps.
+    /// Returns the name to record as the author of the request: the authenticated user, or else a name based
+    /// on `createdBy` in the body.
     func author(_ caller: Caller) throws(APIError) -> String {
         if let user = caller.author { return user }
         return caller.author(naming: try givenName())

@@ -7,11 +7,12 @@ struct RecordedShifts {
     /// of a client may be behind.
     private static let skew = GoDuration.seconds(2)
 
-    /// The oldest comes first.
+    /// The shifts of each schedule, oldest first, by the UTF-8 bytes of its name.
     private var byReceiver: [[UInt8]: [ShiftRecord]] = [:]
-    /// The on-call receivers that have records. Sorted.
+    /// The names of the schedules that have records, sorted.
     private(set) var receivers: [String] = []
-    /// Why a time may have no record. In lower case, without a full stop.
+    /// The reason to give if no shift is recorded for part of the range. It continues a sentence, so it is in
+    /// lower case and has no full stop.
     private(set) var gapCause = "this node did not run, or has no record of it"
 
     /// Reads the history, which may block. Returns nil if the range does not begin in the past.
@@ -35,7 +36,8 @@ struct RecordedShifts {
 
     subscript(receiver: String) -> [ShiftRecord] { byReceiver[Array(receiver.utf8)] ?? [] }
 
-    /// Whether any record matches the filter. Its names may have been removed from the configuration since.
+    /// Whether any record matches the filter. This may be true for a schedule or participant that is no
+    /// longer in the configuration.
     func has(_ filter: ShiftFilter) -> Bool {
         receivers.contains {
             filter.includes($0) && self[$0].contains { filter.includes(participant: $0.participant) }

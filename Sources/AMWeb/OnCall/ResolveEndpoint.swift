@@ -4,9 +4,9 @@ internal import AMText
 
 /// POST /api/amserver/v1/alerts/resolve: a user resolves alerts that their sender will never resolve.
 enum ResolveEndpoint {
-    /// The API also resolves any alert whose `endsAt` is further away than this, even if no Resolve button is
-    /// offered for it yet. Prometheus may still repeat such an alert, if it evaluates the rule every five
-    /// minutes.
+    /// Besides the alerts that get a Resolve button (`ResolvableAlerts`), the API resolves any alert whose
+    /// `endsAt` is further away than this. The response lists those in `mayRepeat`, because Prometheus may
+    /// still post them again if it evaluates the rule every five minutes.
     private static let minTimeToEnd = GoDuration.minutes(15)
 
     static func post(_ call: inout EndpointCall) -> WebAction {

@@ -16,7 +16,8 @@ struct Pages {
     /// Whether there is a file with this path below `Sources/CWebUI/ui`.
     static func contains(_ path: String) -> Bool { am_webui_find(path, path.utf8.count) != nil }
 
-    /// The page, one of the joined files that it loads, or the file with this path below `Sources/CWebUI/ui`.
+    /// Responds with a file of the web interface: `index.html`, one of the bundles that it loads
+    /// (`JoinedInterface`), or the file with this path below `Sources/CWebUI/ui`.
     func file(_ path: String) -> HTTPResponse {
         let joined = JoinedInterface.shared
         let found = path == "index.html" ? joined.page : joined.file(at: path)
@@ -32,7 +33,8 @@ struct Pages {
             whole.headers.add("Content-Encoding", "gzip")
             return whole
         }
-        // Other paths stay the same when the content changes, so the browser must revalidate them.
+        // A bundle's path contains a digest of its content, so browsers may cache it forever. Other files
+        // keep their path when they change, so browsers must revalidate them.
         let isNamedByContent = path.hasPrefix(joined.folder)
         response.headers.add("Cache-Control", isNamedByContent ? "max-age=31536000, immutable" : "no-cache")
         response.headers["Vary"] = "Accept-Encoding"

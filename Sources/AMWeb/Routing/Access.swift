@@ -1,6 +1,6 @@
 package import AMCore
 
-/// Who may make a request, and what it does. Every endpoint declares this, and `WebGate` enforces it.
+/// Who may make a request, and which right it needs. Every endpoint declares this, and `WebGate` enforces it.
 package enum Access: Sendable, Equatable {
     package typealias Right = AccessRules.Right
 
@@ -9,8 +9,8 @@ package enum Access: Sendable, Equatable {
     case user(Right)
     /// Anyone who has the link. The endpoint checks the signature in the path, and needs no login.
     case signed(Right)
-    /// Probes and preflight requests, whose senders have no credentials. Without an access file they need a
-    /// user, as with Alertmanager.
+    /// Anyone, for health checks and CORS preflight requests, whose senders have no credentials. But if there
+    /// are users in the web configuration file and no access file, a login is required, as in Alertmanager.
     case open
 
     package var right: Right {

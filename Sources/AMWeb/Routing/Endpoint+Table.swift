@@ -9,21 +9,21 @@ extension Endpoint {
     static let ownRoot = "/api/amserver/v1/"
     static let callPath = AckLink.path + ":token" + AckLink.callPath
 
-    /// `APIRouter` finds these.
+    /// Alertmanager's API v2, routed by `APIRouter`.
     static let apiV2 = [
         Endpoint(.get, v2Root + "alerts", access: .user(.read), AlertsEndpoint.get),
         Endpoint(.post, v2Root + "alerts", access: .user(.send), PostAlerts.post),
         Endpoint(.get, v2Root + "alerts/groups", access: .user(.read), GroupsEndpoint.get),
         Endpoint(.get, v2Root + "receivers", access: .user(.read), ReceiversEndpoint.get),
         Endpoint(.get, v2Root + "silences", access: .user(.read), SilencesEndpoint.list),
-        // An acknowledgement is a silence with an annotation.
+        // An acknowledgement is a silence with an annotation, so this endpoint provides the feature `ack`.
         Endpoint(.post, v2Root + "silences", access: .user(.silence), feature: "ack", SilencesEndpoint.post),
         Endpoint(.get, v2Root + "silence/{silenceID}", access: .user(.read), SilencesEndpoint.get),
         Endpoint(.delete, v2Root + "silence/{silenceID}", access: .user(.silence), SilencesEndpoint.delete),
         Endpoint(.get, v2Root + "status", access: .user(.read), StatusEndpoint.get),
     ]
 
-    /// The API that Alertmanager does not have. `PageRouter` finds these.
+    /// The API that Alertmanager does not have, routed by `PageRouter`.
     static let ownAPI = [
         Endpoint(.get, ownRoot + "alerts", access: .user(.read), feature: "alerts", AlertChangesEndpoint.get),
         Endpoint(.get, ownRoot + "alerts/escalate", access: .user(.silence), EscalateEndpoint.get),
@@ -43,7 +43,7 @@ extension Endpoint {
             .get, ownRoot + "groups", access: .user(.read), feature: "groups", NotificationsEndpoint.groups),
         Endpoint(
             .get, ownRoot + "heartbeats", access: .user(.read), feature: .heartbeats, HeartbeatsEndpoint.list),
-        // For jobs that can only fetch a URL.
+        // A GET also counts as a beat, for jobs that can only fetch a URL.
         Endpoint(.get, ownRoot + "heartbeats/{name}", access: .user(.send), HeartbeatsEndpoint.beat),
         Endpoint(.post, ownRoot + "heartbeats/{name}", access: .user(.send), HeartbeatsEndpoint.beat),
         Endpoint(.get, ownRoot + "history", access: .user(.read), feature: .history, HistoryEndpoint.get),
@@ -78,8 +78,9 @@ extension Endpoint {
         Endpoint(.get, ownRoot + "stream", access: .user(.read), feature: "stream", LiveUpdates.stream),
     ]
 
-    /// `LinkRouter` finds these, if the server has keys for links. Opening an acknowledgement link changes
-    /// nothing, but needs the right `silence` too, so that a read-only server does not show the button.
+    /// The signed links, which `LinkRouter` routes if `--web.ack-key-file` is set. Opening an acknowledgement
+    /// link changes nothing, but needs the right `silence` too, so that a read-only server does not show the
+    /// button.
     static let links = [
         Endpoint(.get, AckLink.path + ":token", access: .signed(.silence), AckEndpoint.get),
         Endpoint(.head, AckLink.path + ":token", access: .signed(.silence), AckEndpoint.get),
@@ -92,7 +93,7 @@ extension Endpoint {
         Endpoint(.put, InboundEndpoint.signedPath + ":token", access: .signed(.send), InboundEndpoint.signed),
     ]
 
-    /// `PageRouter` finds these.
+    /// Health checks, reload, metrics and sign-in, routed by `PageRouter`.
     static let management = [
         Endpoint(.get, "/-/healthy", access: .open, ManagementEndpoint.probe),
         Endpoint(.head, "/-/healthy", access: .open, ManagementEndpoint.probe),

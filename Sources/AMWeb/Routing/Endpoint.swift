@@ -12,7 +12,8 @@ struct Endpoint: Sendable {
         case delete = "DELETE"
     }
 
-    /// A name in `features` of the bootstrap response.
+    /// A capability that GET /api/amserver/v1/bootstrap lists in `features`, so that the web interface knows
+    /// what this server offers.
     struct Feature: Sendable, ExpressibleByStringLiteral {
         let name: String
         let isOffered: @Sendable (WebApp, AlertmanagerView) -> Bool
@@ -79,7 +80,8 @@ struct Endpoint: Sendable {
     }
 
     private func perform(_ call: inout EndpointCall) -> WebAction {
-        // `CallEndpoint` rejects phone calls itself, because its response must be spoken.
+        // A read-only server rejects changes to silences here. A key press in a phone call is passed on,
+        // because `CallEndpoint` must reject it with a spoken response.
         if access.right == .silence, call.options.interface.isReadOnly, path != Self.callPath {
             return .answer(readOnlyRefusal(isShadow: call.options.interface.isShadow))
         }

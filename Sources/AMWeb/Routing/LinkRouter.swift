@@ -1,9 +1,11 @@
 internal import AMBytes
 internal import AMText
 
-/// Routes signed links. Users open them in a browser, so errors are HTML pages. Every origin is allowed,
-/// because the web app of ntfy presses its button with a script. That is safe, as only the token authorises a
-/// request, never a cookie.
+/// Routes *signed links*: URLs with a token that replaces a login, for acknowledgements, calendars and
+/// inbound webhooks. Users open them in a browser, so errors are HTML pages.
+///
+/// Every origin is allowed, because the web app of the ntfy push service calls the link from a script when
+/// its button is pressed. That is safe, as only the token authorises a request, never a cookie.
 enum LinkRouter {
     /// Returns the matching route, or nil if the request is not for a signed link.
     static func match(_ request: HTTPRequest, _ target: RequestTarget, in app: WebApp) -> RouteMatch? {

@@ -2,20 +2,22 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// Routes all but the API v2 and links: pages, our own API, health, metrics, reload, the removed API v1.
+/// Routes everything except API v2 and signed links: the web interface, `/api/amserver/v1`, health checks,
+/// metrics, reload, and the removed API v1.
 /// Source: julienschmidt/httprouter's rules under Go's ServeMux, as Alertmanager uses them.
 struct PageRouter {
     /// A known path with its methods.
     private struct Pattern {
         enum Kind { case exact, below, segment }
-        /// Without the prefix; for `below` and `segment` up to and including the last slash.
+        /// The path without the route prefix. For `below` and `segment`, only the fixed part, up to and
+        /// including the last slash.
         let path: String
         let kind: Kind
         /// The `handler` label of the metrics.
         let label: String
         /// Sorted.
         let methods: [String]
-        /// Empty for pages and the API v1.
+        /// Empty for the files of the web interface and for API v1.
         var endpoints: [Endpoint] = []
     }
 
@@ -56,8 +58,8 @@ struct PageRouter {
         let known = Self.patterns.first { matches($0, path) } ?? filePattern(path)
         guard let known, known.methods.contains(request.method) else {
             let route = unmatched(path, known)
-            // A sender may lack the right `read`, but must still see the error, so `send` is required
-            // instead.
+            // Seeing a routing error normally needs the right `read`. For an inbound webhook it needs `send`
+            // instead, because its sender may have no other right.
             let isInbound = path.hasPrefix(prefix + InboundEndpoint.namedPath)
             return isInbound ? RouteMatch(.user(.send)) { _ in route } : RouteMatch(route)
         }
@@ -106,8 +108,8 @@ struct PageRouter {
         return WebRoute(.answer(answer))
     }
 
-    /// Whether a path matches. Only a GET is redirected because of a trailing slash: many clients do not
-    /// follow a redirect with another method.
+    /// Whether a path matches. Except for a GET, an extra trailing slash is accepted, because many clients do
+    /// not follow a redirect with other methods. A GET is redirected instead.
     private func matches(_ pattern: Pattern, _ path: String) -> Bool {
         let full = options.routePrefix + pattern.path
         let isLenient = request.method != "GET" && pattern.methods.contains(request.method)

@@ -35,7 +35,7 @@ struct RequestTarget: Sendable {
         self.query = query
     }
 
-    /// The same target with the clean path.
+    /// The same target without empty, `.` and `..` segments in its path.
     var cleaned: RequestTarget {
         let clean = cleanPath
         return clean == decodedPath ? self : RequestTarget(path: clean, query: query)

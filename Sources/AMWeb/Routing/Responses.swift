@@ -34,7 +34,8 @@ enum Responses {
         return json(status, body)
     }
 
-    /// The error of the API framework: `{"code":N,"message":"..."}` without a newline.
+    /// An error in the format of go-openapi, Alertmanager's API framework: `{"code":N,"message":"..."}`
+    /// without a newline.
     static func framework(_ status: Int, code: Int? = nil, _ message: String) -> HTTPResponse {
         var body = Array("{\"code\":\(code ?? status),\"message\":".utf8)
         JSONWriter.string(message, to: &body)

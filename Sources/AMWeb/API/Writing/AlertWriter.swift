@@ -8,7 +8,8 @@ final class AlertRouting: Sendable {
     fileprivate let extraMembers: [UInt8]
 
     /// - Parameter mutedBy: The names of the time intervals that mute the alert's group.
-    /// - Parameter extraMembers: JSON after the last member of API v2, with its leading comma.
+    /// - Parameter extraMembers: JSON members to add after those of API v2, with a leading comma, such as
+    ///   `,"routes":[1]`.
     init(receivers: [String], mutedBy: [String] = [], extraMembers: String = "") {
         self.receivers = JSONText.receivers(receivers)
         self.mutedBy = mutedBy

@@ -4,8 +4,9 @@ internal import AMCore
 struct LabelWriter {
     private typealias Text = ShortText<SIMD64<UInt8>>
 
-    /// The cached labels, indexed by the low bits of their ID, as `UnpackedAlerts` expects. `.max` marks a
-    /// free slot. Entries are never evicted, because alerts that are already unpacked rely on them.
+    /// The IDs of the cached labels, as a hash table that is indexed by the low bits of the ID. `.max` marks
+    /// a free entry. Entries are never evicted, because `UnpackedAlerts` leaves out the name and value of
+    /// each label that it finds here.
     private(set) var known: [LabelID]
     /// `"name":"value"` for each of `known`.
     private var texts: [Text]

@@ -12,7 +12,8 @@ protocol ResponseWriter: Sendable {
 enum StreamedBody {
     /// The minimum size of every chunk but the last, in bytes.
     static let size = 262_144
-    /// The buffer size of a chunk. It is larger than `size`, because the last part overshoots that.
+    /// The buffer size of a chunk. It is larger than `size`, because the last element that is appended goes
+    /// beyond that.
     fileprivate static let capacity = size + 65_536
 
     /// Makes a JSON response. A small one is not streamed, so that its length is known.

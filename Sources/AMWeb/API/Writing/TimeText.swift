@@ -6,7 +6,7 @@ struct TimeText {
     /// The cached day, in seconds since 1970.
     private var day: Range<Int64> = 0..<0
     private var offsetSeconds = 0
-    /// The text before and after `15:04:05.000`.
+    /// The cached text before the time of day, such as `2006-01-02T`, and after it, such as `Z` or `+02:00`.
     private var date = ShortText<SIMD32<UInt8>>()
     private var zone = ShortText<SIMD16<UInt8>>()
 
@@ -36,7 +36,8 @@ struct TimeText {
     @inline(always)
     private static func clock(_ second: UInt32) -> UInt64 {
         let numbers = UInt64(second / 3600) | UInt64(second / 60 % 60) << 24 | UInt64(second % 60) << 48
-        // 103/1024 is close enough to a tenth, so one multiplication divides all three numbers.
+        // The hours, minutes and seconds are packed into one integer. Multiplying by 103/1024, which is about
+        // a tenth, gives the tens digits of all three at once.
         let tens = (numbers &* 103) >> 10 & 0x000F_0000_0F00_000F
         return (0x3030_3A30_303A_3030 | tens | (numbers &- 10 &* tens) << 8).littleEndian
     }
