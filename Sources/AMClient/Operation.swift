@@ -10,7 +10,7 @@ struct Operation {
     /// The error statuses that the API documents.
     let documented: [Int]
     /// Those documented statuses whose responses have no message.
-    var silent: [Int] = []
+    var statusesWithoutMessage: [Int] = []
     /// Whether only AMServer has the operation. Its path is then relative to the server's root.
     var isOwn = false
 
@@ -29,10 +29,10 @@ struct Operation {
         method: "POST", path: "/silences", name: "postSilences", documented: [400, 404])
     static let silence = Operation(
         method: "GET", path: "/silence/{silenceID}", name: "getSilence", documented: [404, 500],
-        silent: [404])
+        statusesWithoutMessage: [404])
     static let expire = Operation(
         method: "DELETE", path: "/silence/{silenceID}", name: "deleteSilence", documented: [404, 500],
-        silent: [404])
+        statusesWithoutMessage: [404])
 
     static let onCall = Operation(
         method: "GET", path: "/api/amserver/v1/oncall", name: "getOnCall", documented: [400], isOwn: true)
@@ -61,7 +61,9 @@ struct Operation {
             default: "InternalServerError"
             }
         let head = "[\(method) \(path)][\(status)] \(name)\(suffix)"
-        if silent.contains(status) { return ClientError(.refused(status: status), "", description: head) }
+        if statusesWithoutMessage.contains(status) {
+            return ClientError(.refused(status: status), "", description: head)
+        }
         var quoted: [UInt8] = []
         JSONWriter.string(message, to: &quoted)
         return ClientError(

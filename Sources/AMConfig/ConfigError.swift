@@ -15,7 +15,7 @@ package struct ConfigError: Error, Sendable, Equatable {
     package internal(set) var parts: [Part] = []
 
     /// The message without its file and line prefix, or nil if `text` has no such prefix.
-    private var unplacedText: String?
+    private var textWithoutLocation: String?
 
     /// One of several problems in a file.
     package struct Part: Sendable, Hashable {
@@ -85,7 +85,7 @@ package struct ConfigError: Error, Sendable, Equatable {
 // Errors that name their file, for a configuration that uses `--config.dir` or `--config.expand-env`.
 extension ConfigError {
     /// Whether each line of the message begins with `FILE:LINE:COLUMN: `.
-    package var namesFiles: Bool { unplacedText != nil }
+    package var namesFiles: Bool { textWithoutLocation != nil }
 
     /// The error with `FILE:LINE:COLUMN: ` before each problem.
     /// - Parameter main: The file to blame if the cause has no location.
@@ -100,14 +100,16 @@ extension ConfigError {
             ? [line(place, stop == nil ? text : ErrorReview.withoutLine(text))]
             : parts.map { line($0.place, $0.text) }
         var error = with(text: lines.joined(separator: "\n"))
-        (error.place, error.parts, error.unplacedText) = (place, parts, text)
+        (error.place, error.parts, error.textWithoutLocation) = (place, parts, text)
         return error
     }
 
     /// Returns the part of the error that concerns one file, without location prefixes, or nil if there is
     /// none.
     func cause(in file: String?) -> ConfigError? {
-        guard !parts.isEmpty else { return place?.file == file ? with(text: unplacedText ?? text) : nil }
+        guard !parts.isEmpty else {
+            return place?.file == file ? with(text: textWithoutLocation ?? text) : nil
+        }
         let own = parts.filter { $0.place.file == file }
         return own.isEmpty ? nil : .listing(own)
     }

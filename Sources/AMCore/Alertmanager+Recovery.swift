@@ -4,8 +4,8 @@ internal import AMText
 extension Alertmanager {
     /// Restores everything that the journal had.
     mutating func restore(_ contents: JournalContents) {
-        if let aliveAt = contents.aliveAt { tables.hearing.restore(aliveAt: aliveAt) }
-        tables.hearing.restore(contents.gaps)
+        if let aliveAt = contents.aliveAt { tables.gapTracker.restore(aliveAt: aliveAt) }
+        tables.gapTracker.restore(contents.gaps)
         restore(silences: Array(contents.silences.values))
         for entry in contents.logEntries.values.sorted(by: { $0.timestamp }, thenBy: { $0.key.text }) {
             _ = tables.notificationLog.put(entry)
@@ -40,7 +40,7 @@ extension Alertmanager {
         }
         collectExpiredSilenceIDs()
         tables.silences.markEnded(before: now.wall)
-        followOverrides()
+        overridesDidChange()
     }
 
     /// Call after all alerts are restored. Resumes on-call and the queues, and drops the groups without
@@ -100,14 +100,14 @@ extension Alertmanager {
     /// Restores an alert.
     /// Call it in ascending order of slots.
     mutating func restore(_ row: AlertRow, slot: AlertSlot) {
-        var times = row.times.upgraded(after: tables.hearing.latest)
+        var times = row.times.upgraded(after: tables.gapTracker.latest)
         let fingerprint = row.body.fingerprint
         // Turn the resolve grace off, by setting `isTimeout`, in two cases. If the alert was already reported
         // as resolved, a new or longer grace must not revive it. And alerts of inbound webhooks never get the
         // grace, but older versions stored them without `isTimeout`.
         // Scene: `a start with a grace revives no alert that was reported as resolved`
-        if tables.hearing.hasResolveGrace(times),
-            row.groups.isEmpty && times.isResolved(at: tables.hearing.latest.begin)
+        if tables.gapTracker.hasResolveGrace(times),
+            row.groups.isEmpty && times.isResolved(at: tables.gapTracker.latest.begin)
                 || tables.notificationLog.origin(of: fingerprint) != nil
         {
             times.isTimeout = true
@@ -126,7 +126,7 @@ extension Alertmanager {
         let isUnconfirmed = tables.life(of: slot, at: now.wall) == .unconfirmed
         sharing?.restore(tables.alerts[slot], in: slot)
         if isUnconfirmed {
-            sharing?.withhold(tables.alerts[slot], in: slot, askingFor: tables.hearing.senderGrace)
+            sharing?.withhold(tables.alerts[slot], in: slot, askingFor: tables.gapTracker.senderGrace)
         }
         if options.perAlertnameLimit > 0, !isUnconfirmed {
             let name = tables.labels.texts.value(of: "alertname", in: probe.run)

@@ -161,7 +161,7 @@ extension Alertmanager {
         for slot in tables.alerts.slots.indices where tables.alerts.slots[slot] != nil {
             let matched = lists[Int(tables.alerts[slot].routeSet)]
             let joined = tables.alerts[slot].groups.map { tables.groups[$0].route }
-            if joined.contains(where: { !matched.hasSorted($0) }) {
+            if joined.contains(where: { !matched.sortedContains($0) }) {
                 moves.append(Regrouping.Move(slot: slot, route: nil))
             }
             // A resolved alert that was in no group has been reported as resolved, so it joins only new

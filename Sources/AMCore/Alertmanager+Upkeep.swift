@@ -99,7 +99,7 @@ extension Alertmanager {
             tables.groups[group].writtenHash = 0
         }
         lateWrites = LateWrites()
-        pending.markNewsOfAlerts()
+        pending.markAlertChanges()
     }
 
     /// The changes that build this state from an empty journal.
@@ -110,7 +110,7 @@ extension Alertmanager {
         }
         addAlertsAndSilences(to: &all)
         for entry in storedLog.all { all.append(.logEntry(entry)) }
-        if tables.alerts.count > 0 { all.append(.gaps(tables.hearing.gaps)) }
+        if tables.alerts.count > 0 { all.append(.gaps(tables.gapTracker.gaps)) }
         all.append(.stateFiles(stateFiles))
         return all
     }

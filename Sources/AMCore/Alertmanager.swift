@@ -54,7 +54,7 @@ package struct Alertmanager: Sendable {
     var resolvedAlerts: ResolvedAlerts
     var logByAlert = LogByAlert()
     /// The key hashes of the groups in which peers have reported alerts as resolved, until the timer
-    /// `endGraces` resolves these alerts on this node too.
+    /// `applyPeerResolutions` resolves these alerts on this node too.
     var groupsResolvedByPeers = Set<UInt64>()
     /// The notifications that this node sent most recently, if it is in a cluster.
     var recentNotifications = RecentNotifications()
@@ -93,12 +93,12 @@ package struct Alertmanager: Sendable {
         generation = 0
         routedAt = now.wall
         let routes = RouteTable(settings)
-        var labels = LabelTable(deadBeforeReuse: options.limits.labelsBeforeReuse)
+        var labels = LabelTable(minUnusedBeforeReuse: options.limits.labelsBeforeReuse)
         router = Router(routes, labels: &labels)
         let inhibition = InhibitionRules(settings.inhibitRules, labels: &labels)
         tables = Tables(
             settings: settings, routes: routes, labels: labels, inhibition: inhibition,
-            hearing: Hearing(at: now.wall, settings, options))
+            gapTracker: GapTracker(at: now.wall, settings, options))
         onCall = OnCall(options, at: now)
         resolvedAlerts = ResolvedAlerts(options)
         backlog = Backlog(options.limits)
@@ -138,11 +138,11 @@ package struct Alertmanager: Sendable {
         counters.turns += 1
         out.number = counters.turns
         if out.number == 1 {
-            pass(.start(isEmpty: tables.hearing.startedEmpty && tables.silences.count == 0))
+            pass(.start(isEmpty: tables.gapTracker.startedEmpty && tables.silences.count == 0))
         }
         checkStandstill(moment)
         _ = release(durableUpTo: durableUpTo)
-        followEndsOfSilences()
+        updateEndedSilences()
         for input in inputs {
             counters.inputs += 1
             applyInput(input)
@@ -256,7 +256,7 @@ package struct Alertmanager: Sendable {
         case .beat(let name, let request): recordBeat(name, request)
         case .delivered(let outcome): settleAttempts(outcome)
         case .rehearsed(let notification, let failure):
-            shadow?.addRehearsal(of: notification, failure: failure)
+            shadow?.addSimulation(of: notification, failure: failure)
         case .finalStatus(let status): recordFinalStatus(status)
         case .fetching(let source, let hasFailed): announceFetching(source, hasFailed: hasFailed)
         case .prepareReload(let settings, let generation, let part):
@@ -296,7 +296,7 @@ package struct Alertmanager: Sendable {
         case .reviewGroup(let index): onCall.awaitsReview(group: index)
         case .reviewSilence(let number): onCall.awaitsReview(silence: number)
         case .queue(let index): queues.awaitsTimer(index)
-        case .writeRefreshes, .alive, .endGraces, .collectAlerts, .maintain:
+        case .writeRefreshes, .alive, .applyPeerResolutions, .collectAlerts, .maintain:
             true
         }
     }
@@ -331,7 +331,8 @@ package struct Alertmanager: Sendable {
         case .writeRefreshes: writeRefreshes()
         case .alive: stayAlive()
         case .regroup: regroup()
-        case .endGraces: resolveAlertsReportedByPeers(inGroups: exchange(&groupsResolvedByPeers, with: []))
+        case .applyPeerResolutions:
+            resolveAlertsReportedByPeers(inGroups: exchange(&groupsResolvedByPeers, with: []))
         case .collectAlerts: collectAlerts()
         case .maintain: maintain()
         }

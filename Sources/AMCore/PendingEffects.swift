@@ -56,13 +56,13 @@ struct PendingEffects: Sendable {
     private var latest: [PendingEffect] = []
     private var lastWithChanges: UInt64 = 0
     /// The last turn that changed alerts by more than a repeat, or nil if that turn is on disk.
-    private var lastWithNews: UInt64?
-    private var latestHasNews = false
+    private var lastTurnWithAlertChanges: UInt64?
+    private var latestHasAlertChanges = false
     private var waitingSenders = 0
 
     /// The number of urgent effects in the current turn.
     var urgentCount: Int { latest.count { $0.isUrgent } }
-    var hasUnwrittenNews: Bool { latestHasNews || lastWithNews != nil }
+    var hasUnwrittenAlertChanges: Bool { latestHasAlertChanges || lastTurnWithAlertChanges != nil }
     var hasWaitingSender: Bool { waitingSenders > 0 }
 
     mutating func add(_ effect: PendingEffect) {
@@ -71,13 +71,13 @@ struct PendingEffects: Sendable {
     }
 
     /// Call when the current turn writes a change to an alert that is more than a repeat.
-    mutating func markNewsOfAlerts() { latestHasNews = true }
+    mutating func markAlertChanges() { latestHasAlertChanges = true }
 
     /// Call at the end of a turn. The turn's effects then wait until its changes are on disk or, if it has
     /// none, until the changes of the earlier turns are.
     mutating func endTurn(_ number: UInt64, hasChanges: Bool) {
         if hasChanges { lastWithChanges = number }
-        if exchange(&latestHasNews, with: false) { lastWithNews = lastWithChanges }
+        if exchange(&latestHasAlertChanges, with: false) { lastTurnWithAlertChanges = lastWithChanges }
         guard !latest.isEmpty else { return }
         waiting.append((lastWithChanges, latest))
         latest = []
@@ -86,7 +86,7 @@ struct PendingEffects: Sendable {
     /// Removes and returns the effects whose changes are on disk, which are those up to `turn`, and the
     /// effects that skip the disk because of `lag`.
     mutating func release(durableUpTo turn: UInt64) -> [PendingEffect] {
-        if let last = lastWithNews, last <= turn { lastWithNews = nil }
+        if let last = lastTurnWithAlertChanges, last <= turn { lastTurnWithAlertChanges = nil }
         guard !waiting.isEmpty else { return [] }
         let count = waiting.firstIndex { $0.turn > turn } ?? waiting.count
         var ready = count == 1 ? waiting[0].effects : waiting.prefix(count).flatMap { $0.effects }

@@ -9,13 +9,13 @@ package struct Recovery: Sendable {
     private var safeStart: SafeStart?
     /// The alerts of inbound webhooks that are restored even if `safeStart` drops all other alerts to break a
     /// crash loop.
-    private var spared: [Change] = []
+    private var keptInboundAlerts: [Change] = []
     /// Whether alerts were left out or moved to other slots, so that the journal must be rewritten.
     private var needsWholeState = false
 
     /// Up to this many unused slots in the alert table are tolerated without moving alerts and rewriting the
     /// journal.
-    private static let harmlessGap = 4096
+    private static let toleratedFreeSlots = 4096
 
     /// - Parameter shortStarts: How many consecutive runs before this one ended soon after startup.
     package init(
@@ -31,15 +31,15 @@ package struct Recovery: Sendable {
     /// alerts by slot.
     package mutating func restore(_ change: Change) {
         if !change.isSilence { restoreSilences() }
-        if safeStart?.setsAside(change) == true {
-            if case .alert(_, let row) = change, engine.sparesInbound(row.body, row.times) {
-                spared.append(change)
+        if safeStart?.holdsBack(change) == true {
+            if case .alert(_, let row) = change, engine.admitToInboundReserve(row.body, row.times) {
+                keptInboundAlerts.append(change)
             }
             return
         }
         switch change {
-        case .alive(let moment): engine.tables.hearing.restore(aliveAt: moment)
-        case .gaps(let gaps): engine.tables.hearing.restore(gaps)
+        case .alive(let moment): engine.tables.gapTracker.restore(aliveAt: moment)
+        case .gaps(let gaps): engine.tables.gapTracker.restore(gaps)
         case .stateFiles(let files): engine.stateFiles = files
         case .silence(let silence): silences.append(silence)
         case .logEntry(let entry): _ = engine.tables.notificationLog.put(entry)
@@ -64,9 +64,9 @@ package struct Recovery: Sendable {
     private mutating func restore(_ row: AlertRow, slot stored: AlertSlot) {
         guard
             engine.alertLimit.admits(row.body, at: engine.now.steady)
-                || engine.sparesInbound(row.body, row.times)
+                || engine.admitToInboundReserve(row.body, row.times)
         else { return needsWholeState = true }
-        let isSparse = stored.ordinal >= 2 * engine.tables.alerts.count + Self.harmlessGap
+        let isSparse = stored.ordinal >= 2 * engine.tables.alerts.count + Self.toleratedFreeSlots
         if isSparse { needsWholeState = true }
         let slot = needsWholeState ? engine.tables.alerts.slots.endIndex : stored
         engine.restore(row, slot: slot)
@@ -80,8 +80,8 @@ package struct Recovery: Sendable {
         engine.alertLimit.beginSafeStart(limit: safe.limit, at: engine.now.steady)
         engine.log(safe.line)
         needsWholeState = true
-        engine.tables.hearing = Hearing(at: engine.now.wall, engine.settings, engine.options)
-        for row in spared { restore(row) }
+        engine.tables.gapTracker = GapTracker(at: engine.now.wall, engine.settings, engine.options)
+        for row in keptInboundAlerts { restore(row) }
     }
 
     private mutating func restoreSilences() {

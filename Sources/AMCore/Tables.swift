@@ -19,10 +19,10 @@ struct Tables: Sendable {
     /// Decides when an expired alert counts as resolved. Only a node that shares alerts changes the default.
     var endRule = EndRule()
     /// The gaps: when this node could not receive alerts.
-    var hearing: Hearing
+    var gapTracker: GapTracker
 
     func life(of slot: AlertSlot, at moment: Timestamp) -> Life {
-        hearing.life(of: alerts[slot].times, endRule, at: moment)
+        gapTracker.life(of: alerts[slot].times, endRule, at: moment)
     }
 
     func isResolved(_ slot: AlertSlot, at moment: Timestamp) -> Bool {

@@ -46,14 +46,14 @@ struct CurlOutcome {
         switch code {
         case CURLE_COULDNT_RESOLVE_HOST: "dial tcp: lookup \(host): no such host"
         case CURLE_COULDNT_RESOLVE_PROXY: "\(proxyVerb)dial tcp: lookup \(proxy?.host ?? ""): no such host"
-        case CURLE_COULDNT_CONNECT: connectStatus >= 300 ? connectRefusal : "\(proxyVerb)\(dialFailure)"
+        case CURLE_COULDNT_CONNECT: connectStatus >= 300 ? proxyConnectError : "\(proxyVerb)\(dialFailure)"
         case CURLE_OPERATION_TIMEDOUT:
             isConnected && isTLS
                 ? "net/http: TLS handshake timeout" : "\(proxyVerb)dial tcp \(dialled): i/o timeout"
         case CURLE_GOT_NOTHING: systemError == 0 ? "EOF" : ioFailure("read")
         case CURLE_PARTIAL_FILE: "unexpected EOF"
         case CURLE_RECV_ERROR:
-            connectStatus >= 300 ? connectRefusal : systemError == 0 ? readFailure : ioFailure("read")
+            connectStatus >= 300 ? proxyConnectError : systemError == 0 ? readFailure : ioFailure("read")
         case CURLE_SEND_ERROR: systemError == 0 ? "http: server closed idle connection" : ioFailure("write")
         case CURLE_PEER_FAILED_VERIFICATION:
             "tls: failed to verify certificate: x509: " + verificationFailure
@@ -79,7 +79,7 @@ struct CurlOutcome {
         return "dial tcp \(address): connect: \(SystemError.text(systemError))"
     }
 
-    private var connectRefusal: String { StatusText.of(connectStatus) }
+    private var proxyConnectError: String { StatusText.of(connectStatus) }
 
     private var readFailure: String {
         detail.contains("SSL") || detail.contains("unexpected eof") ? TLSAlert.cause(detail) : "EOF"

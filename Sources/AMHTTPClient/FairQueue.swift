@@ -61,8 +61,8 @@ package final class FairQueue<Item> {
         /// The request that was last started beyond the share to test whether the host has recovered, while
         /// it is in flight. At `until`, the next probe may start even if this one has not finished.
         var probe: (ticket: ObjectIdentifier, until: SteadyTime)?
-        var isAmongIdle = false
-        var isAmongBusy = false
+        var isInIdleLanes = false
+        var isInBusyLanes = false
 
         init(_ key: Key, owner: Load, host: Load) { (self.key, self.owner, self.host) = (key, owner, host) }
 
@@ -153,7 +153,7 @@ package final class FairQueue<Item> {
         // If the evicted request was the only one of its lane, give the lane's next request more time.
         // Otherwise each request to a slow receiver would be evicted by the next one, forever.
         if ticket.lane.running == 1 { ticket.lane.extraTime = ticket.lane.extraTime + hungAfter }
-        if exchange(&lane.isAmongIdle, with: false) { idleLanes.removeAll { $0 === lane } }
+        if exchange(&lane.isInIdleLanes, with: false) { idleLanes.removeAll { $0 === lane } }
         defer { remove(ticket) }
         return startBeyondShare(in: lane, at: now).map { (hung, $0) }
     }
@@ -244,8 +244,8 @@ package final class FairQueue<Item> {
     private func enqueueIfReady(_ lane: Lane) {
         guard lane.hasNext, isWithinShare(lane) else { return }
         if lane.running == 0 {
-            if !exchange(&lane.isAmongIdle, with: true) { idleLanes.append(lane) }
-        } else if !exchange(&lane.isAmongBusy, with: true) {
+            if !exchange(&lane.isInIdleLanes, with: true) { idleLanes.append(lane) }
+        } else if !exchange(&lane.isInBusyLanes, with: true) {
             busyLanes.append(lane)
         }
     }
@@ -254,7 +254,7 @@ package final class FairQueue<Item> {
         guard running < total, let index = idleLanes.firstIndex(where: { hasCapacity($0) }) else {
             return nil
         }
-        idleLanes[index].isAmongIdle = false
+        idleLanes[index].isInIdleLanes = false
         return idleLanes.remove(at: index)
     }
 
@@ -264,7 +264,7 @@ package final class FairQueue<Item> {
             let isReady = lane.hasNext && lane.running > 0 && isWithinShare(lane)
             if isReady, !hasCapacity(lane) { return nil }
             _ = busyLanes.popFirst()
-            lane.isAmongBusy = false
+            lane.isInBusyLanes = false
             if isReady { return lane }
         }
         return nil
@@ -282,7 +282,7 @@ package final class FairQueue<Item> {
     }
 
     private func close(_ lane: Lane) {
-        if lane.isAmongIdle { idleLanes.removeAll { $0 === lane } }
+        if lane.isInIdleLanes { idleLanes.removeAll { $0 === lane } }
         lanes[lane.key] = nil
         lane.owner.lanes -= 1
         lane.host.lanes -= 1

@@ -20,7 +20,7 @@ struct HandshakeQueue<Item> {
     private let patience: GoDuration
     /// The requests whose handshake is in progress, oldest first, each with the time at which it stops
     /// counting against the limits.
-    private var begun: [(ticket: Ticket, givesWayAt: SteadyTime)] = []
+    private var begun: [(ticket: Ticket, countsUntil: SteadyTime)] = []
 
     init(_ limits: ClientLimits) {
         queue = FairQueue(total: limits.handshakes, perHost: limits.handshakesPerHost)
@@ -35,7 +35,7 @@ struct HandshakeQueue<Item> {
 
     /// Returns a request that may begin its handshake, if any.
     mutating func next(at now: SteadyTime) -> Item? {
-        while let oldest = begun.first, oldest.givesWayAt <= now { remove(oldest.ticket) }
+        while let oldest = begun.first, oldest.countsUntil <= now { remove(oldest.ticket) }
         guard let (item, ticket) = queue.next(at: now) else { return nil }
         begun.append((ticket, now + patience))
         return item
@@ -43,7 +43,7 @@ struct HandshakeQueue<Item> {
 
     /// When the oldest handshake stops counting against the limits, so that `next` may return another
     /// request. Nil if no request is waiting.
-    var dueAt: SteadyTime? { queue.waiting > 0 ? begun.first?.givesWayAt : nil }
+    var dueAt: SteadyTime? { queue.waiting > 0 ? begun.first?.countsUntil : nil }
 
     /// Removes a request that has a connection or has ended. Does nothing the second time.
     mutating func remove(_ ticket: Ticket) {

@@ -6,12 +6,12 @@ final class QueuedRequest {
     let id: SendID
     var request: OutgoingRequest
     let completion: @Sendable (Result<IncomingResponse, TransportFailure>) -> Void
-    private let firstPlace: Place
+    private let firstPlace: ParsedURL
     /// The current *hop*: the original request at first, and after a redirect the request to the new
     /// location.
-    var hop: Hop { didSet { place = Place(hop.url) } }
+    var hop: Hop { didSet { place = ParsedURL(hop.url) } }
     /// The URL of `hop` with the strings derived from it.
-    private(set) var place: Place
+    private(set) var place: ParsedURL
     /// The deadline of the whole request, in nanoseconds of the steady clock, or 0 if there is none.
     let end: UInt64
     /// The current deadline: `end`, or an earlier one while the request waits for a file, a DNS lookup or a
@@ -29,7 +29,7 @@ final class QueuedRequest {
     /// The contents of the secret and certificate files that have been read for this request so far.
     var files = FileContents()
     /// The file read or DNS lookup that the request is waiting for.
-    var awaited: TransferLoop.Reading?
+    var awaited: TransferLoop.BackgroundFetch?
     /// The resolved addresses of the current hop as `HOST:PORT:ADDRESS,ADDRESS`, or nil before the lookup.
     var addresses: String?
     /// Whether the current hop is being sent again because a reused connection broke. It then needs a new
@@ -39,7 +39,7 @@ final class QueuedRequest {
     var transfer: Transfer?
 
     /// A URL with the strings derived from it, which are the same for every request to it.
-    final class Place {
+    final class ParsedURL {
         let url: TargetURL
         let origin: String
         let requested: String
@@ -51,7 +51,7 @@ final class QueuedRequest {
         }
     }
 
-    init(_ command: TransferCommand.Sending, at place: Place) {
+    init(_ command: TransferCommand.Sending, at place: ParsedURL) {
         id = command.id
         request = command.request
         completion = command.completion

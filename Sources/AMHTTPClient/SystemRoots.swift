@@ -45,7 +45,7 @@ package final class SystemRoots: Sendable {
     }
 
     /// The error message if reading the CAs times out.
-    package var lateText: String {
+    package var timeoutMessage: String {
         let paths = (places.bundles.prefix(1) + places.folders).joined(separator: ", ")
         return
             "unable to read the system's certificate authorities: \(SecretFiles.Unreadable.late(paths).text)"

@@ -50,7 +50,7 @@ extension Transfer {
     /// uses the name for SNI and to verify the certificate. CONNECT_TO then directs the connection to the
     /// real host, and the Host header is set explicitly. libcurl does not share such a connection with other
     /// requests to the same host.
-    private func setURL(of place: QueuedRequest.Place) {
+    private func setURL(of place: QueuedRequest.ParsedURL) {
         let name = profile.options.tls.serverName
         var text = place.requested
         var detour = ""

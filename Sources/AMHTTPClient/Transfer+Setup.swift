@@ -109,7 +109,7 @@ extension Transfer {
     }
 
     private func beginSending() {
-        sendings += 1
+        sendCount += 1
         if let dial { dial.connected() } else { prepareRetry() }
         if let job { loop.endHandshake(of: job) }
     }

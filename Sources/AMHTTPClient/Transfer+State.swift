@@ -34,6 +34,6 @@ extension Transfer {
     /// report "connection refused" for a later disconnect, and fail at the sixth retry, counted over all
     /// requests of the handle.
     var isReusable: Bool {
-        (result == CURLE_OK || lacksAddresses) && sendings < 2 && loop.number(easy, CURLINFO_OS_ERRNO) == 0
+        (result == CURLE_OK || lacksAddresses) && sendCount < 2 && loop.number(easy, CURLINFO_OS_ERRNO) == 0
     }
 }

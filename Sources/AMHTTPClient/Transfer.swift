@@ -49,7 +49,7 @@ final class Transfer {
     var dial: ClientDial?
     /// How often libcurl has begun to send this request. More than 1 if the server had closed a reused
     /// connection.
-    var sendings = 0
+    var sendCount = 0
     /// The last CURLINFO_PRETRANSFER_TIME_T from libcurl, which increases each time the request is sent.
     var timeUntilSending: curl_off_t = 0
     var needsFreshConnection = false
@@ -100,7 +100,7 @@ final class Transfer {
         overflow = .none
         status = 0
         dropped = 0
-        sendings = 0
+        sendCount = 0
         timeUntilSending = 0
         dialled.removeAll(keepingCapacity: true)
         errorText[0] = 0

@@ -5,7 +5,7 @@ import AMSystem
 /// itself, because both may hang.
 extension TransferLoop {
     /// Something that another thread fetches for a request.
-    enum Reading: Hashable, Sendable {
+    enum BackgroundFetch: Hashable, Sendable {
         case file(String)
         /// The CAs of the system.
         case authorities
@@ -13,16 +13,16 @@ extension TransferLoop {
         case name(String)
     }
 
-    func wait(_ job: QueuedRequest, for reading: Reading) {
-        if readings[reading] == nil { begin(reading) }
-        readings[reading, default: []].insert(job.id)
+    func wait(_ job: QueuedRequest, for reading: BackgroundFetch) {
+        if pendingFetches[reading] == nil { begin(reading) }
+        pendingFetches[reading, default: []].insert(job.id)
         job.awaited = reading
         // A DNS lookup gets more time, because a resolver tries its second server only after five seconds.
         let limit = if case .name = reading { limits.connectSeconds * 1_000 } else { limits.fileMilliseconds }
         limitWait(of: job, toMilliseconds: limit)
     }
 
-    private func begin(_ reading: Reading) {
+    private func begin(_ reading: BackgroundFetch) {
         switch reading {
         case .file(let path):
             files.observe(path) { [inbox] in _ = inbox.post(.read(reading, $0)) }
@@ -35,9 +35,9 @@ extension TransferLoop {
     }
 
     /// Resumes the requests that were waiting for this result.
-    func finishReading(_ reading: Reading, _ content: SecretFiles.Content) {
+    func finishFetch(_ reading: BackgroundFetch, _ content: SecretFiles.Content) {
         if case .authorities = reading, case .success(let text) = content { rootsText = text }
-        let waiting = readings.removeValue(forKey: reading) ?? []
+        let waiting = pendingFetches.removeValue(forKey: reading) ?? []
         for id in waiting.sorted(by: { $0.number < $1.number }) {
             guard let job = jobs[id] else { continue }
             if case .file(let path) = reading { job.files.add(content, of: path) }
@@ -56,11 +56,11 @@ extension TransferLoop {
 
     /// The failure of a request that has timed out waiting for a file or a lookup, or nil if it waits for
     /// neither.
-    func readingFailure(of job: QueuedRequest) -> TransportFailure? {
+    func fetchFailure(of job: QueuedRequest) -> TransportFailure? {
         switch job.awaited {
         case nil: nil
         case .file(let path): job.failure(.setup, SecretFiles.Unreadable.late(path).text)
-        case .authorities: job.failure(.setup, roots.lateText)
+        case .authorities: job.failure(.setup, roots.timeoutMessage)
         case .name(let name): failLookup(of: name, for: job, .timeout)
         }
     }

@@ -6,7 +6,7 @@ import CCurl
 extension TransferLoop {
     /// Accepts a request: starts it, or lets it wait in the queue.
     func accept(_ command: TransferCommand.Sending) {
-        let place: QueuedRequest.Place
+        let place: QueuedRequest.ParsedURL
         do {
             place = try target(command.request.url)
         } catch {
@@ -22,12 +22,12 @@ extension TransferLoop {
         jobs[job.id] = job
         if job.deadline != 0 { deadlines.insert(job) }
         route(job)
-        pump()
+        startAdmitted()
     }
 
-    private func target(_ text: String) throws(TargetURL.Problem) -> QueuedRequest.Place {
+    private func target(_ text: String) throws(TargetURL.Problem) -> QueuedRequest.ParsedURL {
         if let known = targets[text] { return known }
-        let place = QueuedRequest.Place(try TargetURL(parsing: text))
+        let place = QueuedRequest.ParsedURL(try TargetURL(parsing: text))
         if targets.count >= 512 { targets.removeAll(keepingCapacity: true) }
         if text.utf8.count <= 512 { targets[text] = place }
         return place
@@ -48,7 +48,7 @@ extension TransferLoop {
     }
 
     /// Starts the requests that the queues admit.
-    func pump() {
+    func startAdmitted() {
         let now = SystemClock.steady()
         while let job = queue.next(at: now) ?? handshakes.next(at: now) { launch(job) }
     }
@@ -59,10 +59,11 @@ extension TransferLoop {
         let now = SystemClock.steady()
         for job in queue.overdue(at: now) { launch(job) }
         while let (hung, next) = queue.displace(at: now) {
-            giveUp(hung, hung.failure(.connection, "no answer yet, and a newer request needs the connection"))
+            abortRequest(
+                hung, hung.failure(.connection, "no answer yet, and a newer request needs the connection"))
             launch(next)
         }
-        pump()
+        startAdmitted()
     }
 
     /// Sends a request that the queue has admitted. If it still needs a file, the system's CAs or permission
@@ -162,7 +163,7 @@ extension TransferLoop {
     /// connection must not be reused.
     private func detach(_ job: QueuedRequest) {
         if let ticket = job.ticket.take() { queue.remove(ticket) }
-        if let reading = job.awaited.take() { readings[reading]?.remove(job.id) }
+        if let reading = job.awaited.take() { pendingFetches[reading]?.remove(job.id) }
         endTransfer(of: job)
     }
 
@@ -185,7 +186,7 @@ extension TransferLoop {
     }
 
     /// Aborts a request before its transfer has finished.
-    func giveUp(_ job: QueuedRequest, _ failure: TransportFailure) {
+    func abortRequest(_ job: QueuedRequest, _ failure: TransportFailure) {
         if let transfer = job.transfer, transfer.status != 0, !isRedirect(job, transfer.status) {
             // The response is there; only its body is incomplete.
             finish(job, .success(transfer.takeResponse(bodyFailure: failure)))
@@ -200,7 +201,7 @@ extension TransferLoop {
         transfer.result = code
         guard transfer.status != 0 else {
             if transfer.lacksAddresses, let name = transfer.unresolvedName {
-                if transfer.sendings > 0 { job.isRetry = true }
+                if transfer.sendCount > 0 { job.isRetry = true }
                 endTransfer(of: job)
                 return wait(job, for: .name(name))
             }

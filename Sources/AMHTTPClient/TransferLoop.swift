@@ -23,7 +23,7 @@ final class TransferLoop {
     let dials: DialTally
     let files: SecretFiles
     /// The file reads and DNS lookups in progress on other threads, each with the requests that wait for it.
-    var readings: [Reading: Set<SendID>] = [:]
+    var pendingFetches: [BackgroundFetch: Set<SendID>] = [:]
     var profiles: [HTTPClientOptions: ClientProfile] = [:]
     /// The profile of the last request, which the next one often shares.
     var lastProfile: ClientProfile?
@@ -33,7 +33,7 @@ final class TransferLoop {
     var hosts: [String: HostConnections] = [:]
     var jobs: [SendID: QueuedRequest] = [:]
     var deadlines = DeadlineHeap()
-    var targets: [String: QueuedRequest.Place] = [:]
+    var targets: [String: QueuedRequest.ParsedURL] = [:]
     var idleHandles = 0
     private var commands: [TransferCommand] = []
     /// When libcurl wants to be called again, in nanoseconds of the steady clock.
@@ -99,7 +99,7 @@ final class TransferLoop {
             runDueTimer()
             collectDone()
             expire()
-            pump()
+            startAdmitted()
             startOverdue()
             if let end, jobs.isEmpty || SystemClock.uptime() >= end { break }
             sleep()
@@ -117,7 +117,7 @@ final class TransferLoop {
             case .send(let sending): accept(sending)
             case .cancel(let id):
                 if let job = jobs[id] { finish(job, .failure(job.failure(.cancelled, "context canceled"))) }
-            case .read(let reading, let content): finishReading(reading, content)
+            case .read(let reading, let content): finishFetch(reading, content)
             case .stop(let moment): end = moment
             }
         }
@@ -176,7 +176,7 @@ final class TransferLoop {
             if hasMetHandshakeDeadline(job) {
                 endHandshake(of: job)
             } else {
-                giveUp(job, readingFailure(of: job) ?? handshakeFailure(of: job) ?? job.deadlineFailure)
+                abortRequest(job, fetchFailure(of: job) ?? handshakeFailure(of: job) ?? job.deadlineFailure)
             }
         }
     }

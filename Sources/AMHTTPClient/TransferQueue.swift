@@ -17,7 +17,7 @@ enum TransferCommand: Sendable {
     indirect case send(Sending)
     case cancel(SendID)
     /// The result of a file read or DNS lookup on another thread.
-    case read(TransferLoop.Reading, SecretFiles.Content)
+    case read(TransferLoop.BackgroundFetch, SecretFiles.Content)
     /// Let the requests in flight finish until this time, in nanoseconds of the steady clock. Then cancel the
     /// rest and exit the loop.
     case stop(by: UInt64)

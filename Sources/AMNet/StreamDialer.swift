@@ -98,7 +98,9 @@ final class StreamDialer: Sendable {
     func awaitRoots(of context: ClientTLSContext) async throws(TransportFailure) {
         guard context.needsSystemRoots else { return }
         let end = SystemClock.steady() + .milliseconds(Int64(SecretFiles.maxWait))
-        if await readRoots().value(until: end) == nil { throw TransportFailure(.connection, roots.lateText) }
+        if await readRoots().value(until: end) == nil {
+            throw TransportFailure(.connection, roots.timeoutMessage)
+        }
     }
 
     /// Returns a promise that is fulfilled once the system's CAs are read. The first call starts reading.

@@ -25,7 +25,7 @@ package struct Receipt: Sendable {
     /// The recipients that the notification did not reach, and why. Nil if it reached all of them.
     package var unreached: String?
     /// How to query the delivery status, or nil if the service does not report one.
-    var question: StatusRequest?
+    var statusRequest: StatusRequest?
 
     package init(keep: [LogEntry.ReceiverPair]? = nil, unreached: String? = nil) {
         self.keep = keep

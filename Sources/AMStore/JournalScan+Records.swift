@@ -135,7 +135,8 @@ extension JournalScan {
             }
             (lastKey, lostBefore) = (key, scan.lost)
             guard let tally = current?.take(bytes, key: key) else { return false }
-            scan.ledger.note(RecordFiler.Filed(partition: number, tally: tally, size: bytes.count))
+            scan.foldPlanner.note(
+                RecordTableWriter.WrittenRecord(partition: number, tally: tally, size: bytes.count))
             return true
         }
         finish(&self, before: .max)
@@ -145,7 +146,7 @@ extension JournalScan {
     private mutating func emitAlerts(
         _ partition: inout Partition, _ recent: AlertRecord?, hasGaps: Bool, _ each: (Change) -> Void
     ) {
-        partition.hasGapsAhead = hasGaps
+        partition.hasLostRecentChanges = hasGaps
         var isSound = true
         if let recent { isSound = recent.row.read { AlertRecord.read($0) { partition.apply($0) } != nil } }
         let invalid = partition.forEach { slot, row in

@@ -17,7 +17,7 @@ struct JournalScan {
     private(set) var silences = 0
     var logEntries = 0
     /// The estimate of how much space compacting the records that were read would save.
-    var ledger: FoldLedger
+    var foldPlanner: FoldPlanner
 
     /// The version of the file's tables.
     private let version: Int64
@@ -30,7 +30,7 @@ struct JournalScan {
     ) {
         self.isDamaged = isDamaged
         self.database = database
-        ledger = FoldLedger(options)
+        foldPlanner = FoldPlanner(options)
         self.version = version
     }
 
@@ -74,7 +74,7 @@ struct JournalScan {
         }
         try runLogEntries(recent, each)
         try runGroups(recent, each)
-        if version < 5 { try runEarlierAlerts(each) } else { try runAlerts(recent, each) }
+        if version < 5 { try readLegacyAlerts(each) } else { try runAlerts(recent, each) }
         guard version > 1 else { return }
         try walk("SELECT id, row FROM files WHERE id >= ?1 ORDER BY id") { scan, row in
             guard let files = SnapshotStampsRowCodec.read(row.bytes(1)) else { return false }

@@ -73,8 +73,8 @@ extension SQLiteJournal {
             try database.run("DELETE FROM \(table)")
         }
         pending.clear()
-        pending.filer = RecordFiler(statements)
-        ledger = FoldLedger(options)
+        pending.tableWriter = RecordTableWriter(statements)
+        foldPlanner = FoldPlanner(options)
         state = Progress(isNodeStale: true)
     }
 }

@@ -43,7 +43,7 @@ extension SQLiteJournal {
             }
             return
         }
-        ledger = scan.ledger
+        foldPlanner = scan.foldPlanner
         guard hasInheritedLog else { return }
         hasInheritedLog = false
         // Checkpoint the log that the previous process left. That process may have exited after a failed

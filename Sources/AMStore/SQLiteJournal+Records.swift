@@ -19,7 +19,7 @@ extension SQLiteJournal {
     /// Compresses the pending record if it is full, and empties the recent pages if the commit no longer fits
     /// into them. Call this after each change that was added to `pending`.
     func closeFullRecord() throws(SQLiteFailure) {
-        if let failure = pending.filer?.failure { throw failure }
+        if let failure = pending.tableWriter?.failure { throw failure }
         guard pending.hasFullRecord else { return }
         pending.close()
         if !fitsRecentPages { try drainRecentPages() }
@@ -39,8 +39,8 @@ extension SQLiteJournal {
     func flush() throws(SQLiteFailure) {
         pending.close()
         if !pending.records.isEmpty, !fitsRecentPages { try drainRecentPages() }
-        if let filed = try pending.filer?.finish() {
-            for record in filed { ledger.note(record) }
+        if let written = try pending.tableWriter?.finish() {
+            for record in written { foldPlanner.note(record) }
             mayHaveFreedPages = true
         } else if !pending.records.isEmpty {
             try state.recent.append(pending.records, aliveAt: state.aliveAt, statements.putRecent)
@@ -60,17 +60,17 @@ extension SQLiteJournal {
 
     /// Moves the content of the recent pages to the main tables, followed by the changes of this commit.
     private func drainRecentPages() throws(SQLiteFailure) {
-        var filer = RecordFiler(statements)
+        var tableWriter = RecordTableWriter(statements)
         if !state.recent.isEmpty {
             var sorted = (state.recent.sorted ?? [])[...]
             let found = Result { () throws(SQLiteFailure) in
                 try readRecentPages(sequence: state.recent.sequence) {
-                    filer.add($0, packed: $1, sorted: sorted.popFirst() ?? nil)
+                    tableWriter.add($0, packed: $1, sorted: sorted.popFirst() ?? nil)
                 }
             }
             // Check for a write error first: it may have rolled back the transaction, and so made the read
             // fail.
-            if let failure = filer.failure { throw failure }
+            if let failure = tableWriter.failure { throw failure }
             guard try found.get().pages.sequence == state.recent.sequence else {
                 throw SQLiteFailure(code: SQLITE_CORRUPT, text: "the last recent page cannot be read")
             }
@@ -82,13 +82,13 @@ extension SQLiteJournal {
         }
         for record in pending.records {
             let isRead = record.packed.withUnsafeBytes {
-                filer.add(record.kind, packed: $0, sorted: record.sorted)
+                tableWriter.add(record.kind, packed: $0, sorted: record.sorted)
             }
             precondition(isRead, "a record is read as it was written")
         }
-        if let failure = filer.failure { throw failure }
+        if let failure = tableWriter.failure { throw failure }
         pending.clear()
-        pending.filer = filer
+        pending.tableWriter = tableWriter
     }
 
     /// Calls `each` with the packed records of the recent pages.
@@ -123,12 +123,12 @@ extension SQLiteJournal {
                 else { throw SQLiteFailure(code: SQLITE_CORRUPT, text: "record \(key) cannot be read") }
             }
             try self.database.run("DELETE \(range)")
-            var filer = RecordFiler(self.statements)
-            guard partition.forEach({ filer.add($1, slot: $0) }) == 0 else {
+            var tableWriter = RecordTableWriter(self.statements)
+            guard partition.forEach({ tableWriter.add($1, slot: $0) }) == 0 else {
                 throw SQLiteFailure(
                     code: SQLITE_CORRUPT, text: "an alert of partition \(number) cannot be read")
             }
-            for record in try filer.finish() { self.ledger.note(record) }
+            for record in try tableWriter.finish() { self.foldPlanner.note(record) }
             self.mayHaveFreedPages = true
         }
     }

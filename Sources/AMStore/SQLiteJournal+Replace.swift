@@ -15,12 +15,12 @@ extension SQLiteJournal {
         if defect?.kind ?? .outdated == .outdated, database.isOpen, let name = files.movedName {
             defect = Defect(.changed, FilesInUse.moved(name), path: path)
         }
-        if room.isCramped {
-            room.isCramped = false
+        if room.fitsOnlyWithoutOldFile {
+            room.fitsOnlyWithoutOldFile = false
             // The alerts only fit once the old file is deleted. First write a file without them: if the
             // process crashes in between, their senders repeat them.
             var lasting: [Change] = []
-            write { lasting += $0.filter(\.isLasting) }
+            write { lasting += $0.filter(\.isIrreplaceable) }
             try replaceFile { put in put(lasting) }
         }
         try replaceFile(write)
@@ -134,7 +134,7 @@ extension SQLiteJournal {
 
 extension Change {
     /// Whether the change concerns data that no sender would send again.
-    fileprivate var isLasting: Bool {
+    fileprivate var isIrreplaceable: Bool {
         switch self {
         case .alert, .details, .refresh, .membership, .dropAlert, .group, .dropGroup: false
         case .silence, .dropSilence, .logEntry, .dropLogEntry, .alive, .gaps, .stateFiles, .startOver: true

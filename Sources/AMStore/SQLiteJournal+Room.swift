@@ -8,7 +8,7 @@ struct Room {
     /// The size of the journal when `reserve` was last computed, or nil if it never was.
     var reservedFor: Int?
     /// Whether the last check of free space found that the alerts fit only after the old file is deleted.
-    var isCramped = false
+    var fitsOnlyWithoutOldFile = false
     /// The safety factor for estimates of the state's size. It grows when a state unexpectedly did not fit.
     var safetyFactor = 1.0
     /// Files that were set aside while all their content was in memory. They are deleted if the journal needs
@@ -41,7 +41,7 @@ extension SQLiteJournal {
         let held = max(reserve.size, room.reserve)
         defer { reserve.resize(to: held) }
         var fits = try hasRoom(for: size)
-        if !fits || room.isCramped, !room.spareCopies.isEmpty {
+        if !fits || room.fitsOnlyWithoutOldFile, !room.spareCopies.isEmpty {
             removeSpareCopies()
             fits = try hasRoom(for: size)
         }
@@ -62,7 +62,7 @@ extension SQLiteJournal {
         let available = folder.calls.freeBytes(folder.path).map { $0 + reserve.size } ?? .max
         // A read-only volume may also report no free space. Always open the file, to get the right error.
         let found = try reserve.fill(upTo: available < needed ? 0 : min(available, max(needed, whole)))
-        room.isCramped = found >= needed && found < whole
+        room.fitsOnlyWithoutOldFile = found >= needed && found < whole
         return found >= needed
     }
 

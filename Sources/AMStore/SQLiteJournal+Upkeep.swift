@@ -2,17 +2,17 @@ package import AMCore
 
 extension SQLiteJournal {
     /// Whether `upkeep` has work to do.
-    package var isUpkeepDue: Bool { failure == nil && (ledger.hasDue || isWasteful) }
+    package var isUpkeepDue: Bool { failure == nil && (foldPlanner.hasDue || isWasteful) }
 
     /// Whether upkeep can no longer wait until the writer is idle.
-    package var isUpkeepOverdue: Bool { failure == nil && ledger.hasOverdue }
+    package var isUpkeepOverdue: Bool { failure == nil && foldPlanner.hasOverdue }
 
     /// Does one step of the work that keeps the file small, in a transaction of a few milliseconds. It
     /// compacts the stored changes of one range of alerts (`fold`), or returns free pages to the file system.
     /// - Throws: `JournalFailure`, as a commit does.
     package func upkeep() throws(JournalFailure) {
         if let failure { throw failure }
-        if let partition = ledger.takeDue() {
+        if let partition = foldPlanner.takeDue() {
             try fold(partition)
         } else if isWasteful {
             try transact { () throws(SQLiteFailure) in try self.database.run("PRAGMA incremental_vacuum(256)")

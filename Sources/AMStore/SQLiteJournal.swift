@@ -29,7 +29,7 @@ package final class SQLiteJournal {
     var secondColumn = RowWriter()
     var state = Progress()
     var pending = PendingRecords()
-    var ledger: FoldLedger
+    var foldPlanner: FoldPlanner
     /// Whether anything was deleted since the free pages were last counted.
     var mayHaveFreedPages = true
     /// Why the file must be replaced, or nil if it is intact.
@@ -84,7 +84,7 @@ package final class SQLiteJournal {
         self.folder = folder
         self.options = options
         self.clock = clock
-        ledger = FoldLedger(options)
+        foldPlanner = FoldPlanner(options)
         (database, statements, files, lockingMode) = (file.database, file.statements, file.files, file.mode)
     }
 

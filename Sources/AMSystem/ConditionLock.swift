@@ -36,7 +36,7 @@ package final class ConditionLock<State: Sendable>: @unchecked Sendable {
 
     /// Changes the state and wakes one thread. All waiting threads must wait for the same condition.
     @inlinable
-    package func changeForOne<Value>(_ body: (inout State) -> Value) -> Value {
+    package func changeAndWakeOne<Value>(_ body: (inout State) -> Value) -> Value {
         defer { condition.signal() }
         return withLock(body)
     }

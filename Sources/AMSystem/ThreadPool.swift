@@ -46,7 +46,7 @@ package final class ThreadPool: Sendable {
     /// Runs a job in steps that alternate with other jobs. Requeuing a step wakes no thread, because the
     /// current thread is free then.
     package func runInSteps(_ step: @escaping Step) {
-        let needsThread = state.changeForOne { state in
+        let needsThread = state.changeAndWakeOne { state in
             state.jobs.append(QueuedJob(step: step))
             guard state.idle < state.jobs.count, state.started < count else { return false }
             state.started += 1

@@ -13,8 +13,8 @@ extension GoNumber {
     package static func parse(_ text: String) throws(Failure) -> Double {
         var digits = text.utf8.filter { $0 != UInt8(ascii: "_") }
         let hasUnderscores = digits.count != text.utf8.count
-        let isNumber = isFloat(digits) && (!hasUnderscores || separates(Array(text.utf8)))
-        guard isNumber || isWord(text), let value = value(&digits) else {
+        let isNumber = isFloat(digits) && (!hasUnderscores || hasValidUnderscores(Array(text.utf8)))
+        guard isNumber || isInfOrNaN(text), let value = value(&digits) else {
             throw Failure(text: "strconv.ParseFloat: parsing \(Quote.quote(text)): invalid syntax")
         }
         if value.isInfinite && isNumber {
@@ -47,7 +47,7 @@ extension GoNumber {
         return nil
     }
 
-    private static func isWord(_ text: String) -> Bool {
+    private static func isInfOrNaN(_ text: String) -> Bool {
         let word = String(decoding: withoutSign(Array(text.utf8)), as: UTF8.self).lowercased()
         return word == "inf" || word == "infinity" || text.lowercased() == "nan"
     }
@@ -84,7 +84,7 @@ extension GoNumber {
     }
 
     /// Whether each underscore is between two digits, or between the prefix and a digit.
-    private static func separates(_ text: [UInt8]) -> Bool {
+    private static func hasValidUnderscores(_ text: [UInt8]) -> Bool {
         let body = Array(withoutSign(text))
         let hex = isHex(text)
         let isDigit: (UInt8) -> Bool = { hex ? hexDigit($0) != nil : $0 &- UInt8(ascii: "0") < 10 }

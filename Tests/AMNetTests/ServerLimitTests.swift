@@ -180,7 +180,7 @@ import Testing
         let server = try ServerUnderTest(
             change: {
                 $0.limits.answerMilliseconds = 30
-                $0.lateAnswer = { HTTPResponse(status: 503, body: .bytes(Array("late\n".utf8))) }
+                $0.timeoutResponse = { HTTPResponse(status: 503, body: .bytes(Array("late\n".utf8))) }
             },
             { request, responder in
                 if request.target == "/quick" { return responder.respond(HTTPResponse(status: 200)) }

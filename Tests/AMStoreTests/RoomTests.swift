@@ -65,7 +65,7 @@ import Testing
             try? journal.commit(Change.alerts(10_000..<15_000))
         }
         try journal.probe(for: Self.size(alerts: left))
-        #expect(journal.room.isCramped == (left > 0))
+        #expect(journal.room.fitsOnlyWithoutOldFile == (left > 0))
         let state = Self.silences + Change.alerts(0..<UInt32(left))
         try journal.rewrite { put in put(state) }
         try journal.commit([.silence(id: "new")])

@@ -15,7 +15,7 @@ final class SlackReceiver {
     private let log: String
     private let id: pid_t
 
-    /// - Parameter directory: Gets its key, its certificate and its output.
+    /// - Parameter folder: Gets its key, its certificate and its output.
     init(in folder: String) throws(BenchError) {
         (certificate, log) = (folder + "/certificate.pem", folder + "/messages")
         let key = folder + "/key.pem"

@@ -33,7 +33,7 @@ enum Buttons {
                         open.contains(number) && (try? JSONValue(parsing: text)) != nil,
                         "a confirmation is JSON")
                 case .acknowledge(let press): checkAnswer(to: press, button)
-                case .ping, .works, .failed: break
+                case .ping, .reportHealthy, .failed: break
                 }
             }
             must(open.count <= 2, "there are at most two sockets")

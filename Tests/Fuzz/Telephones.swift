@@ -55,7 +55,7 @@ enum Telephones {
         let accepted = IncomingResponse(status: 201, body: Array(#"{"sid":"CA1","receipt":"r1"}"#.utf8))
         let ending = await configuration.deliver(notification, in: context(accepted))
         guard case .delivered(let keep) = ending.result else { return must(false, "every text can be sent") }
-        switch await ending.question?.ask(over: context(answer)) {
+        switch await ending.statusRequest?.ask(over: context(answer)) {
         case .failed(let text), .unknown(let text):
             must(text.unicodeScalars.count <= 500, "the text of a failure is bounded")
             must(!text.contains("HUSH-token"), "the text of a failure has no secret")

@@ -193,10 +193,10 @@ struct AllowanceTests {
     }
 
     @Test func `times are excused until five and a half minutes after a stop, and not for a restart`() {
-        #expect(Self.plan(Self.stop).upsets == RangeSet(500..<1_130))
-        #expect(Self.plan(Trouble(kind: .restart, machine: 0, span: 500..<510)).upsets.isEmpty)
+        #expect(Self.plan(Self.stop).disruptedTimes == RangeSet(500..<1_130))
+        #expect(Self.plan(Trouble(kind: .restart, machine: 0, span: 500..<510)).disruptedTimes.isEmpty)
         #expect(
-            Self.plan(nodes: 2, Trouble(kind: .absence, machine: 0, span: 500..<900)).upsets
+            Self.plan(nodes: 2, Trouble(kind: .absence, machine: 0, span: 500..<900)).disruptedTimes
                 == RangeSet(900..<1_230))
     }
 
@@ -219,15 +219,15 @@ struct AllowanceTests {
     @Test(arguments: [(505.0, true), (512, false)])
     func `a restart excuses only a post that it can have missed`(start: Double, isExcused: Bool) {
         let plan = Self.plan(Trouble(kind: .restart, machine: 0, span: 500..<510))
-        #expect(plan.upsets(of: [Self.timeline(start...2_000)]).contains(600) == isExcused)
-        #expect(!plan.upsets(of: [Self.timeline(start...2_000)]).contains(636))
+        #expect(plan.disruptedTimes(of: [Self.timeline(start...2_000)]).contains(600) == isExcused)
+        #expect(!plan.disruptedTimes(of: [Self.timeline(start...2_000)]).contains(636))
     }
 
     @Test(arguments: [(1_330.0, true), (1_350, false)])
     func `an end is excused only if the node has missed all its repeats`(end: Double, isExcused: Bool) {
         let plan = Self.plan(Trouble(kind: .stop, machine: 0, span: 500..<2_000))
-        #expect(plan.upsets(of: [Self.timeline(100...end)]).contains(2_900) == isExcused)
-        #expect(!plan.upsets(of: [Self.timeline(100...end)]).contains(2_902))
+        #expect(plan.disruptedTimes(of: [Self.timeline(100...end)]).contains(2_900) == isExcused)
+        #expect(!plan.disruptedTimes(of: [Self.timeline(100...end)]).contains(2_902))
     }
 
     @Test
@@ -236,8 +236,9 @@ struct AllowanceTests {
     {
         let backup = Trouble(kind: .restart, machine: 0, span: 1_000..<1_010, backupAt: 200)
         func isExcused(_ first: ClosedRange<Double>, shares: Bool = false) -> Bool {
-            Self.plan(nodes: 2, shares: shares, backup).upsets(of: [Self.timeline(first, 900...2_500)])
-                .contains(2_400)
+            Self.plan(nodes: 2, shares: shares, backup).disruptedTimes(of: [Self.timeline(first, 900...2_500)]
+            )
+            .contains(2_400)
         }
         #expect(isExcused(100...300))
         #expect(!isExcused(210...300))
@@ -250,7 +251,7 @@ struct AllowanceTests {
         let absence = Trouble(kind: .absence, machine: 0, span: 500..<2_000)
         func isExcused(end: Double = 600, by machine: Int = 0, shares: Bool = false) -> Bool {
             Self.plan(nodes: 2, shares: shares, absence)
-                .hasOutdated(Self.timeline(100...end), in: Self.message(at: 2_100, by: machine))
+                .listsOutdatedAlert(Self.timeline(100...end), in: Self.message(at: 2_100, by: machine))
         }
         #expect(isExcused())
         #expect(!isExcused(end: 499))

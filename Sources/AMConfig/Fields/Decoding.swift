@@ -25,7 +25,7 @@ package final class Decoding {
     private(set) var invalidNode: Int32?
 
     /// The maximum number of unknown keys that get a suggested correction.
-    private static let maxAdvised = 50
+    private static let maxSuggestedKeys = 50
 
     /// Whether type errors must not quote the current value.
     private var redactsValues = false
@@ -48,7 +48,7 @@ package final class Decoding {
     }
 
     /// Decodes a value that type errors must not quote.
-    func unquoted(_ body: () throws(ConfigError) -> Bool) throws(ConfigError) -> Bool {
+    func withValuesRedacted(_ body: () throws(ConfigError) -> Bool) throws(ConfigError) -> Bool {
         redactsValues = true
         defer { redactsValues = false }
         return try body()
@@ -62,7 +62,7 @@ package final class Decoding {
     /// Records whether Alertmanager would accept a key of the current section that it rejects only in some
     /// uses (`Field.partlyOwn`). An accepted key is removed from `ownKeys`.
     /// - Parameter refusal: Alertmanager's error message, or nil if it accepts the key as it is used here.
-    package func settleOwnKey(_ name: String, refusal: String?) {
+    package func recordCompatibility(_ name: String, refusal: String?) {
         while let last = ownKeys.lastIndex(where: { $0.name == name && $0.refusal == nil }) {
             if refusal == nil { ownKeys.remove(at: last) } else { ownKeys[last].refusal = refusal }
         }
@@ -173,7 +173,7 @@ extension Decoding {
     }
 
     func addUnknownKey(_ name: String, at node: YAMLNode, in type: String) {
-        let isAdvised = typeErrors.count < Self.maxAdvised
+        let isAdvised = typeErrors.count < Self.maxSuggestedKeys
         addTypeError(
             node, "field \(name) not found in type \(type)",
             advice: isAdvised ? KeyAdvice(openSections).words(for: name) : "")

@@ -56,7 +56,9 @@ package final class FieldType<Value: Sendable>: Sendable {
         FieldType(name: self.name, zero: zero, isEmpty: isEmpty, print: print, templates: templates) {
             [decode] (index, value, decoding) throws(ConfigError) in
             guard decoding.node(index).kind == .scalar else { return try decode(index, &value, decoding) }
-            return try decoding.unquoted { () throws(ConfigError) in try decode(index, &value, decoding) }
+            return try decoding.withValuesRedacted { () throws(ConfigError) in
+                try decode(index, &value, decoding)
+            }
         }
     }
 

@@ -18,7 +18,7 @@ package final class Section<Value: Sendable>: Sendable {
     private let defaults: Value?
     private let check: Check?
     /// Whether the section has its own defaults and check. False for a `bare` section.
-    private let isWhole: Bool
+    private let hasDefaultsAndCheck: Bool
     /// Collects the templates of a value, or nil if no field has any.
     private let templateWalk: FieldType<Value>.TemplateWalk?
 
@@ -28,13 +28,13 @@ package final class Section<Value: Sendable>: Sendable {
     package convenience init(
         _ typeName: String, zero: Value, defaults: Value? = nil, fields: [Field<Value>], check: Check? = nil
     ) {
-        self.init(typeName, zero, defaults, fields, check, isWhole: true)
+        self.init(typeName, zero, defaults, fields, check, hasDefaultsAndCheck: true)
     }
 
     /// A section that has fields only: no defaults and no check.
     @_semantics("optimize.sil.specialize.generic.never")
     package static func bare(_ typeName: String, zero: Value, fields: [Field<Value>]) -> Section {
-        Section(typeName, zero, nil, fields, nil, isWhole: false)
+        Section(typeName, zero, nil, fields, nil, hasDefaultsAndCheck: false)
     }
 
     /// - Parameter base: Used by `extended`. The first `count` fields come from the embedded section, and
@@ -42,7 +42,7 @@ package final class Section<Value: Sendable>: Sendable {
     ///   embedded value once per field.
     private init(
         _ typeName: String, _ zero: Value, _ defaults: Value?, _ fields: [Field<Value>], _ check: Check?,
-        isWhole: Bool, base: (count: Int, templates: FieldType<Value>.TemplateWalk?) = (0, nil)
+        hasDefaultsAndCheck: Bool, base: (count: Int, templates: FieldType<Value>.TemplateWalk?) = (0, nil)
     ) {
         precondition(fields.count <= UInt128.bitWidth, "A section has a bit for each of its fields.")
         var walk = base.templates
@@ -61,7 +61,7 @@ package final class Section<Value: Sendable>: Sendable {
         self.defaults = defaults
         self.fields = fields
         self.check = check
-        self.isWhole = isWhole
+        self.hasDefaultsAndCheck = hasDefaultsAndCheck
         keys = fields.map { $0.key }
         let index = Dictionary(uniqueKeysWithValues: zip(keys, keys.indices))
         self.index = index
@@ -85,7 +85,8 @@ package final class Section<Value: Sendable>: Sendable {
         return Section<Outer>(
             typeName, zero, outerDefaults, fields.map { Field<Outer>($0, in: path) } + more,
             { (outer, decoding) throws(ConfigError) in try check?(&outer[keyPath: path], decoding) },
-            isWhole: isWhole, base: (fields.count, { self.templateWalk?($0[keyPath: path], &$1) }))
+            hasDefaultsAndCheck: hasDefaultsAndCheck,
+            base: (fields.count, { self.templateWalk?($0[keyPath: path], &$1) }))
     }
 
     /// The section as a field type.
@@ -97,7 +98,7 @@ package final class Section<Value: Sendable>: Sendable {
                 try self.decodeFields(index, &value, decoding)
             }
         ).walked(templateWalk)
-        guard isWhole else { return fieldsAlone }
+        guard hasDefaultsAndCheck else { return fieldsAlone }
         let checked = FieldType.checked(fieldsAlone) { (value, decoding) throws(ConfigError) in
             try self.check?(&value, decoding)
         }
@@ -261,7 +262,7 @@ package final class Field<Owner: Sendable>: Sendable {
     package func own() -> Field { Field(self, isOwn: true, templates: templates) }
 
     /// Marks the field as one that Alertmanager rejects only in some uses. The section's check decides each
-    /// case by calling `Decoding.settleOwnKey`.
+    /// case by calling `Decoding.recordCompatibility`.
     @_semantics("optimize.sil.specialize.generic.never")
     package func partlyOwn() -> Field { own() }
 

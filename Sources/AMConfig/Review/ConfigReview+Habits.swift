@@ -19,7 +19,7 @@ extension ConfigReview {
         let inputs = warnings.map { Self.text($0, "input") }
         let paths = written.places.paths(ofTexts: Set(inputs.compactMap { $0 }))
         for (line, input) in zip(warnings, inputs) {
-            if let input { reviewReading(line, of: input, at: paths[input] ?? ConfigPath()) }
+            if let input { reviewParserWarning(line, of: input, at: paths[input] ?? ConfigPath()) }
         }
     }
 
@@ -42,7 +42,7 @@ extension ConfigReview {
     }
 
     /// Reports a matcher that the UTF-8 parser rejects, or reads differently from the classic parser.
-    private mutating func reviewReading(_ line: LogLine, of input: String, at path: ConfigPath) {
+    private mutating func reviewParserWarning(_ line: LogLine, of input: String, at path: ConfigPath) {
         let better = Self.text(line, "suggestion").map { "Write it as \($0)" } ?? "Quote the value."
         add(
             .warning, "matcher-read-the-old-way", at: path,

@@ -10,7 +10,7 @@ extension ConfigReview {
             for (index, interval) in list.enumerated() {
                 let path = ConfigPath().key(key).index(index)
                 let name = Array(interval.name.utf8)
-                let empty = interval.elements.map { Emptiness(of: $0, in: options.year) }
+                let empty = interval.elements.map { NeverMatchReason(of: $0, in: options.year) }
                 for (place, why) in empty.enumerated() where interval.elements.count > 1 {
                     guard let words = why.words else { continue }
                     add(
@@ -94,7 +94,7 @@ extension ConfigReview {
     }
 
     /// Why an element of an interval never matches.
-    private struct Emptiness {
+    private struct NeverMatchReason {
         /// The reason, or nil if the element can match.
         var words: String?
 

@@ -18,11 +18,11 @@ extension ConfigReview {
     /// Routes without `continue`. Alerts that match them do not reach later routes.
     private struct TerminalRoutes {
         var paths: [ConfigPath] = []
-        var file = SiblingIndex()
+        var siblingIndex = SiblingIndex()
 
         mutating func add(_ sibling: Sibling) {
             paths.append(sibling.path)
-            file.add(sibling.own)
+            siblingIndex.add(sibling.own)
         }
     }
 
@@ -78,7 +78,7 @@ extension ConfigReview {
                 suggestion: "Move it out of its parent, or change one of the two matchers.")
             return false
         }
-        if let shadowing = before.file.firstMatch(of: sibling.all) {
+        if let shadowing = before.siblingIndex.firstMatch(of: sibling.all) {
             add(
                 .warning, "route-shadowed", at: sibling.path,
                 "\(sibling.path) can never match: \(describeWithLine(before.paths[shadowing])) takes every alert that it could",
@@ -86,7 +86,7 @@ extension ConfigReview {
             return false
         }
         if before.paths.count > 1, before.paths.count <= LabelConditions.maximumLists,
-            sibling.all.implies(anyOf: before.file.lists)
+            sibling.all.implies(anyOf: before.siblingIndex.lists)
         {
             add(
                 .warning, "route-shadowed", at: sibling.path,
@@ -107,10 +107,10 @@ extension ConfigReview {
     /// Finds `continue: true` where no later sibling can match the same alerts.
     private mutating func reviewContinuation(_ siblings: [Sibling], below parent: Route) {
         guard siblings.contains(where: \.route.continues) else { return }
-        var file = SiblingIndex()
-        for sibling in siblings { file.add(sibling.own) }
+        var siblingIndex = SiblingIndex()
+        for sibling in siblings { siblingIndex.add(sibling.own) }
         for (index, sibling) in siblings.enumerated() where sibling.route.continues {
-            guard !file.hasMatch(behind: index, sibling.all) else { continue }
+            guard !siblingIndex.hasMatch(behind: index, sibling.all) else { continue }
             let words =
                 index + 1 == siblings.count
                 ? "there is no route behind it on its level" : "no route behind it can match what it matches"

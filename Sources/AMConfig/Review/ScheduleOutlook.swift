@@ -79,24 +79,24 @@ struct ScheduleOutlook {
         let earlierRotations = schedule.rotations[..<index].filter { $0.isWeekly || !rotation.isWeekly }
         let simulated = Schedule(name: schedule.name, rotations: earlierRotations + [rotation])
         var waiting = Set(rotation.isWeekly ? rotation.participants : ownParticipants(of: index))
-        var (hasCounted, hasDecided) = (false, false)
+        var (wasActive, wasInEffect) = (false, false)
         var (at, end) = times(of: rotation)
         for _ in 0..<Self.maxSteps {
-            if hasDecided, waiting.isEmpty { return nil }
+            if wasInEffect, waiting.isEmpty { return nil }
             guard at < end else {
-                guard hasDecided else { return hasCounted ? .covered : nil }
+                guard wasInEffect else { return wasActive ? .covered : nil }
                 return .omits(rotation.participants.filter { waiting.remove($0) != nil })
             }
             let participant = rotation.participant(at: at)
             if rotation.counts(at: at) {
-                hasCounted = true
+                wasActive = true
                 if simulated.rotation(at: at) == earlierRotations.count {
-                    hasDecided = true
+                    wasInEffect = true
                     waiting.remove(participant)
                 }
             }
             at =
-                hasDecided && !waiting.contains(participant)
+                wasInEffect && !waiting.contains(participant)
                 ? rotation.endOfShift(at: at) : simulated.boundary(after: at)
         }
         return nil

@@ -16,12 +16,12 @@ struct SiblingIndex {
     /// The routes, by each value that one of their matchers accepts.
     private var byValue: [Key: [Int]] = [:]
     /// The routes, by each prefix that one of their regular expressions requires.
-    private var byStart: [Key: [Int]] = [:]
+    private var byPrefix: [Key: [Int]] = [:]
     /// The routes in `byValue`, by label.
     private var byName: [String: [Int]] = [:]
     /// The routes that are not in `byValue`.
-    private var loose: [Int] = []
-    /// The routes that are neither in `byValue` nor in `byStart`.
+    private var withoutRequiredValue: [Int] = []
+    /// The routes that are neither in `byValue` nor in `byPrefix`.
     private var others: [Int] = []
 
     /// Adds a route after the others.
@@ -40,11 +40,11 @@ struct SiblingIndex {
             byName[keys[0].name, default: []].append(place)
             return
         }
-        loose.append(place)
+        withoutRequiredValue.append(place)
         for clause in clauses where clause.matcher.op == .regexp {
             guard let starts = clause.pattern?.starts, !starts.contains("") else { continue }
             for start in starts {
-                byStart[Key(name: clause.matcher.name, text: Array(start.utf8)), default: []].append(place)
+                byPrefix[Key(name: clause.matcher.name, text: Array(start.utf8)), default: []].append(place)
             }
             return
         }
@@ -67,10 +67,10 @@ struct SiblingIndex {
                     clause.matcher.op == .regexp ? clause.pattern?.starts.first.map { Array($0.utf8) } : nil
                 }
             }
-            guard !byStart.isEmpty else { continue }
+            guard !byPrefix.isEmpty else { continue }
             for start in starts {
                 for length in 0...start.count {
-                    places += byStart[Key(name: label.name, text: Array(start.prefix(length)))] ?? []
+                    places += byPrefix[Key(name: label.name, text: Array(start.prefix(length)))] ?? []
                 }
             }
         }
@@ -79,7 +79,7 @@ struct SiblingIndex {
 
     /// Whether a route after `place` may match these conditions. Also true if the check would be too slow.
     func hasMatch(behind place: Int, _ conditions: LabelConditions) -> Bool {
-        if mayMatch(loose, behind: place, conditions) { return true }
+        if mayMatch(withoutRequiredValue, behind: place, conditions) { return true }
         return byName.contains { name, places in
             guard let values = conditions.label(name)?.values else {
                 return mayMatch(places, behind: place, conditions)

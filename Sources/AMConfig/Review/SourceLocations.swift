@@ -40,7 +40,7 @@ package struct SourceLocations: Sendable {
     /// key.
     package func place(of path: ConfigPath) -> SourceLocation? {
         let found = walk(path)
-        return found.isWhole ? found.place : nil
+        return found.isFound ? found.place : nil
     }
 
     /// The place of a value, or of the nearest enclosing value that is in the file.
@@ -49,7 +49,7 @@ package struct SourceLocations: Sendable {
     /// The value at the end of a path, aliases followed, or nil if it is not in the file.
     func node(at path: ConfigPath) -> Int32? {
         let found = walk(path)
-        return found.isWhole ? found.value.flatMap(resolved) : nil
+        return found.isFound ? found.value.flatMap(resolved) : nil
     }
 
     /// The value of a key in a mapping, aliases followed, or nil if there is none.
@@ -60,7 +60,7 @@ package struct SourceLocations: Sendable {
     /// The text of a scalar, or nil if the path does not lead to a scalar.
     package func text(at path: ConfigPath) -> String? {
         let found = walk(path)
-        guard found.isWhole, let value = found.value, let node = node(value), node.kind == .scalar else {
+        guard found.isFound, let value = found.value, let node = node(value), node.kind == .scalar else {
             return nil
         }
         return node.value
@@ -76,7 +76,7 @@ package struct SourceLocations: Sendable {
         return found
     }
 
-    private func walk(_ path: ConfigPath) -> (place: SourceLocation?, value: Int32?, isWhole: Bool) {
+    private func walk(_ path: ConfigPath) -> (place: SourceLocation?, value: Int32?, isFound: Bool) {
         guard var current = document.root else { return (nil, nil, false) }
         var place = node(current).map(SourceLocation.init)
         for step in path.steps {

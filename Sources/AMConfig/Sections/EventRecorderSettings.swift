@@ -87,7 +87,7 @@ package struct EventRecorderSettings: Sendable, Equatable {
         throws(ConfigError)
     {
         let output = "event_recorder \(kind) output"
-        decoding.settleOwnKey(
+        decoding.recordCompatibility(
             kind + "_outputs", refusal: names.contains("") ? "\(output) requires a name" : nil)
         var seen: Set<String> = []
         for name in names where !name.isEmpty {

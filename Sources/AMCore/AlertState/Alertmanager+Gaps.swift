@@ -23,12 +23,12 @@ extension Alertmanager {
     /// it may have missed an update, and would report the expired alert as resolved.
     /// Scene: `an alert that a new node got from a peer stays unconfirmed over its restart`
     mutating func writeGaps(ifTheyAffect times: AlertTimes) {
-        if !tables.hearing.isWritten, tables.hearing.gap(after: times) != nil { writeGaps() }
+        if !tables.gapTracker.isWritten, tables.gapTracker.gap(after: times) != nil { writeGaps() }
     }
 
     private mutating func writeGaps() {
-        out.changes.append(.gaps(tables.hearing.gaps))
-        tables.hearing.isWritten = true
+        out.changes.append(.gaps(tables.gapTracker.gaps))
+        tables.gapTracker.isWritten = true
     }
 
     /// Corrects the merged times of an unconfirmed alert that is posted again. The merge treats the stored
@@ -43,7 +43,7 @@ extension Alertmanager {
         // If the alert had no update for a long time, such as a weekend, keep the posted start: this is a new
         // incident, and its escalation restarts.
         // Scene: `an incident that begins after a long gap has its own start`
-        let grace = tables.hearing.hasResolveGrace(old) ? options.resolveGrace : .zero
+        let grace = tables.gapTracker.hasResolveGrace(old) ? options.resolveGrace : .zero
         guard now.wall <= max(old.updatedAt + options.limits.maxUnconfirmedTime, old.endsAt) + grace else {
             return
         }
@@ -59,7 +59,7 @@ extension Alertmanager {
         // the sender's `startsAt`. Then keep it here too, or the nodes would disagree about which
         // acknowledgements cover the alert.
         // Scene: `an alert has the start of its sender if a peer has notified since it expired`
-        if let gap = tables.hearing.gap(after: old) {
+        if let gap = tables.gapTracker.gap(after: old) {
             let expiredAt = max(old.endsAt + grace, gap.begin)
             let entries = tables.alerts[slot].groups.flatMap { tables.logEntries(of: $0) }
             if entries.contains(where: { expiredAt < $0.timestamp && $0.timestamp <= gap.end }) { return }
@@ -86,7 +86,7 @@ extension Alertmanager {
             for slot in tables.groups[group].alerts where !tables.isResolved(slot, at: now.wall) {
                 let times = tables.alerts[slot].times
                 guard let reported = resolvedByPeerAt[tables.hash(of: slot)] else { continue }
-                guard let gap = tables.hearing.gap(after: times) else {
+                guard let gap = tables.gapTracker.gap(after: times) else {
                     // There was no gap. If the alert is in its resolve grace here, end the grace: the peer
                     // has a shorter one, or has received the resolution from the sender while this node has
                     // not.
@@ -103,7 +103,7 @@ extension Alertmanager {
                 // Ignore a resolved notification from before the last moment at which this node knew that the
                 // alert was firing. That notification was about an earlier incident.
                 // Scene: `a resolved notification from before the last post resolves nothing`
-                let lastContact = max(tables.hearing.lastContact(with: times), times.updatedAt)
+                let lastContact = max(tables.gapTracker.lastContact(with: times), times.updatedAt)
                 if lastContact < reported { resolve(slot, backdatedTo: lastContact) }
             }
         }
@@ -112,9 +112,9 @@ extension Alertmanager {
     /// Call when a peer has reported resolved alerts in a group. Schedules `resolveAlertsReportedByPeers`,
     /// which visits all groups, and so runs only once for all entries that arrive within
     /// `Limits.reviewDelay`.
-    mutating func endGracesSoon(inGroup key: UInt64) {
+    mutating func applyPeerResolutionsSoon(inGroup key: UInt64) {
         if groupsResolvedByPeers.isEmpty {
-            timers.add(.endGraces, at: now.steady + options.limits.reviewDelay)
+            timers.add(.applyPeerResolutions, at: now.steady + options.limits.reviewDelay)
         }
         groupsResolvedByPeers.insert(key)
     }
@@ -131,7 +131,7 @@ extension Alertmanager {
         // Stop sharing the alert, because `AlertSharing` still has its old times, and would send it to the
         // peers as firing.
         // Scene: `a node passes on no firing copy of an alert that a peer has reported as resolved`
-        sharing?.withhold(tables.alerts[slot], in: slot, askingFor: tables.hearing.senderGrace)
+        sharing?.withhold(tables.alerts[slot], in: slot, askingFor: tables.gapTracker.senderGrace)
     }
 
     /// Drops this node's expired log entries if the peers must have replaced them with entries that have
@@ -142,8 +142,8 @@ extension Alertmanager {
     /// notification.
     /// Scene: `a node with an old volume repeats no end that its peer has reported and forgotten`
     mutating func forgetEntries(outlivedBy others: [LogEntry]) {
-        let hearing = tables.hearing
-        let notified = others.filter { hearing.wasAway(at: $0.timestamp) }.map {
+        let gapTracker = tables.gapTracker
+        let notified = others.filter { gapTracker.wasAway(at: $0.timestamp) }.map {
             ($0.key.receiver, $0.timestamp)
         }
         let notifiedAt = Dictionary(notified) { max($0, $1) }
@@ -153,13 +153,13 @@ extension Alertmanager {
             // muted or acknowledged, and peers keep such an entry too, without passing it on.
             // Scene: `an entry that had expired under a silence before the gap is kept for the resolved
             // notification`
-            if entry.expiresAt < hearing.latest.begin { return true }
+            if entry.expiresAt < gapTracker.latest.begin { return true }
             // Keep the entry unless a peer notified the same receiver after the entry expired, which shows
             // that a peer was running. If the whole cluster was down, the resolved notification is still due.
             // Scene: `an entry that expired while all nodes were down is kept for the resolved notification`
             return notifiedAt[entry.key.receiver] ?? .zero < entry.expiresAt
         }
-        for key in tables.notificationLog.collect(now: hearing.resumedAt, except: [], keeping: isKept) {
+        for key in tables.notificationLog.collect(now: gapTracker.resumedAt, except: [], keeping: isKept) {
             out.changes.append(.dropLogEntry(key: key))
         }
     }

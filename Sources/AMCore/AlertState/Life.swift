@@ -12,7 +12,7 @@ package enum Life: Sendable {
     case resolved
 }
 
-extension Hearing {
+extension GapTracker {
     func life(of times: AlertTimes, _ rule: EndRule = EndRule(), at now: Timestamp) -> Life {
         guard times.isResolved(at: now) else { return .firing }
         if let deadline = confirmationDeadline(of: times), now < deadline { return .unconfirmed }
@@ -52,7 +52,8 @@ extension InhibitionTable {
     /// Returns the alert that inhibits the alert in `slot` (the target), and the index of the inhibition
     /// rule. After a gap, an unconfirmed source still inhibits a target that has not been posted since.
     func cause(
-        of slot: AlertSlot, among alerts: Chunked<AlertSlot, Alert?>, _ hearing: Hearing, at now: Timestamp
+        of slot: AlertSlot, among alerts: Chunked<AlertSlot, Alert?>, _ gapTracker: GapTracker,
+        at now: Timestamp
     )
         -> (rule: UInt32, slot: AlertSlot)?
     {
@@ -60,7 +61,7 @@ extension InhibitionTable {
         // If the target has been posted since the gap, only a firing source inhibits it. A restarted
         // Alertmanager would know only the target too, and would page.
         // Scene: `a target that is posted again pages, as in Alertmanager`
-        guard let gap = hearing.gap(after: alerts[taken: slot].times) else { return nil }
+        guard let gap = gapTracker.gap(after: alerts[taken: slot].times) else { return nil }
         var moment = gap.begin
         while moment < now, let cause = cause(of: alerts[taken: slot], at: moment) {
             let source = alerts[taken: cause.slot].times
@@ -70,7 +71,7 @@ extension InhibitionTable {
             // The resolve grace does not prolong that, or it would delay the page of a target that fires.
             // Scene: `an unconfirmed alert inhibits nothing that fires`
             if source.isResolved(at: now),
-                now < hearing.confirmationDeadline(of: source, withGrace: false) ?? now
+                now < gapTracker.confirmationDeadline(of: source, withGrace: false) ?? now
             {
                 return cause
             }
@@ -85,7 +86,7 @@ extension InhibitionTable {
 }
 
 extension AlertmanagerView {
-    package func life(of times: AlertTimes, at now: Timestamp) -> Life { hearing.life(of: times, at: now) }
+    package func life(of times: AlertTimes, at now: Timestamp) -> Life { gapTracker.life(of: times, at: now) }
 
     package func isResolved(_ times: AlertTimes, at now: Timestamp) -> Bool {
         life(of: times, at: now) == .resolved

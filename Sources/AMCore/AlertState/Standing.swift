@@ -24,7 +24,7 @@ enum Standing: Sendable, Equatable {
     }
 }
 
-extension Hearing {
+extension GapTracker {
     func standing(of times: AlertTimes, life: Life) -> Standing {
         switch life {
         case .firing: return .firing

@@ -25,7 +25,7 @@ extension Alertmanager {
         for line in batch.log { log(line) }
         let reply = Effect.reply(request, .alerts(refusals: batch.errors))
         // Reply at once if all new and resolved alerts are on disk. Mere repeats do not wait for the disk.
-        guard pending.hasUnwrittenNews else { return out.effects.append(reply) }
+        guard pending.hasUnwrittenAlertChanges else { return out.effects.append(reply) }
         pending.add(batch.willBeRepeated ? .replyToRepeatingSender(reply) : .effect(reply))
     }
 
@@ -88,7 +88,7 @@ extension Alertmanager {
         for route in matched { join(slot, route) }
         out.changes.append(
             .alert(slot: slot, AlertRow(body: body, times: times, groups: groupNumbers(slot))))
-        pending.markNewsOfAlerts()
+        pending.markAlertChanges()
         events?.add(.alertCreated(EventAlert(fingerprint, body, times)))
         if options.events == .all { events?.alertGrouped(slot, tables) }
         return slot
@@ -137,7 +137,7 @@ extension Alertmanager {
             times = effective
         }
         let joins = setTimes(slot, times)
-        if tables.hearing.mayBeFirstPost(times, after: old, at: now.wall) {
+        if tables.gapTracker.mayBeFirstPost(times, after: old, at: now.wall) {
             for group in tables.alerts[slot].groups {
                 restartTimerAtFirstPost(of: slot, startsAt: posted.times.startsAt, in: group)
             }
@@ -227,7 +227,7 @@ extension Alertmanager {
         guard regrouping == nil else { return false }
         if collectFrom == .lowest {
             nameLimit.sweep(now: now.wall)
-            if tables.hearing.resumedAt + tables.hearing.maxUnconfirmedTime < now.wall {
+            if tables.gapTracker.resumedAt + tables.gapTracker.maxUnconfirmedTime < now.wall {
                 logByAlert = LogByAlert()
             }
             counters.forgetLimitedNames(except: nameLimit.has)

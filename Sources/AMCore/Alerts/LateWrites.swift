@@ -54,7 +54,7 @@ extension Alertmanager {
         // after a crash. No response waits for this write.
         let wasAboutToEnd = now.wall < old.endsAt && old.endsAt <= now.wall + options.limits.refreshLag
         if isRepeat, !wasAboutToEnd { return writeLater(slot) }
-        if !isRepeat { pending.markNewsOfAlerts() }
+        if !isRepeat { pending.markAlertChanges() }
         if joins { out.changes.append(.membership(slot: slot, groups: groupNumbers(slot))) }
         if lateWrites.withDetails.contains(slot) {
             lateWrites.writeDetails(tables.alerts, to: &out.changes)

@@ -23,11 +23,11 @@ package struct ResolvableAlerts: Sendable {
 
     /// The alerts of inbound webhooks, and manual pages.
     private var postedOnce: Set<Fingerprint> = []
-    private let hearing: Hearing
+    private let gapTracker: GapTracker
     private let now: Timestamp
 
     package init(in view: AlertmanagerView, at now: Timestamp) {
-        (hearing, self.now) = (view.hearing, now)
+        (gapTracker, self.now) = (view.gapTracker, now)
         // any order, it is a set
         view.logEntries.forEach { _, entry in
             if let alert = entry?.key.inboundAlert { postedOnce.insert(alert) }
@@ -37,7 +37,7 @@ package struct ResolvableAlerts: Sendable {
 
     package func contains(_ alert: Alert) -> Bool {
         alert.times.endsAt > now + Self.minTimeToExpiry || postedOnce.contains(alert.fingerprint)
-            || hearing.life(of: alert.times, at: now) == .unconfirmed
+            || gapTracker.life(of: alert.times, at: now) == .unconfirmed
     }
 
     /// Returns the resolvable alerts among those that the acknowledgement link of a notification refers to.

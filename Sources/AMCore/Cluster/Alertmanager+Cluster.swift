@@ -24,10 +24,11 @@ extension Alertmanager {
         case .membersChanged:
             if let cluster { events?.nodesChanged(cluster.peers, own: cluster.settings.gossip.name) }
             if let peers = cluster?.peers { shadow?.peersChanged(peers, at: now) }
-            let nodes = (cluster?.metadata ?? []).filter(\.card.sharesAlerts).map {
-                Installation.Node(name: $0.name, endpoint: $0.endpoint, configuration: $0.card.configuration)
+            let nodes = (cluster?.metadata ?? []).filter(\.peerMetadata.sharesAlerts).map {
+                Installation.Node(
+                    name: $0.name, endpoint: $0.endpoint, configuration: $0.peerMetadata.configuration)
             }
-            share(.peers(nodes, makesOffers: cluster?.knowOffers(nodes.map(\.name)) == true))
+            share(.peers(nodes, makesOffers: cluster?.allSupportOffers(nodes.map(\.name)) == true))
             for index in queues.all.indices { sendToQueue(index, .changed) }
         case .missedAlerts:
             share(.compare)

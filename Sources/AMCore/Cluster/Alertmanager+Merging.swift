@@ -50,7 +50,7 @@ extension Alertmanager {
         // messages and never full states.
         merge(silences: state.silences, shadow == nil ? state.silenceBytes : [])
         merge(entries: state.entries, shadow == nil ? state.entryBytes : [])
-        if shadow == nil, tables.hearing.awaitsSenders(at: now.wall) {
+        if shadow == nil, tables.gapTracker.awaitsSenders(at: now.wall) {
             forgetEntries(outlivedBy: state.entries)
         }
         shadow?.stateMerged(at: now)
@@ -89,7 +89,7 @@ extension Alertmanager {
             }
             isChanged = true
         }
-        if changesOverrides { followOverrides() }
+        if changesOverrides { overridesDidChange() }
         if isChanged {
             pass(.forward(data, kind: .silences, subject: records.count == 1 ? records[0].id : nil))
         }
@@ -111,7 +111,7 @@ extension Alertmanager {
     /// Merges the log entries that are new or newer, and forwards the received bytes if there were any.
     mutating func merge(entries: [LogEntry], _ data: [UInt8]) {
         var (isChanged, groupsWithResolved) = (false, Set<UInt64>())
-        let missedUntil = tables.hearing.resumedAt + options.limits.maxUnconfirmedTime
+        let missedUntil = tables.gapTracker.resumedAt + options.limits.maxUnconfirmedTime
         if let newest = entries.map(\.timestamp).max() { pass(.newest(newest)) }
         for var entry in entries {
             checkCrossing(entry)
@@ -123,7 +123,7 @@ extension Alertmanager {
                 if !entry.resolved.isEmpty, entry.timestamp < missedUntil {
                     groupsWithResolved.insert(TextHash.of(entry.key.groupKey))
                 } else if !entry.resolved.isEmpty, options.resolveGrace > .zero {
-                    endGracesSoon(inGroup: TextHash.of(entry.key.groupKey))
+                    applyPeerResolutionsSoon(inGroup: TextHash.of(entry.key.groupKey))
                 }
             } else {
                 amendLog(from: entry)
@@ -147,7 +147,7 @@ extension Alertmanager {
             return false
         }
         if inbound.eviction.excludes(entry, tables, at: now.wall) {
-            followInbound(entry)
+            applyPeerInboundEvent(entry)
             return false
         }
         onCall.complete(ofPeer: &entry, tables)
@@ -155,7 +155,7 @@ extension Alertmanager {
         sendToOnCall(.entryMerged(entry.key))
         sendToQueue(about: entry)
         heartbeats.entryMerged(entry, at: now)
-        followInbound(entry)
+        applyPeerInboundEvent(entry)
         return true
     }
 }

@@ -6,9 +6,9 @@ extension Alertmanager {
     mutating func checkStandstill(_ moment: Now) {
         let tolerance = cluster?.standstillTolerance ?? options.limits.standstill
         let found = standstill.begin(moment, tolerance: tolerance, options.limits)
-        tables.hearing.keepGapsInPast(at: now.wall)
+        tables.gapTracker.keepGapsInPast(at: now.wall)
         if let length = standstill.gapLength {
-            tables.hearing.add(
+            tables.gapTracker.add(
                 Gap(begin: now.wall - length, end: now.wall, resolveTimeout: settings.resolveTimeout))
             resumeAfterGap()
         }

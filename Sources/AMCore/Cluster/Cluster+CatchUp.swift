@@ -15,7 +15,7 @@ extension Cluster {
     mutating func stoodStill(_ standstill: StandstillWatch.Standstill) {
         switch standstill {
         case .none: return
-        case .wasLate: return readFirst()
+        case .wasLate: return delayNotificationsBriefly()
         case .stoodStill(let span):
             log(.warn, "this process stood still", [LogField("duration", .duration(span))])
             events.append(.wasSuspended(Nanoseconds(span.nanoseconds)))
@@ -26,7 +26,7 @@ extension Cluster {
 
     /// Delays notifications for a moment, so that messages waiting to be read are handled before the late
     /// timers.
-    private mutating func readFirst() {
+    private mutating func delayNotificationsBriefly() {
         guard peers.count > 1, !isDelayingNotifications, !isLeaving else { return }
         var pause = CatchUp(until: now.steady + limits.catchUpSettleTime, round: 1)
         pause.endsAt = pause.until
@@ -69,7 +69,9 @@ extension Cluster {
 
     /// Checks whether the peers have responded and their states are merged.
     mutating func checkCaughtUp() {
-        guard let state = catchUp, state.endsAt == nil, state.asksAt == nil, undecoded == 0 else { return }
+        guard let state = catchUp, state.endsAt == nil, state.asksAt == nil, statesBeingDecoded == 0 else {
+            return
+        }
         let rest = max(limits.catchUpSettleTime, GoDuration(settings.gossip.gossipInterval) * 5)
         switch state.progress {
         case .isWaiting: return

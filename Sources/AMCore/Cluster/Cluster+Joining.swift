@@ -16,7 +16,7 @@ extension Cluster {
 
     /// Requests the addresses of the configured peers.
     private mutating func lookUp(_ purpose: PeerLookup.Purpose, onlyNew: Bool = false) {
-        wantsOnlyNew = (!isLookingUp || wantsOnlyNew) && onlyNew
+        joinsOnlyNewAddresses = (!isLookingUp || joinsOnlyNewAddresses) && onlyNew
         guard !isLookingUp, !settings.peers.isEmpty else { return }
         isLookingUp = true
         actions.append(.lookUp(PeerLookup(purpose: purpose, peers: settings.peers)))
@@ -45,9 +45,9 @@ extension Cluster {
             for endpoint in endpoints where join(endpoint, .first) { firstJoin.waiting += 1 }
             if firstJoin.waiting == 0 { endOrRepeatFirstJoin() }
         case .refresh:
-            if wantsOnlyNew { known.formUnion(failed.endpoints) }
+            if joinsOnlyNewAddresses { known.formUnion(failed.endpoints) }
             for endpoint in endpoints where !known.contains(endpoint) { _ = join(endpoint, .refresh) }
-            guard !wantsOnlyNew else { return }
+            guard !joinsOnlyNewAddresses else { return }
             // A peer whose name has no address counts as one that cannot be joined.
             for failure in found.failures {
                 counters.failedRefreshJoins += 1
@@ -118,14 +118,15 @@ extension Cluster {
 
     mutating func updateReadiness() {
         let progress: Readiness.Join =
-            if firstJoin.waiting > 0 || undecoded > 0 {
+            if firstJoin.waiting > 0 || statesBeingDecoded > 0 {
                 .exchanging
             } else if (settling.since != nil && !mayHaveUnseenPeers) || firstJoin.findsNoName {
                 .ended
             } else {
                 .lookingUp
             }
-        let expectsAlerts = settings.sharesAlerts && !isShadow && metadata.contains { $0.card.sharesAlerts }
+        let expectsAlerts =
+            settings.sharesAlerts && !isShadow && metadata.contains { $0.peerMetadata.sharesAlerts }
         readiness.update(progress, expectsAlerts: expectsAlerts, at: now.steady)
     }
 
@@ -173,7 +174,7 @@ extension Cluster {
         case .settleTimeout: settlingTimedOut()
         case .reconnect:
             set(.reconnect, in: settings.reconnectInterval)
-            for endpoint in failed.endpoints where membership.mayCall(endpoint) {
+            for endpoint in failed.endpoints where membership.mayContact(endpoint) {
                 _ = join(endpoint, .reconnect)
             }
             // Also resolve the names again, because a failed peer may have come back at another address.

@@ -12,7 +12,7 @@ extension Cluster {
         case .askState: actions.append(.encodeState)
         case .deliver(let bytes): actions.append(.merge(bytes))
         case .deliverState(let bytes, let isJoin):
-            undecoded += 1
+            statesBeingDecoded += 1
             actions.append(.decodeState(bytes, isJoin: isJoin))
         case .notice(let notice): updateMembers(notice)
         case .log(let line): log(.debug, "memberlist", [LogField("text", line.text)])

@@ -21,7 +21,7 @@ struct Cluster: Sendable {
     private(set) var peers: [ClusterView.Peer] = []
     /// The metadata of the other live AMServer nodes.
     /// Sorted by name.
-    private(set) var metadata: [(name: NodeName, endpoint: Endpoint, card: PeerMetadata)] = []
+    private(set) var metadata: [(name: NodeName, endpoint: Endpoint, peerMetadata: PeerMetadata)] = []
     /// How many live nodes come before this one.
     private(set) var position = 0
     private(set) var isLeaving = false
@@ -33,7 +33,7 @@ struct Cluster: Sendable {
     /// When the last catch-up ended.
     var caughtUpAt: SteadyTime?
     /// How many states of other nodes are being decoded.
-    var undecoded = 0
+    var statesBeingDecoded = 0
     var failed = FailedPeers()
     var joins: [Endpoint: JoinPurpose] = [:]
     var firstJoin = FirstJoin()
@@ -41,7 +41,7 @@ struct Cluster: Sendable {
     var isLookingUp = false
     /// Whether to join only those addresses of the lookup that are not in `failed`, because the reconnect
     /// timer has just tried the failed ones.
-    var wantsOnlyNew = false
+    var joinsOnlyNewAddresses = false
     /// Changes that wait to be sent on streams (TCP connections) instead of in gossip packets. Sorted by node
     /// name.
     var outboxes: [Outbox] = []
@@ -120,9 +120,10 @@ struct Cluster: Sendable {
         self.now = now
         readiness = Readiness(settings, at: now.steady)
         var gossip = settings.gossip
-        var card = PeerMetadata(sharesAlerts: settings.sharesAlerts, knowsOffers: settings.knowsOffers)
-        card.configuration = configuration
-        gossip.metadata = isShadow ? [] : card.bytes
+        var peerMetadata = PeerMetadata(
+            sharesAlerts: settings.sharesAlerts, knowsOffers: settings.knowsOffers)
+        peerMetadata.configuration = configuration
+        gossip.metadata = isShadow ? [] : peerMetadata.bytes
         gossip.avoidsStrangers = isShadow
         membership = Membership(gossip)
     }
@@ -147,7 +148,7 @@ struct Cluster: Sendable {
             share(data, alerts: alerts, to: names, isCompact: isCompact)
         case .exchangeStates: exchangeStates(using: &random)
         case .merged:
-            undecoded = max(0, undecoded - 1)
+            statesBeingDecoded = max(0, statesBeingDecoded - 1)
             checkCaughtUp()
         case .comparedAlerts: readiness.comparisonContinued(at: now.steady)
         case .newest(let moment): checkClock(moment)
@@ -207,8 +208,8 @@ struct Cluster: Sendable {
                 isAMServer: PeerMetadata(member.metadata) != nil)
         }
         metadata = live.compactMap { member in
-            guard member.name != own, let card = PeerMetadata(member.metadata) else { return nil }
-            return (member.name, member.endpoint, card)
+            guard member.name != own, let peerMetadata = PeerMetadata(member.metadata) else { return nil }
+            return (member.name, member.endpoint, peerMetadata)
         }
         position = isShadow ? 0 : membership.position
         keepOutboxes(for: live.map(\.name).filter { $0 != own })
@@ -216,8 +217,9 @@ struct Cluster: Sendable {
     }
 
     /// Whether this node and all of the named nodes have `PeerMetadata.knowsOffers`.
-    func knowOffers(_ names: [NodeName]) -> Bool {
-        settings.knowsOffers && metadata.allSatisfy { $0.card.knowsOffers || !names.contains($0.name) }
+    func allSupportOffers(_ names: [NodeName]) -> Bool {
+        settings.knowsOffers
+            && metadata.allSatisfy { $0.peerMetadata.knowsOffers || !names.contains($0.name) }
     }
 
     /// Registers an outgoing stream message and returns its tag.

@@ -27,9 +27,9 @@ struct AlertFacts: Sendable {
     var endsQuietly = false
     /// When its last acknowledgement ended, or its last mute with `notify_when_unmuted`. Receivers that were
     /// last notified before this time are paged again. Zero if there is none.
-    var freedAt = Timestamp.zero
+    var muteEndedAt = Timestamp.zero
     /// Its start time if it began too late to be covered by an acknowledgement that matches it, or zero.
-    var returnedAt = Timestamp.zero
+    var refiredAt = Timestamp.zero
     /// If an escalation has lifted its acknowledgement: when the acknowledgement began, and when it was
     /// lifted.
     var liftedAcknowledgement: (since: Timestamp, until: Timestamp)?

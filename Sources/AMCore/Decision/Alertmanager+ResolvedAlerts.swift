@@ -25,7 +25,7 @@ extension Alertmanager {
         // Otherwise it has seen the alerts itself, and a peer that has missed their updates must not make it
         // page.
         // Scene: `a running node does not take over the amendment of a peer`
-        guard tables.hearing.startedEmpty, cluster?.isDelayingNotifications == true else { return }
+        guard tables.gapTracker.startedEmpty, cluster?.isDelayingNotifications == true else { return }
         amendLog(after: .peerCopy(copy))
     }
 

@@ -6,12 +6,13 @@ extension Flush {
     /// - Parameter entry: The log entry of its integration.
     func decide(_ i: Int, after entry: LogEntry?, hasPeers: Bool, _ tables: Tables) -> Decision {
         let (alerts, delivery) = (alerts(of: i), deliveries[i])
-        let isAheadOfLog =
+        let wasPartlyNotified =
             !tables.groups[group].partlyNotified.isEmpty
             && tables.groups[group].partlyNotified[logKey(of: i)] == entry?.timestamp ?? .zero
         // Try the shortcut. A group with any on-call setting, of its route or of an integration, has
         // `plan.marks`, and needs the full decision.
-        if let entry, plan.marks == nil, !isAheadOfLog, remaining.allSatisfy({ alerts[$0].life == .firing }),
+        if let entry, plan.marks == nil, !wasPartlyNotified,
+            remaining.allSatisfy({ alerts[$0].life == .firing }),
             Decision.isUnchanged(
                 remaining.lazy.map { alerts[$0].hash }, since: entry, repeatInterval: repeatInterval,
                 at: startedAt.wall)
@@ -19,7 +20,7 @@ extension Flush {
             return .nothing
         }
         var knowledge = ReceiverKnowledge(entry)
-        knowledge.isAheadOfLog = isAheadOfLog
+        knowledge.wasPartlyNotified = wasPartlyNotified
         knowledge.hasMissedPage = tables.groups[group].missed.contains(delivery.id)
         if delivery.integration.notifySilenced {
             knowledge.lastSilenceNotice = tables.notificationLog[.silenced(groupKey, delivery.id)]
@@ -27,20 +28,22 @@ extension Flush {
         var beforeWait: Decision.BeforeWait?
         if delivery.currentSnapshot != nil || !delivery.resolvedBeforeWait.isEmpty {
             beforeWait = .init(
-                alerts: facts(of: snapshot, for: delivery.receiver, tables.hearing),
+                alerts: facts(of: snapshot, for: delivery.receiver, tables.gapTracker),
                 reported: delivery.resolvedBeforeWait)
         }
         return Decision.make(
-            knowledge, facts(of: alerts, for: delivery.receiver, tables.hearing),
+            knowledge, facts(of: alerts, for: delivery.receiver, tables.gapTracker),
             rules(of: delivery, after: entry, hasPeers: hasPeers, tables), beforeWait: beforeWait)
     }
 
-    private func facts(of alerts: [FlushAlert], for receiver: Receiver, _ hearing: Hearing) -> [AlertFacts] {
+    private func facts(of alerts: [FlushAlert], for receiver: Receiver, _ gapTracker: GapTracker)
+        -> [AlertFacts]
+    {
         var facts = alerts.map {
             AlertFacts(
-                hash: $0.hash, standing: $0.isOwed ? .owed : hearing.standing(of: $0.times, life: $0.life),
+                hash: $0.hash, standing: $0.isOwed ? .owed : gapTracker.standing(of: $0.times, life: $0.life),
                 mute: .muted,
-                isStoredResolution: hearing.mayHaveFiredAgain(of: $0.times, at: startedAt.wall))
+                isStoredResolution: gapTracker.mayHaveFiredAgain(of: $0.times, at: startedAt.wall))
         }
         for i in remaining { facts[i].mute = .none }
         guard let marks = plan.marks else { return facts }
@@ -54,9 +57,9 @@ extension Flush {
     {
         var rules = DeliveryRules(
             integration: delivery.integration, repeatInterval: repeatInterval, now: startedAt.wall,
-            role: delivery.role, awaitsSenders: tables.hearing.awaitsSenders(at: startedAt.wall),
-            mayLackUnconfirmedAlerts: tables.hearing.mayLackUnconfirmedAlerts(at: startedAt.wall),
-            isEntryForeign: entry.map { tables.hearing.wasAway(at: $0.timestamp) } ?? false,
+            role: delivery.role, awaitsSenders: tables.gapTracker.awaitsSenders(at: startedAt.wall),
+            mayLackUnconfirmedAlerts: tables.gapTracker.mayLackUnconfirmedAlerts(at: startedAt.wall),
+            isEntryForeign: entry.map { tables.gapTracker.wasAway(at: $0.timestamp) } ?? false,
             hasPeers: hasPeers)
         guard plan.marks != nil else { return rules }
         let route = tables.route(of: group)
@@ -73,10 +76,10 @@ extension Flush {
 
 extension AlertFacts {
     fileprivate mutating func add(_ marks: AlertMarks, _ relief: Sparing.Relief?, at now: Timestamp) {
-        (endsQuietly, returnedAt) = (marks.endsQuietly, marks.returnedAt)
-        freedAt = max(marks.freedAt, relief?.until ?? .zero)
+        (endsQuietly, refiredAt) = (marks.endsQuietly, marks.refiredAt)
+        muteEndedAt = max(marks.muteEndedAt, relief?.until ?? .zero)
         silence = marks.silence.map { ($0.startsAt, marks.hasRecentSilence) }
-        if marks.isEscalated, let since = marks.liftedSince {
+        if marks.isEscalated, let since = marks.escalatedAckStartedAt {
             liftedAcknowledgement = (since, marks.escalatedAt)
         }
         guard mute == .none else { return }

@@ -14,7 +14,7 @@ extension Flush {
         let previous = reason == .firstNotification ? nil : tables.notificationLog[logKey(of: i)]
         let (known, all) = (Set(previous?.firing ?? []), alerts(of: i))
         for (index, position) in positions.enumerated() where !list[index].isResolved {
-            let backAt = marks.map { max($0[position].freedAt, $0[position].returnedAt) } ?? .zero
+            let backAt = marks.map { max($0[position].muteEndedAt, $0[position].refiredAt) } ?? .zero
             list[index].isNew = !known.contains(all[position].hash) || backAt > deliveries[i].comparedWith
         }
     }

@@ -16,7 +16,7 @@ extension Flush {
         let notifiedAt = last?.timestamp ?? .zero
         for i in unconfirmed {
             let alert = snapshot[i]
-            let lastContact = tables.hearing.lastContact(with: alert.times)
+            let lastContact = tables.gapTracker.lastContact(with: alert.times)
             // No page is owed if the last notification listed the alert as firing.
             // Scene: `an alert that no sender repeats is listed, pages nobody and is resolved`
             if told.contains(alert.hash) { continue }
@@ -26,7 +26,7 @@ extension Flush {
             if lastContact < notifiedAt { continue }
             // Nor after a long downtime, when the page would wake somebody for a problem that is long over.
             // Scene: `an alert of which nobody was told is notified after a stop of up to an hour`
-            if startedAt.wall - alert.times.updatedAt > tables.hearing.maxUnconfirmedTime { continue }
+            if startedAt.wall - alert.times.updatedAt > tables.gapTracker.maxUnconfirmedTime { continue }
             // Nor if the alert has paged earlier, and the last notification only left it out.
             // Scene: `an alert that is still open is owed a page only for a later incident`
             // But if the alert began after that notification, the earlier page was for its previous incident.
@@ -49,7 +49,7 @@ extension Flush {
         if isMuted(alert, at: max(lastContact - instant, alert.times.updatedAt), tables) { return true }
         // If there was no gap, the node was running when the alert expired, so check that moment too.
         // Scene: `an alert that was muted when it expired is owed no page`
-        return lastContact == alert.times.updatedAt && tables.hearing.hasResolveGrace(alert.times)
+        return lastContact == alert.times.updatedAt && tables.gapTracker.hasResolveGrace(alert.times)
             && isMuted(alert, at: alert.times.endsAt - instant, tables)
     }
 

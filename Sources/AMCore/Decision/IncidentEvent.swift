@@ -115,7 +115,7 @@ extension Flush {
         var ends = [UInt64: IncidentEnd](minimumCapacity: resolved.count)
         for position in resolved {
             let alert = snapshot[position]
-            let standing = tables.hearing.standing(of: alert.times, life: .resolved)
+            let standing = tables.gapTracker.standing(of: alert.times, life: .resolved)
             // If the problem was fixed while the alert was muted, the next failure must page every
             // integration.
             // Scene: `without send_resolved, an alert that resolved while it was inhibited pages again`

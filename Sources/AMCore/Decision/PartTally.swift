@@ -21,7 +21,7 @@ struct PartTally {
     private var (allowsRepeats, knowsLiftedAcknowledgement) = (false, false)
     /// Over all alerts: the latest acknowledgement, the latest end of an acknowledgement or a mute, and the
     /// latest start of an alert that is too new for its acknowledgement.
-    private var (acknowledgedAt, freedAt, returnedAt) = (Timestamp.zero, Timestamp.zero, Timestamp.zero)
+    private var (acknowledgedAt, muteEndedAt, refiredAt) = (Timestamp.zero, Timestamp.zero, Timestamp.zero)
 
     init(_ knowledge: ReceiverKnowledge, _ alerts: [AlertFacts], _ rules: DeliveryRules) {
         (self.knowledge, self.alerts, self.rules) = (knowledge, alerts, rules)
@@ -52,7 +52,7 @@ struct PartTally {
         case .paging:
             hasPaging = true
             if known != .firing { hasNewPaging = true }
-            (freedAt, returnedAt) = (max(freedAt, alert.freedAt), max(returnedAt, alert.returnedAt))
+            (muteEndedAt, refiredAt) = (max(muteEndedAt, alert.muteEndedAt), max(refiredAt, alert.refiredAt))
             if known.isOpen { addLiftedAcknowledgement(of: alert) }
         case .listed:
             hasListed = true
@@ -111,14 +111,14 @@ struct PartTally {
         {
             return reason
         }
-        let latest = max(knowledge.notifiedAt, freedAt)
+        let latest = max(knowledge.notifiedAt, muteEndedAt)
         if !latest.isZero,
             rules.schedule?.handover(after: max(latest, rules.now - Schedule.horizon), until: rules.now)
                 != nil
         {
             return .firstNotification
         }
-        return freedAt > knowledge.notifiedAt ? .noLongerMuted : nil
+        return muteEndedAt > knowledge.notifiedAt ? .noLongerMuted : nil
     }
 
     /// Whether the receiver has yet to be paged by a step of the escalation that began at `since`.
@@ -137,10 +137,10 @@ struct PartTally {
     /// The reason by Alertmanager's rules, if at least one alert can page.
     private var pageReason: NotifyReason? {
         if hasNewPaging { return knowledge.hasFiring ? .newAlertsAdded : .firstNotification }
-        if returnedAt > knowledge.notifiedAt { return .newAlertsAdded }
+        if refiredAt > knowledge.notifiedAt { return .newAlertsAdded }
         if rules.integration.sendResolved, hasNewResolved { return .someAlertsResolved }
         if isRepeatDue { return .repeatIntervalElapsed }
-        return knowledge.isAheadOfLog ? .newAlertsAdded : nil
+        return knowledge.wasPartlyNotified ? .newAlertsAdded : nil
     }
 
     /// The reason when no alert can page. An integration without `send_resolved` gets "all alerts resolved" too,
@@ -149,7 +149,7 @@ struct PartTally {
         guard hasResolved else { return nil }
         let sendsResolved = rules.integration.sendResolved
         if hasListed { return sendsResolved && leavesOpen && hasNewResolved ? .someAlertsResolved : nil }
-        let isOwed = knowledge.isAheadOfLog || knowledge.hasMissedPage && hasNewResolved
+        let isOwed = knowledge.wasPartlyNotified || knowledge.hasMissedPage && hasNewResolved
         return resolvesOpen || sendsResolved && isOwed || hasGroupAsFiring ? .allAlertsResolved : nil
     }
 

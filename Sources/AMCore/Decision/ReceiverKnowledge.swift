@@ -23,7 +23,7 @@ struct ReceiverKnowledge: Sendable {
     /// Whether a page could not be delivered, so that `notify_missed` owes a resolved notification in its place.
     var hasMissedPage = false
     /// Whether a failed attempt since the entry reached some recipients, who then know more than the log says.
-    var isAheadOfLog = false
+    var wasPartlyNotified = false
     /// The log record of the last notice that `notify_silenced` sent.
     var lastSilenceNotice: LogEntry?
     private var states: [UInt64: State] = [:]

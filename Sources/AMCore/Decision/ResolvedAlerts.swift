@@ -80,13 +80,13 @@ struct ResolvedAlerts: Sendable {
     /// Call after all alerts are restored. The journal does not say which resolved alerts were muted at their
     /// last flush, so this asks the silences, inhibitions and time intervals.
     mutating func restore(_ tables: Tables) {
-        let stop = tables.hearing.latest.begin
+        let stop = tables.gapTracker.latest.begin
         for slot in tables.alerts.slots.indices
         where tables.alerts.slots[slot]?.times.isResolved(at: stop) == true {
             // The alert counts as muted if the mute lasted until the shutdown, or ended so shortly before
             // that the sender had not repeated the alert yet.
             // Scene: `an alert that resolved under a silence shortly before a restart is still reported`
-            let moments = [stop, max(stop - tables.hearing.senderGrace, tables.alerts[slot].times.endsAt)]
+            let moments = [stop, max(stop - tables.gapTracker.senderGrace, tables.alerts[slot].times.endsAt)]
             for position in tables.routeSets.lists[Int(tables.alerts[slot].routeSet)] {
                 let route = tables.routes.entries[position]
                 setMuted(moments.contains { tables.isMuted(slot, on: route.route, at: $0) }, slot, on: route)

@@ -16,7 +16,7 @@ extension Alertmanager {
                 notification.trace = tracer.attemptBegan(notification, flush, i, at: now.wall)
                 let begun = beginAttempt(
                     of: &flush.deliveries[i], sending: notification, for: .flush(flush.number, i))
-                if flush.isCalled(i) { flush.queueCall = .answered(begun) } else { send(begun) }
+                if flush.isRequestedByQueue(i) { flush.queueCall = .answered(begun) } else { send(begun) }
             }
             return
         }
@@ -164,7 +164,7 @@ extension Alertmanager {
         flush.deliveries[i].forgetAlerts()
         let old = flush.deliveries[i]
         guard old.isConfigured else { return }
-        if case .failed(let text) = old.state, flush.called == nil {
+        if case .failed(let text) = old.state, flush.queuedIntegration == nil {
             // Start over although the receiver has rejected the old message. The cause may be a template that
             // a reload has corrected, and the new flush has not made an attempt yet.
             log(flush.failing(text))

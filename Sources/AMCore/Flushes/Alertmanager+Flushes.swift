@@ -25,10 +25,10 @@ extension Alertmanager {
     }
 
     /// Starts a flush and runs it as far as it can go. The caller must pass it to `settle`.
-    /// - Parameter called: If a queue starts the flush to build its next message, the one integration that
+    /// - Parameter queuedIntegration: If a queue starts the flush to build its next message, the one integration that
     ///   the flush is for.
     /// - Returns: The flush, or nil if the group is empty.
-    mutating func makeFlush(_ group: GroupIndex, for called: IntegrationID? = nil) -> Flush? {
+    mutating func makeFlush(_ group: GroupIndex, for queuedIntegration: IntegrationID? = nil) -> Flush? {
         // An empty group needs no flush, unless a reload has moved its alerts away while a flush waited for a
         // retry. Then a new flush must replace that one to end it.
         guard !tables.groups[group].alerts.isEmpty || tables.flush(of: group)?.predatesReload == true else {
@@ -36,7 +36,9 @@ extension Alertmanager {
         }
         var flush = Flush(nextFlush, of: group, tables, at: now, positionWait: positionWait, options.limits)
         nextFlush += 1
-        if called != nil { (flush.called, flush.queueCall) = (called, .open) }
+        if queuedIntegration != nil {
+            (flush.queuedIntegration, flush.queueCall) = (queuedIntegration, .open)
+        }
         if let running = tables.groups[group].flush.flatMap({ tables.flushes.removeValue(forKey: $0) }) {
             amendLog(after: .flushEnded(running))
             flush.takeOver(running)

@@ -27,7 +27,7 @@ extension Alertmanager {
         guard let cluster, !flush.deliveries[i].hasWaitedForPosition else { return .pass }
         flush.deliveries[i].hasWaitedForPosition = true
         var sendAt = now.steady + positionWait
-        flush.deliveries[i].othersFrom =
+        flush.deliveries[i].peersMaySendFrom =
             cluster.position == 0 ? sendAt + cluster.settings.peerTimeout : sendAt
         // If the last flush failed, all nodes will try again. So wait for this node's time slot
         // (`Limits.retrySlot`), or several nodes could succeed at once.

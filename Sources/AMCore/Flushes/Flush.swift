@@ -43,7 +43,7 @@ struct Flush: Sendable {
     var postdatedEntries: [LogKey: Timestamp] = [:]
     var plan = FlushPlan.ordinary
     /// The integration whose queue started this flush, or nil if the flush is for all integrations.
-    var called: IntegrationID?
+    var queuedIntegration: IntegrationID?
     var queueCall = QueueCall.closed
     /// One for each integration of its receivers; empty until the flush reaches them.
     var deliveries: [Delivery] = []
@@ -131,7 +131,7 @@ struct Flush: Sendable {
         return sendsResolved ? positions(of: i) : positions(of: i).filter { !alerts[$0].isResolved }
     }
 
-    func isFor(_ id: IntegrationID) -> Bool { called == nil || called == id }
+    func isFor(_ id: IntegrationID) -> Bool { queuedIntegration == nil || queuedIntegration == id }
 
     /// Hashes of the alerts that a delivery reports as firing, or as resolved.
     func hashes(_ i: Int, resolved: Bool) -> [UInt64] {
@@ -178,7 +178,7 @@ struct Flush: Sendable {
     }
 
     /// Whether the group's next flush replaces it, instead of waiting until it is over.
-    var isReplaceable: Bool { called != nil || predatesReload }
+    var isReplaceable: Bool { queuedIntegration != nil || predatesReload }
     var isDelivering: Bool { deliveries.contains(where: \.isDelivering) }
     /// Whether no delivery has anything left to do.
     var isOver: Bool { !awaitsCluster && deliveries.allSatisfy(\.isOver) }
@@ -199,7 +199,7 @@ struct Flush: Sendable {
         deliveries = running.deliveries
         // A flush that a queue has started for one integration cannot restart the other deliveries. So it
         // keeps the flag, and the next full flush restarts them.
-        predatesReload = running.predatesReload && called != nil
+        predatesReload = running.predatesReload && queuedIntegration != nil
         for i in deliveries.indices {
             deliveries[i].role = .former
             if deliveries[i].isDelivering {
@@ -207,14 +207,14 @@ struct Flush: Sendable {
                     running.alerts(of: i), selected: running.positions(of: i), deadline: running.deadline)
             } else {
                 deliveries[i].forgetAlerts()
-                if running.predatesReload, called == nil, deliveries[i].awaitsRetry {
+                if running.predatesReload, queuedIntegration == nil, deliveries[i].awaitsRetry {
                     deliveries[i].state = .done
                 }
             }
         }
     }
 
-    /// Adds a delivery for each integration of a receiver, or only for `called` if that is set. A delivery
+    /// Adds a delivery for each integration of a receiver, or only for `queuedIntegration` if that is set. A delivery
     /// that was taken over from a replaced flush and is not finished continues, with its role updated.
     /// - Returns: The indices of the deliveries whose stages must run now.
     mutating func address(_ recipient: FlushPlan.Recipient, at now: SteadyTime) -> [Int] {
@@ -224,19 +224,20 @@ struct Flush: Sendable {
             var new = Delivery(receiver: receiver, role: role, integration: integration, startedAt: now)
             // A queued notification has already waited for the nodes with a lower position, before it entered
             // the queue.
-            new.hasWaitedForPosition = called != nil
+            new.hasWaitedForPosition = queuedIntegration != nil
             guard let known = earlier.first(where: { deliveries[$0].id == new.id }) else {
                 guard isFor(new.id) else { return nil }
                 deliveries.append(new)
                 return deliveries.count - 1
             }
             let isReplaced =
-                called == nil ? deliveries[known].isOver : isFor(new.id) && !deliveries[known].isDelivering
+                queuedIntegration == nil
+                ? deliveries[known].isOver : isFor(new.id) && !deliveries[known].isDelivering
             guard isReplaced else {
                 deliveries[known].role = role
                 // If the delivery only waits for the minimum time between two notices, run its stages again,
                 // so that this wait cannot delay a page.
-                return called == nil && deliveries[known].isBetweenNotices ? known : nil
+                return queuedIntegration == nil && deliveries[known].isBetweenNotices ? known : nil
             }
             deliveries[known] = new
             return known

@@ -49,7 +49,9 @@ extension Alertmanager {
         else { return .pass }
         let id = flush.itemID(of: i, tables)
         flush.deliveries[i].resume(queues[id]?.delivery, at: flush.startedAt.wall)
-        if admit(id, flush.deliveries[i].integration, isCalled: flush.isCalled(i)) { return .pass }
+        if admit(id, flush.deliveries[i].integration, isRequestedByQueue: flush.isRequestedByQueue(i)) {
+            return .pass
+        }
         let firing = flush.hashes(i, resolved: false)
         if flush.beginsEscalation(i, tables) {
             sendToOnCall(.pageBegins(group: flush.group, hashes: firing))

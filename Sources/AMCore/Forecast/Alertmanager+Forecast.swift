@@ -15,7 +15,7 @@ extension Alertmanager {
         (tables.settings, tables.routes, tables.routeSets) = (view.settings, view.routes, view.routeSets)
         tables.labels = LabelTable(reading: view.labels)
         tables.silences = SilenceTable(reading: view.silences)
-        tables.hearing = view.hearing
+        tables.gapTracker = view.gapTracker
         onCall.watches.configuredAt = view.configuredAt
     }
 
@@ -36,7 +36,7 @@ extension Alertmanager {
         let notified = Set(tables.logEntries(of: group).max { $0.timestamp < $1.timestamp }?.firing ?? [])
         var hasFiring = false
         for (slot, state) in zip(original.alerts, original.states) {
-            guard view.inhibition.cause(of: slot, among: view.alerts, view.hearing, at: now.wall) == nil
+            guard view.inhibition.cause(of: slot, among: view.alerts, view.gapTracker, at: now.wall) == nil
             else {
                 continue
             }
@@ -143,7 +143,7 @@ extension Alertmanager {
         }
         let expiries = tables.groups[group].alerts.compactMap { slot in
             let times = tables.alerts.times(of: slot)
-            return times.isResolved(at: now.wall) ? tables.hearing.confirmationDeadline(of: times) : nil
+            return times.isResolved(at: now.wall) ? tables.gapTracker.confirmationDeadline(of: times) : nil
         }
         let changes =
             GroupSurvey(of: group, tables, at: now.wall).changeTimes + [start + options.limits.advanceDelay]

@@ -30,7 +30,7 @@ extension Alertmanager {
     /// - Parameter startsAt: The start as posted. The stored alert may have an earlier one from before the
     ///   restart, which Alertmanager would have forgotten.
     mutating func restartTimerAtFirstPost(of slot: AlertSlot, startsAt: Timestamp, in group: GroupIndex) {
-        guard tables.groups[group].awaitsFirstPost, tables.isKnownWithoutJournal(slot, at: now.wall) else {
+        guard tables.groups[group].awaitsFirstPost, tables.isConfirmedSinceStartup(slot, at: now.wall) else {
             return
         }
         tables.groups[group].awaitsFirstPost = false
@@ -45,7 +45,7 @@ extension Alertmanager {
     /// give the next alert `group_wait`.
     mutating func awaitFirstPostIfDrained(_ group: GroupIndex) {
         for slot in tables.groups[group].alerts
-        where tables.isKnownWithoutJournal(slot, at: now.wall) && !tables.isResolved(slot, at: now.wall) {
+        where tables.isConfirmedSinceStartup(slot, at: now.wall) && !tables.isResolved(slot, at: now.wall) {
             return
         }
         tables.groups[group].awaitsFirstPost = true
@@ -97,12 +97,12 @@ extension Tables {
 
     /// Whether Alertmanager, which stores no alerts, would have this alert in its groups: it was posted since
     /// startup, and is not unconfirmed.
-    func isKnownWithoutJournal(_ slot: AlertSlot, at now: Timestamp) -> Bool {
-        hearing.startedAt <= alerts.times(of: slot).updatedAt && life(of: slot, at: now) != .unconfirmed
+    func isConfirmedSinceStartup(_ slot: AlertSlot, at now: Timestamp) -> Bool {
+        gapTracker.startedAt <= alerts.times(of: slot).updatedAt && life(of: slot, at: now) != .unconfirmed
     }
 }
 
-extension Hearing {
+extension GapTracker {
     /// Whether a post of a stored alert may have to restart the timer of one of its groups
     /// (`restartTimerAtFirstPost`). For most posts it is false, which saves reading their groups. Just after
     /// a gap any firing post may, because a peer's copy may have updated the stored times before it.

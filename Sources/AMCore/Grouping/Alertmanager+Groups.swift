@@ -19,7 +19,7 @@ extension Alertmanager {
                 dueWall: now.wall, wasFlushed: false, flush: nil, isOverdue: false, timer: 0))
         tables.groups.nextNumber += 1
         tables.groups[group].createdAt = now.wall
-        tables.groups[group].awaitsFirstPost = !tables.isKnownWithoutJournal(slot, at: now.wall)
+        tables.groups[group].awaitsFirstPost = !tables.isConfirmedSinceStartup(slot, at: now.wall)
         events?.groupCreated(group, groupCount: tables.groups.slots.count)
         sendToOnCall(.groupCreated(group))
         insert(slot, group)

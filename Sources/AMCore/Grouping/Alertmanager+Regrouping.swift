@@ -62,7 +62,7 @@ extension Alertmanager {
     /// alerts in one pass, because each pass walks through the whole group.
     private mutating func leaveGroups(_ slot: AlertSlot, _ leaving: inout [GroupIndex: Set<AlertSlot>]) {
         let matched = ContiguousArray(tables.routeSets.lists[Int(tables.alerts[slot].routeSet)])
-        for group in tables.alerts[slot].groups where !matched.hasSorted(tables.groups[group].route) {
+        for group in tables.alerts[slot].groups where !matched.sortedContains(tables.groups[group].route) {
             leaving[group, default: []].insert(slot)
             tables.alerts[slot].groups.removeAll { $0 == group }
         }

@@ -28,7 +28,7 @@ struct TimerQueue: Sendable {
         /// Move more alerts into the groups that a reload gave them.
         case regroup
         /// Resolve the unconfirmed alerts that peers have reported as resolved.
-        case endGraces
+        case applyPeerResolutions
         /// Remove resolved alerts.
         case collectAlerts
         /// Remove old silences and notification log entries.
@@ -36,11 +36,11 @@ struct TimerQueue: Sendable {
     }
 
     /// With no more entries than this, removing outdated ones is not worth the time.
-    private static let alwaysKept = 128
+    private static let cleanupSlack = 128
 
     private var items = TimeOrderedQueue<SteadyTime, Item>()
     /// How many entries remained after the last `removeOutdated`.
-    private var keptLast = 0
+    private var countAfterCleanup = 0
 
     var first: SteadyTime? { items.firstTime }
     var count: Int { items.count }
@@ -53,10 +53,10 @@ struct TimerQueue: Sendable {
     /// Whether the queue is so much larger than the number of timers in use that most entries must be
     /// outdated.
     /// - Parameter living: How many timers are in use.
-    func needsCleanup(living: Int) -> Bool { count > 2 * max(living, keptLast) + Self.alwaysKept }
+    func needsCleanup(living: Int) -> Bool { count > 2 * max(living, countAfterCleanup) + Self.cleanupSlack }
 
     mutating func removeOutdated(_ isCurrent: (Item) -> Bool) {
         items.removeAll { !isCurrent($0) }
-        keptLast = count
+        countAfterCleanup = count
     }
 }

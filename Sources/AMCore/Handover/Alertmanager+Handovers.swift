@@ -11,7 +11,7 @@ extension Alertmanager {
 
     mutating func applyHandoverAction(_ action: HandoverAction) {
         switch action {
-        case .send(let id): if let notice = beginNotice(id, isCalled: false) { send(notice) }
+        case .send(let id): if let notice = beginNotice(id, isRequestedByQueue: false) { send(notice) }
         case .withdraw(let id): sendToQueue(of: id.integration, .withdrawn(id))
         case .cancel(let outcome):
             cancelAttempt(outcome.id)
@@ -25,10 +25,10 @@ extension Alertmanager {
     /// Begins an attempt to send a notice.
     /// - Returns: The notification to send, or nil if the notice must wait in its queue or is no longer
     ///   pending.
-    mutating func beginNotice(_ id: QueueItem.ID, isCalled: Bool) -> Notification? {
+    mutating func beginNotice(_ id: QueueItem.ID, isRequestedByQueue: Bool) -> Notification? {
         guard var owed = handovers[id], let schedule = tables.settings.schedule(named: owed.notice.onCall)
         else { return nil }
-        guard admit(id, owed.delivery.integration, isCalled: isCalled) else {
+        guard admit(id, owed.delivery.integration, isRequestedByQueue: isRequestedByQueue) else {
             let item = QueueItem(id, owed.delivery, firing: [owed.notice.alertHash])
             sendToQueue(of: id.integration, .wanted(item))
             return nil

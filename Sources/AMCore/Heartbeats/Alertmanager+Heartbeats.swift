@@ -30,9 +30,10 @@ extension Alertmanager {
 
     mutating func reviewHeartbeats(all: Bool = false) {
         guard !isStopping else { return }
-        let isInformed = cluster?.isDelayingNotifications != true
+        let hasPeerState = cluster?.isDelayingNotifications != true
         runThroughWorkList(
-            heartbeats.review(all: all, isInformed: isInformed, tables, at: now).map(FeatureAction.heartbeat))
+            heartbeats.review(all: all, hasPeerState: hasPeerState, tables, at: now).map(
+                FeatureAction.heartbeat))
     }
 
     mutating func applyHeartbeatAction(_ action: HeartbeatAction) {

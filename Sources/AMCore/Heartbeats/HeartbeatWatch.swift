@@ -65,19 +65,20 @@ package struct HeartbeatWatch: Sendable {
 
     /// Resolves the alert, if it fires.
     func resolve(_ tables: Tables, at moment: Timestamp) -> [HeartbeatAction] {
-        guard let times = alertTimes(tables), tables.hearing.life(of: times, at: moment) != .resolved else {
+        guard let times = alertTimes(tables), tables.gapTracker.life(of: times, at: moment) != .resolved
+        else {
             return []
         }
         return [post(from: min(times.startsAt, moment), until: moment)]
     }
 
     /// Reads the log, and raises, renews or resolves the alert.
-    mutating func review(isInformed: Bool, _ tables: Tables, at now: Now, _ limits: Limits)
+    mutating func review(hasPeerState: Bool, _ tables: Tables, at now: Now, _ limits: Limits)
         -> [HeartbeatAction]
     {
         reviewAt = now.steady + limits.maxReviewInterval
         readBeat(tables, at: now.wall, limits)
-        let start = agreeOnStart(isInformed: isInformed, tables, at: now.wall, limits)
+        let start = agreeOnStart(hasPeerState: hasPeerState, tables, at: now.wall, limits)
         if alertTimes(tables) != nil { notifiedAt = nil }
         guard isMissing(at: now.wall) else {
             reviewAt = now.steady + min(deadline - now.wall, limits.maxReviewInterval)
@@ -92,7 +93,7 @@ package struct HeartbeatWatch: Sendable {
             renewAt = nil
             return start + (isOver ? resolve(tables, at: now.wall) : [])
         }
-        return start + raise(isInformed: isInformed, tables, at: now, limits)
+        return start + raise(hasPeerState: hasPeerState, tables, at: now, limits)
     }
 
     private mutating func readBeat(_ tables: Tables, at moment: Timestamp, _ limits: Limits) {
@@ -105,20 +106,20 @@ package struct HeartbeatWatch: Sendable {
     /// Until the first beat, keeps the earliest `awaitedSince` in the log. A node that restarted without a
     /// journal and found no peer may have written a later one.
     private mutating func agreeOnStart(
-        isInformed: Bool, _ tables: Tables, at moment: Timestamp, _ limits: Limits
+        hasPeerState: Bool, _ tables: Tables, at moment: Timestamp, _ limits: Limits
     ) -> [HeartbeatAction] {
         guard lastSeen == nil else { return [] }
         let logged = heartbeat.loggedStart(tables)
         awaitedSince = min(awaitedSince, logged ?? moment, moment)
-        guard isInformed, logged != awaitedSince else { return [] }
+        guard hasPeerState, logged != awaitedSince else { return [] }
         return [.record(heartbeat.startEntry(since: awaitedSince, tables, at: moment, limits.heartbeats))]
     }
 
-    private mutating func raise(isInformed: Bool, _ tables: Tables, at now: Now, _ limits: Limits)
+    private mutating func raise(hasPeerState: Bool, _ tables: Tables, at now: Now, _ limits: Limits)
         -> [HeartbeatAction]
     {
         let times = alertTimes(tables)
-        let firing = times.flatMap { tables.hearing.life(of: $0, at: now.wall) == .resolved ? nil : $0 }
+        let firing = times.flatMap { tables.gapTracker.life(of: $0, at: now.wall) == .resolved ? nil : $0 }
         let isReported = reportedAt.map { isMissing(at: $0) && times?.endsAt ?? .zero < $0 } ?? false
         if renewAt == nil, firing != nil || isReported || (notifiedAt != nil && !hasBeatSinceNotification) {
             // The alert was raised before a restart, or by a peer, so post it at once.
@@ -128,9 +129,10 @@ package struct HeartbeatWatch: Sendable {
             // arrive here too, so wait before raising the alert again.
             (renewAt, expectedSince) = (nil, now.steady)
         }
-        guard isInformed else { return [] }
-        let listensSince = now.steady + (tables.hearing.listensSince - now.wall)
-        let dueAt = renewAt ?? max(expectedSince, listensSince) + min(limits.senderGrace, heartbeat.timeout)
+        guard hasPeerState else { return [] }
+        let gracePeriodStart = now.steady + (tables.gapTracker.gracePeriodStart - now.wall)
+        let dueAt =
+            renewAt ?? max(expectedSince, gracePeriodStart) + min(limits.senderGrace, heartbeat.timeout)
         guard dueAt <= now.steady else {
             reviewAt = min(reviewAt, dueAt)
             return []

@@ -86,14 +86,14 @@ struct Heartbeats: Sendable {
     }
 
     /// Looks at the heartbeats that are due, or at all of them.
-    /// - Parameter isInformed: Whether the node has had the time to learn the log of its peers.
-    mutating func review(all: Bool, isInformed: Bool, _ tables: Tables, at now: Now)
+    /// - Parameter hasPeerState: Whether the node has had the time to learn the log of its peers.
+    mutating func review(all: Bool, hasPeerState: Bool, _ tables: Tables, at now: Now)
         -> [HeartbeatAction]
     {
-        if isInformed, !hasReadNotifications { readNotifications(tables) }
+        if hasPeerState, !hasReadNotifications { readNotifications(tables) }
         var actions: [HeartbeatAction] = []
         for i in watches.indices where all || watches[i].reviewAt <= now.steady {
-            actions += watches[i].review(isInformed: isInformed, tables, at: now, limits)
+            actions += watches[i].review(hasPeerState: hasPeerState, tables, at: now, limits)
         }
         wakeAt = watches.lazy.map(\.reviewAt).min()
         return actions

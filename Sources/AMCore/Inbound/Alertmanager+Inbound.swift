@@ -52,13 +52,13 @@ extension Alertmanager {
 
     /// Whether an alert from the journal or from a peer is an inbound alert that fits into the reserve. If
     /// so, it is added to the reserve.
-    mutating func sparesInbound(_ body: AlertBody, _ times: AlertTimes) -> Bool {
+    mutating func admitToInboundReserve(_ body: AlertBody, _ times: AlertTimes) -> Bool {
         tables.notificationLog.inboundCount > 0 && !times.isEndedBySender
             && tables.notificationLog.origin(of: body.fingerprint) != nil && inbound.reserve.admits(body)
     }
 
     /// Ends what an event at another node has ended or replaced. That node may have lacked the alerts.
-    mutating func followInbound(_ entry: LogEntry) {
+    mutating func applyPeerInboundEvent(_ entry: LogEntry) {
         guard entry.key.isInbound, case .inboundState(let state) = LogRecord(entry) else { return }
         let moment = min(entry.timestamp, now.wall)
         for slot in InboundPlan.ended(by: state, postedAt: entry.timestamp, tables, at: now.wall) {

@@ -25,7 +25,7 @@ package struct InhibitionTable: Sendable {
 
         /// Whether `rule` is one of the rules of this set.
         func has(_ rule: UInt32, equal: UInt32) -> Bool {
-            parts.contains { $0.equal == equal && $0.rules.hasSorted(rule) }
+            parts.contains { $0.equal == equal && $0.rules.sortedContains(rule) }
         }
     }
 
@@ -168,7 +168,7 @@ extension InhibitionTable {
         _ a: ContiguousArray<UInt32>, _ b: ContiguousArray<UInt32>
     ) -> some Sequence<UInt32> {
         let (short, long) = a.count < b.count ? (a, b) : (b, a)
-        return short.lazy.filter { long.hasSorted($0) }
+        return short.lazy.filter { long.sortedContains($0) }
     }
 }
 

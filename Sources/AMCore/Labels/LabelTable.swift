@@ -23,12 +23,12 @@ package struct LabelTable: Sendable {
     private var packer = Packer<Int, LabelEntry>()
     private var dead: [LabelID] = []
     private var free: [LabelID] = []
-    private let deadBeforeReuse: Int
+    private let minUnusedBeforeReuse: Int
 
-    package init(deadBeforeReuse: Int) { self.deadBeforeReuse = deadBeforeReuse }
+    package init(minUnusedBeforeReuse: Int) { self.minUnusedBeforeReuse = minUnusedBeforeReuse }
 
     /// Creates a read-only table over the labels of a view. It cannot look up or add labels.
-    init(reading texts: LabelTexts) { (self.texts, deadBeforeReuse) = (texts, .max) }
+    init(reading texts: LabelTexts) { (self.texts, minUnusedBeforeReuse) = (texts, .max) }
 
     /// All label numbers are below this.
     package var bound: Int { texts.entries.count }
@@ -194,7 +194,7 @@ package struct LabelTable: Sendable {
     /// Frees the numbers of unused labels once there are many.
     /// - Returns: Whether `generation` changed, which invalidates match results cached by number.
     package mutating func recycle() -> Bool {
-        guard dead.count >= deadBeforeReuse else { return false }
+        guard dead.count >= minUnusedBeforeReuse else { return false }
         var names = Set<UInt32>()
         var gone = Set<LabelID>()
         for id in dead where texts.entries[Int(id)].users == 0 && gone.insert(id).inserted {

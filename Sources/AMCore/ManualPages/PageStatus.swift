@@ -28,7 +28,8 @@ package struct PageStatus: Sendable {
         let labels = view.labels.set(page.alert.labels)
         obstacles = view.mutes(
             ofPage: labels, on: view.routes(view.routeSets.lists[Int(page.alert.routeSet)], ofPage: labels),
-            inhibitor: view.inhibition.cause(of: page.slot, among: view.alerts, view.hearing, at: now)?.slot,
+            inhibitor: view.inhibition.cause(of: page.slot, among: view.alerts, view.gapTracker, at: now)?
+                .slot,
             at: now)
         let groups = view.groups(of: page.slot)
         let forecaster = Forecaster(for: groups, in: view, at: now)

@@ -63,7 +63,7 @@ struct CompiledMatcher {
     func matches(_ probe: borrowing LabelProbe) -> Bool? {
         guard let label = probe[name] else { return matchesMissing }
         guard let listed else { return nil }
-        return (label == first || (listed.count > 1 && listed.hasSorted(label))) != isNegative
+        return (label == first || (listed.count > 1 && listed.sortedContains(label))) != isNegative
     }
 
     /// Whether the regular expression accepts the alert's labels in `probe`. Caches the result.
@@ -105,7 +105,7 @@ extension [CompiledMatcher] {
 }
 
 extension ContiguousArray where Element: Comparable {
-    func hasSorted(_ element: Element) -> Bool {
+    func sortedContains(_ element: Element) -> Bool {
         let index = lowerBound(of: element)
         return index < count && self[index] == element
     }

@@ -71,7 +71,7 @@ extension Tables {
 
     /// Returns the alert that inhibits the alert in `slot`, and the index of the inhibition rule.
     func inhibitionCause(of slot: AlertSlot, at moment: Timestamp) -> (rule: UInt32, slot: AlertSlot)? {
-        inhibition.table.cause(of: slot, among: alerts.slots, hearing, at: moment)
+        inhibition.table.cause(of: slot, among: alerts.slots, gapTracker, at: moment)
     }
 }
 

@@ -8,16 +8,16 @@ struct AlertMarks: Sendable {
     private(set) var muting = Muting()
     /// When the alert's last acknowledgement ended. With `notify_when_unmuted`, the end of a silence counts
     /// too.
-    var freedAt = Timestamp.zero
+    var muteEndedAt = Timestamp.zero
     /// When somebody last escalated the alert while it was acknowledged, and when that acknowledgement ends.
     private(set) var escalatedAt = Timestamp.zero
-    private(set) var sparesUntil = Timestamp.zero
+    private(set) var escalatedAckEndsAt = Timestamp.zero
     /// When the acknowledgement that the escalation ended had begun. Nil if there is none, or if integrations
     /// with `notify_acknowledged` must not be notified of the escalation yet.
-    var liftedSince: Timestamp?
+    var escalatedAckStartedAt: Timestamp?
     /// If the alert began too late to be covered by an acknowledgement that matches it: when it began, but no
     /// later than the end of that acknowledgement.
-    private(set) var returnedAt = Timestamp.zero
+    private(set) var refiredAt = Timestamp.zero
     /// Whether the alert's resolution is sent only to integrations that were notified that it fires.
     var endsQuietly = false
     /// When the latest active silence or acknowledgement began.
@@ -40,7 +40,7 @@ struct AlertMarks: Sendable {
 
     /// Whether an escalation request is the last thing that ended an acknowledgement of the alert. False once
     /// a later acknowledgement or mute has ended, which pages as usual.
-    var isEscalated: Bool { freedAt < escalatedAt }
+    var isEscalated: Bool { muteEndedAt < escalatedAt }
 
     private mutating func add(
         _ silence: Silence, _ alert: Fingerprint, _ times: AlertTimes, notifiesUnmuted: Bool,
@@ -52,12 +52,12 @@ struct AlertMarks: Sendable {
         case .mutes: break
         case .holds: if times.endsAt <= end { endsQuietly = true }
         case .predates:
-            if times.startsAt <= now { returnedAt = max(returnedAt, min(times.startsAt, end)) }
+            if times.startsAt <= now { refiredAt = max(refiredAt, min(times.startsAt, end)) }
             return
         }
         if let time = silence.escalationTime(of: alert) {
-            if (escalatedAt, sparesUntil) < (time, end) {
-                (escalatedAt, sparesUntil, liftedSince) = (time, end, start)
+            if (escalatedAt, escalatedAckEndsAt) < (time, end) {
+                (escalatedAt, escalatedAckEndsAt, escalatedAckStartedAt) = (time, end, start)
             }
             if now < end { changesAt = min(changesAt ?? end, end) }
             return
@@ -70,7 +70,7 @@ struct AlertMarks: Sendable {
             mutedAt = max(mutedAt, start)
         case .expired:
             let hasMuted = notifiesUnmuted && max(start, times.startsAt) < end
-            if effect == .holds || hasMuted { freedAt = max(freedAt, end) }
+            if effect == .holds || hasMuted { muteEndedAt = max(muteEndedAt, end) }
         }
     }
 }

@@ -74,7 +74,7 @@ extension Alertmanager {
     }
 
     /// Applies the current overrides to the schedules. Call after an override has changed or was removed.
-    mutating func followOverrides() {
+    mutating func overridesDidChange() {
         let changed = tables.applyOverrides()
         guard !changed.isEmpty else { return }
         events?.reviewSoon(at: now)
@@ -86,7 +86,7 @@ extension Alertmanager {
         NodeCondition(
             mayChangeSilences: journalFailure == nil && cluster?.isDelayingNotifications != true
                 && shadow == nil,
-            awaitsSenders: tables.hearing.awaitsSenders(at: now.wall) && !tables.hearing.startedEmpty,
+            awaitsSenders: tables.gapTracker.awaitsSenders(at: now.wall) && !tables.gapTracker.startedEmpty,
             isAlone: cluster.map { $0.peers.count + $0.failed.count <= 1 } ?? true,
             hasFailedPeers: cluster?.failed.count ?? 0 > 0, sharesAlerts: sharing != nil)
     }

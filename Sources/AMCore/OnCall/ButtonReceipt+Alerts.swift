@@ -81,7 +81,7 @@ extension AlertmanagerView {
     }
 
     /// Whether no silence or acknowledgement of an alert has ended after a time.
-    func wasNotFreed(_ alert: Alert, after moment: Timestamp, at now: Timestamp) -> Bool {
+    func hasNoSilenceEnded(_ alert: Alert, after moment: Timestamp, at now: Timestamp) -> Bool {
         !alert.silences.contains { number in
             let silence = silences[taken: number]
             if let escalatedAt = silence.escalationTime(of: alert.fingerprint) { return moment < escalatedAt }

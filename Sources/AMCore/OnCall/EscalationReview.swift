@@ -8,10 +8,10 @@ struct EscalationReview {
         var hash: UInt64
         /// When the alert's last acknowledgement ended or, with `notify_when_unmuted`, its last silence. Zero
         /// if never.
-        var freedAt: Timestamp
+        var muteEndedAt: Timestamp
         /// The time of the latest event after which the alert is notified again even if the receiver knows
         /// it, such as the end of an acknowledgement. Zero if there is none.
-        var isNewsSince: Timestamp
+        var renotifyAfter: Timestamp
         /// Since when the alert has been free: its start, or the end of its last silence or acknowledgement.
         /// Zero if that is not known.
         var freeSince: Timestamp
@@ -64,8 +64,8 @@ struct EscalationReview {
     var nextFailure: Timestamp? { attempts.compactMap { $0.unanswered?.failsAt }.filter { $0 > now }.min() }
 
     func update(_ escalation: inout Escalation) {
-        guard let firstFreed = freeAlerts.map(\.freedAt).min(),
-            let lastFreed = freeAlerts.map(\.freedAt).max()
+        guard let firstFreed = freeAlerts.map(\.muteEndedAt).min(),
+            let lastFreed = freeAlerts.map(\.muteEndedAt).max()
         else { return stop(&escalation) }
         // If every free alert was acknowledged during this escalation and is free again, end it, so that a
         // new one begins. A node that was down learns of an acknowledgement only after it has ended.
@@ -152,7 +152,7 @@ struct EscalationReview {
     /// yet. Alerts that return after a short resolution or mute cause no notification, but must still
     /// escalate.
     private func beginning(after escalation: Escalation) -> Timestamp? {
-        if let escalatedAt = freeAlerts.filter(\.isEscalated).map(\.freedAt).min() { return escalatedAt }
+        if let escalatedAt = freeAlerts.filter(\.isEscalated).map(\.muteEndedAt).min() { return escalatedAt }
         // Ignore integrations with `after`: their entries may still list an alert that the other integrations
         // reported as resolved long ago.
         return sent.filter { receiver.integration($0.entry.key.integrationID)?.after == .zero }.compactMap {
@@ -206,6 +206,6 @@ struct EscalationReview {
     /// The free alerts that an entry reports and that are not about to be notified again.
     private func alerts(of entry: LogEntry) -> [FreeAlert] {
         let reported = Set(entry.firing)
-        return freeAlerts.filter { $0.isNewsSince <= entry.timestamp && reported.contains($0.hash) }
+        return freeAlerts.filter { $0.renotifyAfter <= entry.timestamp && reported.contains($0.hash) }
     }
 }

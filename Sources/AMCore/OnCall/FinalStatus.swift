@@ -18,7 +18,7 @@ package struct FinalStatus: Sendable {
         sent.parts.map { part in
             let isIgnored =
                 result == .arrived && sent.integration.ackDuration != nil && !wasEscalated
-                && part.alerts.contains { $0.isStillFree(since: part.flushedAt, tables, at: now) }
+                && part.alerts.contains { $0.isFiringAndUnhandled(since: part.flushedAt, tables, at: now) }
             return FinalStatus(
                 of: part, isIgnored ? .unanswered(FinalResult.noKey) : result, after: wait)
         }
@@ -53,13 +53,13 @@ package struct FinalStatus: Sendable {
 
 extension NotifiedAlert {
     /// Whether the alert fires, and nobody has acknowledged or silenced it after `since`.
-    fileprivate func isStillFree(since: Timestamp, _ tables: Tables, at now: Timestamp) -> Bool {
+    fileprivate func isFiringAndUnhandled(since: Timestamp, _ tables: Tables, at now: Timestamp) -> Bool {
         guard !isResolved, acknowledgedBy.isEmpty, let slot = tables.alerts.find(fingerprint),
             !tables.isResolved(slot, at: now)
         else { return false }
         let marks = AlertMarks(of: slot, notifiesUnmuted: true, tables, at: now)
         return !marks.muting.isSilenced && marks.muting.acknowledgedBy == nil
-            && max(marks.freedAt, marks.returnedAt, marks.escalatedAt) <= since
+            && max(marks.muteEndedAt, marks.refiredAt, marks.escalatedAt) <= since
     }
 }
 

@@ -60,8 +60,11 @@ extension Flush {
         guard case .onCall(_, let marks) = plan else { return nil }
         return switch deliveries[i].reason {
         case .noLongerMuted:
-            marks.map { $0.sparesUntil <= startedAt.wall ? max($0.freedAt, $0.sparesUntil) : $0.freedAt }
-                .max()
+            marks.map {
+                $0.escalatedAckEndsAt <= startedAt.wall
+                    ? max($0.muteEndedAt, $0.escalatedAckEndsAt) : $0.muteEndedAt
+            }
+            .max()
         case .silenced: marks.compactMap(\.silence?.startsAt).max()
         default: nil
         }

@@ -22,7 +22,7 @@ struct GroupSurvey {
         changeTimes = (route.muteTimeIntervals + route.activeTimeIntervals).flatMap(tables.settings.elements)
             .map { $0.boundary(after: now) }
         guard !isInMuteTime else { return }
-        var covered: CoveredAlert?
+        var covered: CachedMarks?
         for slot in tables.groups[group].alerts where tables.life(of: slot, at: now) == .firing {
             let marks: AlertMarks
             if let covered, covered.isLike(tables.alerts[slot]) {
@@ -31,7 +31,7 @@ struct GroupSurvey {
                 marks = AlertMarks(of: slot, notifiesUnmuted: route.pagesWhenUnmuted, tables, at: now)
                 if let next = marks.changesAt { changeTimes.append(next) }
                 if marks.muting.isSilenced || marks.muting.acknowledgedBy != nil {
-                    covered = CoveredAlert(slot, marks, tables, at: now)
+                    covered = CachedMarks(slot, marks, tables, at: now)
                 }
             }
             mutedAt = max(mutedAt, marks.mutedAt)
@@ -52,7 +52,7 @@ struct GroupSurvey {
 
 /// Caches the marks of the last silenced or acknowledged alert. The next alerts of the group often have the
 /// same silences, so the survey can reuse the marks.
-private struct CoveredAlert {
+private struct CachedMarks {
     let marks: AlertMarks
     private let silences: ContiguousArray<SilenceNumber>
     /// The start times for which each acknowledgement has the same effect as on this alert.

@@ -47,7 +47,7 @@ package struct WatchTable: Sendable {
     /// may have had no steps.
     var configuredAt = Timestamp.zero
     /// The watches that wait to be passed to new groups. Empty except during a reload or startup.
-    var handover = WatchHandover()
+    var handover = OrphanedWatches()
 
     var isEmpty: Bool { byKeyHash.isEmpty }
 

@@ -46,7 +46,9 @@ extension LinkedAlerts {
             annotations: [SilenceAnnotation.acknowledgement: limit.rfc3339Nano()])
         if !comment.isEmpty { blank.comment = comment + Self.commentSuffix }
         blank.annotations.set(SilenceAnnotation.channel, to: channel?.rawValue)
-        var parts = extensible.compactMap { Part(extending: $0.silence, like: blank, limit, sizeLimit) }
+        var parts = extendableAcknowledgements.compactMap {
+            Part(extending: $0.silence, like: blank, limit, sizeLimit)
+        }
         let listed = Set(parts.flatMap(\.listed))
         for (alert, labels) in zip(alerts, labelSets) where !listed.contains(alert.fingerprint) {
             if let withSpace = parts.lastIndex(where: { $0.accepts(labels) }) {

@@ -44,7 +44,7 @@ package struct LinkedAlerts: Sendable {
     private(set) var alerts: [Alert] = []
     /// The active acknowledgements that a link or a button has made, and that can be extended because they
     /// cover no firing alerts besides these. Sorted by number.
-    private(set) var extensible: [(number: SilenceNumber, silence: Silence)] = []
+    private(set) var extendableAcknowledgements: [(number: SilenceNumber, silence: Silence)] = []
     package let link: AckLink
     /// If the link is from a call or SMS about several groups (a `Bundle`), one part for each group that has
     /// alerts to acknowledge.
@@ -118,7 +118,7 @@ package struct LinkedAlerts: Sendable {
         var chosen = Self.choose(firing.filter { !$0.isNewer(than: link) }, isLogged: logged.isCurrent)
         if let freeSince {
             chosen = chosen.filter {
-                $0.status.isActive && view.wasNotFreed($0.alert, after: freeSince, at: now)
+                $0.status.isActive && view.hasNoSilenceEnded($0.alert, after: freeSince, at: now)
             }
         }
         alerts = chosen.map(\.alert)
@@ -183,7 +183,7 @@ package struct LinkedAlerts: Sendable {
         // alert in its list must be resolved and already covered, because another sender may repeat it. If
         // this node lacks such an alert, it may have begun a new incident, so extend only if the
         // acknowledgement's latest start stays the same.
-        extensible = ofLinks.filter { [link] _, silence in
+        extendableAcknowledgements = ofLinks.filter { [link] _, silence in
             let keepsLimit = !hasMovingStart && link.latestStart <= silence.acknowledgesUpTo ?? .zero
             return silence.terms.listedAlerts?.filter { !own.contains($0) }.allSatisfy { listed in
                 known[listed].map { view.isResolved($0, at: now) && silence.holds($0, at: now) } ?? keepsLimit

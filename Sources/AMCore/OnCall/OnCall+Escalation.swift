@@ -6,7 +6,7 @@ extension OnCall {
     /// muted nor acknowledged.
     mutating func pageBegins(_ group: GroupIndex, _ hashes: [UInt64], _ tables: Tables) {
         let route = tables.route(of: group)
-        if route.followsFailures { scheduleReview(group, in: limits.unansweredAttempt) }
+        if route.escalatesOnFailure { scheduleReview(group, in: limits.unansweredAttempt) }
         guard route.tracksUnacknowledgedTime, watches[group]?.escalation.unacknowledgedSince == nil else {
             return
         }
@@ -67,10 +67,10 @@ extension OnCall {
         }
         let freeAlerts = survey.freeAlerts.map { slot, known in
             let startsAt = tables.alerts[slot].times.startsAt
-            let unsilencedAt = AlertMarks(of: slot, notifiesUnmuted: true, tables, at: now.wall).freedAt
+            let unsilencedAt = AlertMarks(of: slot, notifiesUnmuted: true, tables, at: now.wall).muteEndedAt
             return EscalationReview.FreeAlert(
-                hash: tables.hash(of: slot), freedAt: max(known.freedAt, known.escalatedAt),
-                isNewsSince: max(known.freedAt, known.returnedAt, watch.unmutedAt),
+                hash: tables.hash(of: slot), muteEndedAt: max(known.muteEndedAt, known.escalatedAt),
+                renotifyAfter: max(known.muteEndedAt, known.refiredAt, watch.unmutedAt),
                 freeSince: max(unsilencedAt, known.escalatedAt, startsAt <= now.wall ? startsAt : .zero),
                 isEscalated: known.isEscalated && watch.unmutedAt < known.escalatedAt)
         }
@@ -86,7 +86,7 @@ extension OnCall {
                 ? [] : flushedAlerts(of: tables.groups[group], tables),
             configuredAt: watches.configuredAt,
             isFirst: watch.reviewedAt.isZero,
-            longGaps: tables.hearing.gaps.filter { $0.begin + limits.senderGrace < $0.end }, now: now.wall)
+            longGaps: tables.gapTracker.gaps.filter { $0.begin + limits.senderGrace < $0.end }, now: now.wall)
     }
 
     /// The alerts of the last flush.
@@ -123,7 +123,7 @@ extension OnCall {
             case .delivering:
                 let since = now.wall + (delivery.startedAt - now.steady)
                 // A suspended node could not read the response, so the timeout restarts when it resumes.
-                unanswered = (since, max(since, tables.hearing.resumedAt) + limits.unansweredAttempt)
+                unanswered = (since, max(since, tables.gapTracker.resumedAt) + limits.unansweredAttempt)
             case .waiting, .failed: guard delivery.attempts > 0 else { return nil }
             case .done, .queued: return nil
             }

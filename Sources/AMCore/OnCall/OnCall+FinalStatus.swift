@@ -41,7 +41,7 @@ extension OnCall {
 
     /// Adds the failures that the final statuses of the route's receiver report, and removes those that they
     /// end.
-    func followFinalStatuses(_ escalation: inout Escalation, of group: GroupIndex, _ tables: Tables) {
+    func applyFinalStatuses(_ escalation: inout Escalation, of group: GroupIndex, _ tables: Tables) {
         guard let begin = escalation.unacknowledgedSince else { return }
         let receiver = tables.ownRecipient(of: tables.route(of: group), at: now.wall)
         let groupKey = tables.key(of: group)
@@ -59,7 +59,7 @@ extension OnCall {
     /// Call when the service has accepted another message. That must not clear a failure from a final status.
     mutating func restoreLateFailures(of group: GroupIndex, _ tables: Tables) {
         guard var escalation = watches[group]?.escalation else { return }
-        followFinalStatuses(&escalation, of: group, tables)
+        applyFinalStatuses(&escalation, of: group, tables)
         if escalation != watches[group]?.escalation { watches[group]?.escalation = escalation }
     }
 

@@ -11,7 +11,7 @@ extension OnCall {
         watch(group, tables)
         let handledUpTo = watches[group]?.handledUpTo
         let (hasEvent, hasFreeAlerts) = review(group, flush, tables)
-        if flush.called == nil {
+        if flush.queuedIntegration == nil {
             watches.urgentGroups.remove(group)
         } else if hasEvent {
             // This flush serves only one integration's queue, but the event concerns all integrations. So
@@ -44,10 +44,10 @@ extension OnCall {
         let ended = Set(watches[flush.group]?.keptAlerts ?? [])
         return flush.snapshot.map { one in
             var marks = AlertMarks(of: one.slot, notifiesUnmuted: notifiesUnmuted, tables, at: now.wall)
-            marks.freedAt = max(marks.freedAt, unmutedAt)
+            marks.muteEndedAt = max(marks.muteEndedAt, unmutedAt)
             // Do not report the end of the acknowledgement before the requested step is due. For the step's
             // receiver, the log entry of that notice would be mistaken for the step's.
-            if now.wall < marks.escalatedAt + limits.advanceDelay { marks.liftedSince = nil }
+            if now.wall < marks.escalatedAt + limits.advanceDelay { marks.escalatedAckStartedAt = nil }
             if one.isResolved, ended.contains(one.hash) { marks.endsQuietly = true }
             return marks
         }
@@ -90,7 +90,7 @@ extension OnCall {
             guard alert.mayPage, !marks.muting.isSilenced, marks.muting.acknowledgedBy == nil else {
                 return false
             }
-            return [alert.times.beganAt, marks.freedAt, marks.sparesUntil].contains {
+            return [alert.times.beganAt, marks.muteEndedAt, marks.escalatedAckEndsAt].contains {
                 moment < $0 && $0 <= now.wall
             }
         }

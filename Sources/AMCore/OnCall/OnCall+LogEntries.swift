@@ -31,7 +31,7 @@ extension OnCall {
         }
         // Shortly after a restart or a pause, this node may lack alerts that its peers have notified. So keep
         // all earlier alerts in the entry as unresolved.
-        let keepsAll = hasPeers && tables.hearing.awaitsSenders(at: moment)
+        let keepsAll = hasPeers && tables.gapTracker.awaitsSenders(at: moment)
         entry.keepOpen(unnamedOpenAlerts(of: entry, keepsAll: keepsAll, tables), isOwn: true)
         if route.sharedReceivers.contains(ByteKey(entry.key.receiver)) || route.route.awaitsAcknowledgement {
             entry.stepSentAt = replaced?.stepSentAt
@@ -42,7 +42,7 @@ extension OnCall {
     /// while this node was down or paused, only the peer's own list is used, because this node may have
     /// missed entries that resolved some alerts. Only entries with a `reason` have that list.
     func complete(ofPeer entry: inout LogEntry, _ tables: Tables) {
-        let countsAlone = tables.hearing.wasAway(at: entry.timestamp) && entry.reason != nil
+        let countsAlone = tables.gapTracker.wasAway(at: entry.timestamp) && entry.reason != nil
         entry.keepOpen(countsAlone ? [] : unnamedOpenAlerts(of: entry, keepsAll: false, tables))
     }
 

@@ -76,9 +76,9 @@ extension OnCall {
         } else {
             let review = escalationReview(group, watch, survey, flush, tables)
             update(&watch.escalation, of: group, by: review, tables)
-            followFinalStatuses(&watch.escalation, of: group, tables)
-            followAdvances(&watch, of: group, tables)
-            if entry.followsFailures, let next = review.nextFailure { nextFailure = [next] }
+            applyFinalStatuses(&watch.escalation, of: group, tables)
+            copyAdvancesFromLog(&watch, of: group, tables)
+            if entry.escalatesOnFailure, let next = review.nextFailure { nextFailure = [next] }
         }
         let heedsAcknowledgements = entry.recipients.contains {
             $0.integrations.contains(where: \.notifyAcknowledged)
@@ -90,10 +90,11 @@ extension OnCall {
             watch.escalation.running(of: entry.route, tables.settings).map(\.dueAt)
             + lifted.map { $0.marks.escalatedAt + limits.advanceDelay }
             + overrideHandovers(watch, entry.route, tables.settings)
-            + pagedTimes(of: watch.escalation, entry, tables.settings)
+            + delayedIntegrationTimes(of: watch.escalation, entry, tables.settings)
         let silenced = entry.notifiesSilenced ? [survey.silencedAt] : []
         let freed = survey.freeAlerts.map { _, marks in
-            marks.isEscalated && marks.sparesUntil <= now.wall ? marks.sparesUntil : marks.freedAt
+            marks.isEscalated && marks.escalatedAckEndsAt <= now.wall
+                ? marks.escalatedAckEndsAt : marks.muteEndedAt
         }
         let latest = (steps.filter { $0 <= now.wall } + silenced + freed).max() ?? .zero
         let hasEvent = max(latest, heedsAcknowledgements ? survey.acknowledgedAt : .zero) > watch.handledUpTo
@@ -109,7 +110,9 @@ extension OnCall {
 
     /// For a route that has integrations with `after`, the times that need a review: the `events` of each
     /// paged receiver, and the next time at which its schedule may change who is on call.
-    private func pagedTimes(of escalation: Escalation, _ route: RouteTable.Entry, _ settings: Settings)
+    private func delayedIntegrationTimes(
+        of escalation: Escalation, _ route: RouteTable.Entry, _ settings: Settings
+    )
         -> [Timestamp]
     {
         escalation.pagedReceivers(on: route, settings, at: now.wall).flatMap { paged in

@@ -37,7 +37,7 @@ enum OnCallInput {
     case attemptFailed(Delivery, group: GroupIndex)
     /// A destination that was failing for all groups has recovered, so the integration's failures from
     /// `since` on no longer count for the escalation.
-    case failuresVoid(IntegrationID, group: GroupIndex, since: Timestamp)
+    case destinationRecovered(IntegrationID, group: GroupIndex, since: Timestamp)
     case delivered(IntegrationID, group: GroupIndex)
 
     /// The time of `OnCallAction.reviewGroup` has come. No group is reviewed while alerts change groups.
@@ -117,10 +117,10 @@ struct OnCall: Sendable {
         case .reloaded: reviewAfterReload()
         case .routeRemoved(let route, let labels, let watch):
             watches.handover.add(watch, route: route, labels: labels)
-        case .regrouped: watches.handover = WatchHandover()
+        case .regrouped: watches.handover = OrphanedWatches()
         case .pageBegins(let group, let hashes): pageBegins(group, hashes, tables)
         case .attemptFailed(let delivery, let group): addFailure(of: delivery, in: group, tables)
-        case .failuresVoid(let integration, let group, let since):
+        case .destinationRecovered(let integration, let group, let since):
             watches[group]?.escalation.failures.removeAll {
                 $0.integration == integration && $0.since >= since
             }

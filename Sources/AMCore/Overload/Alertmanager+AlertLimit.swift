@@ -31,7 +31,7 @@ extension Alertmanager {
         else { return }
         var found: [(endsAt: Timestamp, slot: AlertSlot)] = []
         for slot in tables.alerts.slots.indices {
-            guard let times = tables.alerts.slots[slot]?.times, tables.hearing.hasResolveGrace(times),
+            guard let times = tables.alerts.slots[slot]?.times, tables.gapTracker.hasResolveGrace(times),
                 tables.life(of: slot, at: now.wall) == .unconfirmed
             else { continue }
             found.append((times.endsAt, slot))

@@ -23,7 +23,7 @@ struct SafeStart: Sendable {
 
     /// If a change from the journal is a group or an alert, counts it and keeps it for later. Returns whether
     /// it did.
-    mutating func setsAside(_ change: Change) -> Bool {
+    mutating func holdsBack(_ change: Change) -> Bool {
         switch change {
         case .group: groups += 1
         case .alert(_, let row): (alerts, weight) = (alerts + 1, weight + AlertLimit.weight(of: row.body))

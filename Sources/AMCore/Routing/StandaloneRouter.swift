@@ -8,7 +8,7 @@ package final class StandaloneRouter {
 
     package init(_ settings: Settings) {
         let routes = RouteTable(settings)
-        var labels = LabelTable(deadBeforeReuse: .max)
+        var labels = LabelTable(minUnusedBeforeReuse: .max)
         router = Router(routes, labels: &labels)
         self.routes = routes
         self.labels = labels

@@ -108,6 +108,6 @@ extension Alertmanager {
         let backoff = Backoff.delay(
             beforeAttempt: delivery.attempts + 1, fraction: randomSource.fraction(), options.limits)
         let next = max(now.steady + max(.zero, wait), begin + backoff)
-        return ownSlot(from: next, notBefore: delivery.othersFrom)
+        return ownSlot(from: next, notBefore: delivery.peersMaySendFrom)
     }
 }

@@ -37,7 +37,7 @@ extension Alertmanager {
             if let group = item.id.group { sendToOnCall(.attemptFailed(item.delivery, group: group)) }
         case .recovered(let id, let since):
             if let group = id.group {
-                sendToOnCall(.failuresVoid(id.integration, group: group, since: since))
+                sendToOnCall(.destinationRecovered(id.integration, group: group, since: since))
             }
         case .expired(let item):
             counters[item.id.integration].failed[item.delivery.lastReason, default: 0] += 1
@@ -74,12 +74,14 @@ extension Alertmanager {
 
     /// Whether a notification may be sent now. If so, the queue counts its attempt. Calls and SMS always wait
     /// for the queue's timer, so that all that are due at once are combined into one message.
-    /// - Parameter isCalled: Whether the queue itself has requested this notification, because it is next.
-    mutating func admit(_ id: QueueItem.ID, _ integration: IntegrationRef, isCalled: Bool) -> Bool {
+    /// - Parameter isRequestedByQueue: Whether the queue itself has requested this notification, because it is next.
+    mutating func admit(_ id: QueueItem.ID, _ integration: IntegrationRef, isRequestedByQueue: Bool) -> Bool {
         guard let index = queues.index(of: id.integration) else { return true }
         let mayLead = id.group == nil || integration.sender == nil
         let isFirst = queues.all[index].items.first.map { $0 == id } ?? true
-        guard isCalled || mayLead && isFirst && queues.all[index].isReady(at: now.steady, peerWait: peerWait)
+        guard
+            isRequestedByQueue
+                || mayLead && isFirst && queues.all[index].isReady(at: now.steady, peerWait: peerWait)
         else { return false }
         sendToQueue(index, .attemptBegan(id))
         return true
@@ -105,7 +107,8 @@ extension Alertmanager {
     private mutating func call(_ id: QueueItem.ID) -> Notification? {
         if let group = id.group, tables.groups[group].isOverdue { schedule(group, in: .zero) }
         var flush = id.group.flatMap { makeFlush($0, for: id.integration) }
-        let notification = id.group == nil ? beginNotice(id, isCalled: true) : flush?.queueCall.close()
+        let notification =
+            id.group == nil ? beginNotice(id, isRequestedByQueue: true) : flush?.queueCall.close()
         if notification == nil { sendToQueue(of: id.integration, .withdrawn(id)) }
         if let flush { settle(flush) }
         return notification
@@ -133,7 +136,7 @@ enum QueueCall: Sendable {
 extension Flush {
     /// Whether a queue has started this flush to get the notification of the delivery `i`, and does not have
     /// it yet.
-    func isCalled(_ i: Int) -> Bool {
-        if case .open = queueCall { deliveries[i].id == called } else { false }
+    func isRequestedByQueue(_ i: Int) -> Bool {
+        if case .open = queueCall { deliveries[i].id == queuedIntegration } else { false }
     }
 }

@@ -67,7 +67,7 @@ struct Delivery: Sendable {
     /// Whether it waits only for the minimum time between two notices of an acknowledgement or a silence.
     var isBetweenNotices = false
     /// From this time on other nodes may try to send the same notification.
-    var othersFrom = SteadyTime(nanoseconds: .min)
+    var peersMaySendFrom = SteadyTime(nanoseconds: .min)
     /// The alerts at the delivery's last check, or nil if they are as in the flush's snapshot.
     var currentSnapshot: [Flush.FlushAlert]?
     /// The deadline of the flush that began the attempt in flight, if another flush has replaced it.

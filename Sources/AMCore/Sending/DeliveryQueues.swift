@@ -104,7 +104,7 @@ extension DeliveryQueues {
     /// notification is queued or the flush was for another integration.
     /// - Parameter gone: The alerts that are about to leave the group. Those to keep are removed from it.
     func keepUnreported(of gone: inout Set<AlertSlot>, after flush: Flush, _ tables: Tables) {
-        guard !all.isEmpty || flush.called != nil, !gone.isEmpty else { return }
+        guard !all.isEmpty || flush.queuedIntegration != nil, !gone.isEmpty else { return }
         func logged(_ id: IntegrationID) -> [UInt64] {
             tables.notificationLog[LogKey(flush.groupKey, id)]?.resolved ?? []
         }
@@ -113,7 +113,7 @@ extension DeliveryQueues {
         where delivery.state == .queued && delivery.integration.sendResolved {
             awaited.formUnion(Set(flush.hashes(i, resolved: true)).subtracting(logged(delivery.id)))
         }
-        if flush.called != nil {
+        if flush.queuedIntegration != nil {
             let ended = Set(flush.snapshot.filter(\.isResolved).map(\.hash))
             for receiver in tables.route(of: flush.group).recipients {
                 for integration in receiver.integrations {

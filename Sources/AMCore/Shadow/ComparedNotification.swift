@@ -24,13 +24,13 @@ struct ComparedNotification: Sendable {
     var flushedAfter: Timestamp
 
     /// Whether it has yet to be judged.
-    var isOpen = true
+    var isPending = true
     var isPaired = false
     /// Whether its template has failed.
     var hasFailed = false
     /// Whether the peers could not have sent it with the shadow's configured timers. If so, timing does not
     /// excuse a difference.
-    var outrunsTimers = false
+    var isFasterThanOurTimers = false
     private(set) var sampledAt: Timestamp?
     /// The alerts that this node has seen in the state that the notification reports, and those seen in
     /// another state.
@@ -143,11 +143,13 @@ struct ComparedNotification: Sendable {
         let followsClosely = previous.map { $0.timestamp >= lately } ?? false
         let (listed, newIncidents) = (Set(otherSide?.openAlerts ?? []), endedSilently)
         let ofFiring = firing.sorted().filter { hash in
-            guard lasted(hash) || outrunsTimers && !listed.contains(hash),
+            guard lasted(hash) || isFasterThanOurTimers && !listed.contains(hash),
                 !partners.contains(where: { $0.firing.contains(hash) })
             else { return false }
             guard listed.contains(hash), !isRepetition else { return true }
-            guard began.contains(hash), !known.isBack(hash, within: timing.lasting) else { return false }
+            guard began.contains(hash), !known.hasFiredAgain(hash, within: timing.lasting) else {
+                return false
+            }
             let isNewIncident =
                 newIncidents.contains(hash) && known.hasBegun(hash, after: otherSide?.timestamp ?? .zero)
             return isNewIncident || !followsClosely && !known.wasInterrupted(hash, since: lately)
@@ -170,7 +172,7 @@ struct ComparedNotification: Sendable {
     var nextSampleAt: Timestamp? {
         guard let sampledAt else { return time }
         let end = time + timing.lasting
-        return sampledAt < end ? min(sampledAt + timing.samplePause, end) : nil
+        return sampledAt < end ? min(sampledAt + timing.sampleInterval, end) : nil
     }
 
     /// Compares the reported state of alerts with their state on this node. The first call also checks the

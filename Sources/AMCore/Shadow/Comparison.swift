@@ -37,7 +37,7 @@ struct Comparison: Sendable {
         var verdicts: [Verdict] = []
         var nextAt: Timestamp?
         /// The minimum time between requests for a peer's state, or nil if no state is needed.
-        var asksAfter: GoDuration?
+        var wantedStateInterval: GoDuration?
 
         fileprivate mutating func scheduleReview(at time: Timestamp) { nextAt = min(nextAt ?? time, time) }
     }
@@ -53,7 +53,7 @@ struct Comparison: Sendable {
     private(set) var count = 0
     private(set) var pending = 0
     /// When the whole state of a peer last arrived.
-    var informedAt = Timestamp.zero
+    var peerStateReceivedAt = Timestamp.zero
 
     func has(_ key: LogKey) -> Bool { tracks[key] != nil }
 
@@ -61,9 +61,9 @@ struct Comparison: Sendable {
         var verdicts: [Verdict] = []
         change(notification.key) { track in
             var new = notification
-            if new.side == .peers, new.isTooFrequent(after: track.all) { new.outrunsTimers = true }
+            if new.side == .peers, new.isTooFrequent(after: track.all) { new.isFasterThanOurTimers = true }
             Self.pair(&new, with: &track.all, &verdicts)
-            if new.isOpen, new.isRepetition, let entry = new.otherSide,
+            if new.isPending, new.isRepetition, let entry = new.otherSide,
                 new.time - entry.timestamp <= new.timing.repeatWindow
             {
                 Self.close(&new, isSame: new.firing.isSubset(of: entry.openAlerts), &verdicts)
@@ -107,8 +107,8 @@ struct Comparison: Sendable {
     private static func close(
         _ notification: inout ComparedNotification, as outcome: Verdict.Outcome, _ verdicts: inout [Verdict]
     ) {
-        if notification.isOpen { verdicts.append(Verdict(notification: notification, outcome: outcome)) }
-        notification.isOpen = false
+        if notification.isPending { verdicts.append(Verdict(notification: notification, outcome: outcome)) }
+        notification.isPending = false
     }
 
     /// Checks the current state of the alerts in pending notifications, and judges the notifications that are
@@ -123,16 +123,17 @@ struct Comparison: Sendable {
                 review.scheduleReview(at: track.reviewAt)
             }
         }
-        let informedAt = informedAt
+        let peerStateReceivedAt = peerStateReceivedAt
         for (_, key) in due.sorted(by: { $0.text.precedesByBytes($1.text) }) {
             change(key) { track in
                 var next: [Timestamp] = []
-                for i in track.all.indices where track.all[i].isOpen {
-                    let again = Self.judge(i, of: &track.all, informedAt, &known, tables, at: now, &review)
+                for i in track.all.indices where track.all[i].isPending {
+                    let again = Self.judge(
+                        i, of: &track.all, peerStateReceivedAt, &known, tables, at: now, &review)
                     if let again { next.append(again) }
                 }
-                track.all.removeAll { !$0.isOpen && $0.timing.keptUntil($0.time) <= now }
-                next += track.all.filter { !$0.isOpen }.map { $0.timing.keptUntil($0.time) }
+                track.all.removeAll { !$0.isPending && $0.timing.keptUntil($0.time) <= now }
+                next += track.all.filter { !$0.isPending }.map { $0.timing.keptUntil($0.time) }
                 guard let first = next.min() else { return }
                 track.reviewAt = first
                 review.scheduleReview(at: first)
@@ -144,7 +145,8 @@ struct Comparison: Sendable {
     /// Judges the notification at index `i`, if that is possible yet.
     /// - Returns: When to check it again, or nil if it was judged.
     private static func judge(
-        _ i: Int, of all: inout [ComparedNotification], _ informedAt: Timestamp, _ known: inout KnownAlerts,
+        _ i: Int, of all: inout [ComparedNotification], _ peerStateReceivedAt: Timestamp,
+        _ known: inout KnownAlerts,
         _ tables: Tables, at now: Timestamp, _ review: inout Review
     ) -> Timestamp? {
         var one = all[i]
@@ -160,15 +162,17 @@ struct Comparison: Sendable {
                 if now < one.dueAt { return one.dueAt }
                 // Wait for the partner's verdict, because the partner may have alerts that this notification
                 // lacks.
-                if let free, all[free].isOpen { return all[free].dueAt }
+                if let free, all[free].isPending { return all[free].dueAt }
                 if let free { (all[free].isPaired, one.isPaired) = (true, true) }
             }
             close(&one, isSame: one.isPaired, &review.verdicts)
             return nil
         }
         if now < one.dueAt { return min(one.nextSampleAt ?? one.dueAt, one.dueAt) }
-        guard informedAt >= one.dueAt - one.timing.tolerance else {
-            review.asksAfter = min(review.asksAfter ?? one.timing.askPause, one.timing.askPause)
+        guard peerStateReceivedAt >= one.dueAt - one.timing.tolerance else {
+            review.wantedStateInterval = min(
+                review.wantedStateInterval ?? one.timing.stateRequestInterval, one.timing.stateRequestInterval
+            )
             return now
         }
         if let free {
@@ -182,10 +186,10 @@ struct Comparison: Sendable {
 
     private mutating func change(_ key: LogKey, _ body: (inout Track) -> Void) {
         var track = tracks.removeValue(forKey: key) ?? Track()
-        let before = (count: track.all.count, pending: track.all.count(where: \.isOpen))
+        let before = (count: track.all.count, pending: track.all.count(where: \.isPending))
         body(&track)
         count += track.all.count - before.count
-        pending += track.all.count(where: \.isOpen) - before.pending
+        pending += track.all.count(where: \.isPending) - before.pending
         if !track.all.isEmpty { tracks[key] = track }
     }
 }

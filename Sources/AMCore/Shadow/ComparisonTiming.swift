@@ -42,9 +42,9 @@ struct ComparisonTiming: Sendable {
     /// A repeated notification matches an entry of the other side that is at most this far away in time.
     var repeatWindow: GoDuration { repeatInterval + max(interval * 2, window) }
     /// How often to check the state of the alerts in an unpaired notification.
-    var samplePause: GoDuration { GoDuration(nanoseconds: interval.nanoseconds / 20) }
+    var sampleInterval: GoDuration { GoDuration(nanoseconds: interval.nanoseconds / 20) }
     /// The minimum time between two requests for a peer's state.
-    var askPause: GoDuration { min(max(interval, .seconds(1)), .minutes(1)) }
+    var stateRequestInterval: GoDuration { min(max(interval, .seconds(1)), .minutes(1)) }
 
     /// Until when to keep a notification that was sent at `time`, because one from the other side may still
     /// match it.

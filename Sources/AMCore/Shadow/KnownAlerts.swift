@@ -85,7 +85,7 @@ struct KnownAlerts: Sendable {
         byAlertHash[hash]?.theirReceivers.contains(receiver) == true
     }
 
-    func isBack(_ hash: UInt64, within time: GoDuration) -> Bool {
+    func hasFiredAgain(_ hash: UInt64, within time: GoDuration) -> Bool {
         byAlertHash[hash]?.pause.map { $0 < time } ?? false
     }
 

@@ -24,7 +24,7 @@ struct Shadow: Sendable {
     private var comparison = Comparison()
     private var known = KnownAlerts()
     /// The simulated notifications whose log entries are about to be written.
-    private var rehearsed: [LogKey: Rehearsed] = [:]
+    private var rehearsed: [LogKey: SimulatedNotification] = [:]
 
     private let warmUp: GoDuration
     private let peerTimeout: GoDuration
@@ -45,7 +45,7 @@ struct Shadow: Sendable {
     /// What the next review returns.
     private var actions: [ShadowAction] = []
 
-    private struct Rehearsed {
+    private struct SimulatedNotification {
         var reason: NotifyReason
         var flushedAt: Timestamp
         var failure: String?
@@ -97,7 +97,7 @@ struct Shadow: Sendable {
             ]
             actions.append(.log(LogLine(.info, "The warm-up begins", component: "shadow", fields)))
         }
-        comparison.informedAt = now.wall
+        comparison.peerStateReceivedAt = now.wall
         wakeAt = now.steady
     }
 
@@ -128,9 +128,9 @@ struct Shadow: Sendable {
 
     /// Records a notification that the shadow has rendered instead of sending it. `addOwnEntry` follows with
     /// its log entry.
-    mutating func addRehearsal(of notification: Notification, failure: String?) {
+    mutating func addSimulation(of notification: Notification, failure: String?) {
         for part in notification.parts {
-            rehearsed[LogKey(part.groupKey, IntegrationID(part))] = Rehearsed(
+            rehearsed[LogKey(part.groupKey, IntegrationID(part))] = SimulatedNotification(
                 reason: part.reason, flushedAt: part.flushedAt, failure: failure)
         }
     }
@@ -143,12 +143,12 @@ struct Shadow: Sendable {
                 beside: peersLog[entry.key], timing(of: entry, tables), tables)
         else { return }
         own.flushedAfter = made.flushedAt
-        own.isOpen = judges(made.flushedAt)
-        if own.isOpen, let failure = made.failure {
+        own.isPending = judges(made.flushedAt)
+        if own.isPending, let failure = made.failure {
             let alert = (entry.firing + entry.resolved).first.flatMap { known.alert($0, tables) }
             let difference = own.difference(.wouldFail, .template, failure, alert: alert)
             record([.init(notification: own, outcome: .different(difference))], tables)
-            (own.isOpen, own.hasFailed) = (false, true)
+            (own.isPending, own.hasFailed) = (false, true)
         }
         add(own, tables, at: now)
     }
@@ -162,9 +162,9 @@ struct Shadow: Sendable {
                 entry, by: .peers, reason: entry.reason, after: peersLog[entry.key],
                 beside: tables.notificationLog[entry.key], timing(of: entry, tables), tables)
         else { return }
-        theirs.isOpen = judges(entry.timestamp)
+        theirs.isPending = judges(entry.timestamp)
         theirs.estimateFlush(known, tables)
-        theirs.outrunsTimers = theirs.precedesFirstFlush(known, tables)
+        theirs.isFasterThanOurTimers = theirs.precedesFirstFlush(known, tables)
         add(theirs, tables, at: now)
     }
 
@@ -193,7 +193,7 @@ struct Shadow: Sendable {
                 {
                     difference.cause = one.side == .peers ? .notDue : .notSent
                 }
-                if restarts.explain(difference.cause, of: one, senderGrace: tables.hearing.senderGrace) {
+                if restarts.explain(difference.cause, of: one, senderGrace: tables.gapTracker.senderGrace) {
                     difference.cause = .afterStart
                 }
                 result.add(difference)
@@ -217,7 +217,7 @@ struct Shadow: Sendable {
             let review = comparison.review(&known, tables, at: now.wall)
             record(review.verdicts, tables)
             wakeAt = review.nextAt.map { now.steady + max($0 - now.wall, ComparisonTiming.minPause) }
-            if let pause = review.asksAfter, askedAt.map({ now.steady - $0 >= pause }) ?? true {
+            if let pause = review.wantedStateInterval, askedAt.map({ now.steady - $0 >= pause }) ?? true {
                 askedAt = now.steady
                 actions.append(.askPeer)
             }

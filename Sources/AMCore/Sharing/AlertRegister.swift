@@ -13,27 +13,28 @@ package struct AlertRegister: Sendable, Hashable {
     /// Whether this register begins a new incident: the node knew that the alert was resolved before this
     /// `startsAt`. The register with that resolution may have been replaced since, and without this flag an
     /// older one that still fires would pass on its earlier `startsAt`.
-    package var followsEnd: Bool
+    package var followsResolution: Bool
     /// A hash of annotations and generator URL. It shows whether a node has the right ones.
     package var details: UInt64
     /// `updatedAt` is the time of the update by that node's clock.
     package var times: AlertTimes
 
     package init(
-        origin: UInt16, stamp: HybridStamp, details: UInt64, times: AlertTimes, followsEnd: Bool = false
+        origin: UInt16, stamp: HybridStamp, details: UInt64, times: AlertTimes,
+        followsResolution: Bool = false
     ) {
         self.origin = origin
         self.stamp = stamp
         self.details = details
         self.times = times
-        self.followsEnd = followsEnd
+        self.followsResolution = followsResolution
     }
 
     /// Whether the alert must have been resolved between this register and a later update, whose `startsAt`
     /// after merging is `start`. That is also the case if this register still fires at `start`: without a
     /// resolution in between, merging would have given the update this register's earlier `startsAt`.
-    func showsEnd(before start: Timestamp) -> Bool {
-        guard times.startsAt < start else { return followsEnd && times.startsAt == start }
+    func showsResolution(before start: Timestamp) -> Bool {
+        guard times.startsAt < start else { return followsResolution && times.startsAt == start }
         return start < times.endsAt || times.isEndedBySender
     }
 

@@ -14,7 +14,7 @@ package struct AlertRegisters: Sendable, Hashable {
     package static let limit = 16
     /// A register that is older than the newest one by more than this many nanoseconds is dropped, because
     /// the newer registers already include what it says.
-    package static let fade: Int64 = 3_600_000_000_000
+    package static let maxAgeBehindNewest: Int64 = 3_600_000_000_000
 
     package init() {}
 
@@ -28,7 +28,9 @@ package struct AlertRegisters: Sendable, Hashable {
 
     /// Adds a register. Returns whether anything changed.
     package mutating func put(_ register: AlertRegister, _ origins: borrowing OriginTable) -> Bool {
-        if let last = all.last, register.stamp.wall < last.stamp.wall - Self.fade { return false }
+        if let last = all.last, register.stamp.wall < last.stamp.wall - Self.maxAgeBehindNewest {
+            return false
+        }
         if let index = all.firstIndex(where: { $0.origin == register.origin }) {
             guard all[index].stamp < register.stamp else { return false }
             all.remove(at: index)
@@ -40,7 +42,7 @@ package struct AlertRegisters: Sendable, Hashable {
         all.reserveCapacity(all.count + 1)
         all.insert(register, at: place)
         guard let last = all.last else { return true }
-        let oldest = last.stamp.wall - Self.fade
+        let oldest = last.stamp.wall - Self.maxAgeBehindNewest
         let faded = all.prefix { $0.stamp.wall < oldest }.count
         let excess = max(faded, all.count - Self.limit)
         if excess > 0 { all.removeFirst(excess) }
@@ -65,7 +67,7 @@ package struct AlertRegisters: Sendable, Hashable {
             var merged = AlertMerge.received(newer, over: before.times, now: register.times.updatedAt).times
             // If the alert was resolved before this update, a new incident has begun, so do not keep the
             // earlier `startsAt`.
-            if register.followsEnd || before.times.isResolved(at: register.times.updatedAt) {
+            if register.followsResolution || before.times.isResolved(at: register.times.updatedAt) {
                 (merged.startsAt, merged.startOffset) = (newer.startsAt, newer.startOffset)
             }
             // An explicit resolution from the sender overrides a later `endsAt` from a timeout.

@@ -7,7 +7,11 @@ extension AlertSharing {
     /// Records whether an alert was resolved long before `former`, its previous `endsAt`. If so, a missing
     /// peer's copy keeps firing for a long time, so the resolved alert must be kept for longer.
     mutating func updateEndedEarly(of slot: AlertSlot, insteadOf former: Timestamp) {
-        if former > now.wall + limits.keepsEnded { endedEarly.insert(slot) } else { endedEarly.remove(slot) }
+        if former > now.wall + limits.resolvedRetention {
+            endedEarly.insert(slot)
+        } else {
+            endedEarly.remove(slot)
+        }
     }
 
     /// Whether a resolved alert must be kept. Once its resolution is sent, it is kept for at most the
@@ -15,7 +19,8 @@ extension AlertSharing {
     func isNeeded(_ slot: AlertSlot, _ times: AlertTimes, retention: GoDuration) -> Bool {
         if entry(slot)?.isQueued == true { return true }
         let firesAtPeer = entry(slot)?.registers.all.contains { $0.times.endsAt > now.wall } == true
-        let span = firesAtPeer || endedEarly.contains(slot) ? retention : min(limits.keepsEnded, retention)
+        let span =
+            firesAtPeer || endedEarly.contains(slot) ? retention : min(limits.resolvedRetention, retention)
         guard now.wall - max(times.endsAt, times.updatedAt) < span else { return false }
         return firesAtPeer || peerMissingAt.map { now.steady - $0 < span } == true
     }

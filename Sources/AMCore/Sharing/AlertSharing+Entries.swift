@@ -53,13 +53,13 @@ extension AlertSharing {
         let stamp = HybridStamp(min(times.updatedAt, now.wall) + (isRestored ? .zero : clock.shift))
         var entry = SharedAlert(alert.fingerprint, details: hash, at: now.steady)
         // The journal's `startsAt` already includes what the peers knew. So a restored register sets
-        // `followsEnd`: a peer's older register with an earlier start belongs to a previous incident.
+        // `followsResolution`: a peer's older register with an earlier start belongs to a previous incident.
         let own = AlertRegister(
-            origin: OriginTable.own, stamp: stamp, details: hash, times: times, followsEnd: isRestored)
+            origin: OriginTable.own, stamp: stamp, details: hash, times: times, followsResolution: isRestored)
         _ = entry.registers.put(own, origins)
         entry.detailsAt = stamp
         entry.isRestored = isRestored
-        entry.settle(origins, makesOffers: makesOffers)
+        entry.updateMarkAndEnd(origins, makesOffers: makesOffers)
         return entry
     }
 }

@@ -61,7 +61,7 @@ extension AlertSharing {
     private mutating func forgetLost() {
         // any order, each is looked at on its own
         for (name, peer) in known {
-            if let lostAt = peer.lostAt, now.steady - lostAt > limits.lostFor { known[name] = nil }
+            if let lostAt = peer.lostAt, now.steady - lostAt > limits.lostPeerTimeout { known[name] = nil }
         }
     }
 

@@ -55,7 +55,7 @@ extension AlertSharing {
         if message.isStatus {
             known[name]?.missingSenders = message.missingSenders.alerts
             known[name]?.via = message.missingSenders.via.map { message.names[$0] }.sorted()
-            if !isAligned, message.digest.isEmpty { compareFirst(with: name) }
+            if !knowsPeerClock, message.digest.isEmpty { compareFirst(with: name) }
         }
         alignClock()
     }
@@ -85,8 +85,8 @@ extension AlertSharing {
         let clocks = (differences + [.zero]).sorted()
         let median = clocks[(clocks.count - 1) / 2] - time.correction
         clock.shift = ClusterTime.areNear(median, .zero, .seconds(1)) ? .zero : median
-        if !isAligned {
-            isAligned = true
+        if !knowsPeerClock {
+            knowsPeerClock = true
             let whole = clock.shift + time.correction
             if whole != .zero { restampUnsent(by: whole) }
         }
@@ -106,7 +106,7 @@ extension AlertSharing {
                     entry.pending?.stamp = HybridStamp(wall: wall &+ shift.nanoseconds)
                 }
                 entry.detailsAt = HybridStamp(wall: entry.detailsAt.wall &+ shift.nanoseconds)
-                entry.settle(origins, makesOffers: makesOffers)
+                entry.updateMarkAndEnd(origins, makesOffers: makesOffers)
             }
             entries[slot] = entry
         }
@@ -121,7 +121,7 @@ extension AlertSharing {
         clock.receive(register.stamp, at: now.wall)
         return AlertRegister(
             origin: origin, stamp: register.stamp, details: register.details, times: register.times,
-            followsEnd: register.followsEnd)
+            followsResolution: register.followsResolution)
     }
 
     /// Creates the entry for an alert that only other nodes knew. Returns it with the alert's times, or nil
@@ -137,7 +137,7 @@ extension AlertSharing {
             if let register = receive(given, origins: numbers) { _ = entry.registers.put(register, origins) }
         }
         entry.detailsAt = stamp(of: details, in: record, entry) ?? entry.detailsAt
-        entry.settle(origins, makesOffers: makesOffers)
+        entry.updateMarkAndEnd(origins, makesOffers: makesOffers)
         guard let times = entry.registers.effective(pending: nil, origins)?.times,
             !times.isResolved(at: decisionTime)
         else { return nil }
@@ -185,7 +185,7 @@ extension AlertSharing {
         entry.endSupersededPost()
         let effective = entry.registers.effective(pending: entry.pending, origins)
         let isAdopted = effective.map { mergeDetails(of: record, newest: $0.details, into: &entry) } ?? false
-        entry.settle(origins, makesOffers: makesOffers)
+        entry.updateMarkAndEnd(origins, makesOffers: makesOffers)
         // The first node has announced the alert if this node was waiting for that, or if the peers did not
         // know the alert. The latter covers a storm, in which a new alert is still queued here after the wait
         // has ended.
@@ -255,7 +255,7 @@ extension AlertSharing {
         of details: UInt64, in record: PeerMessage.Record, _ entry: borrowing SharedAlert
     ) -> HybridStamp? {
         let registered = entry.registers.all.last { $0.details == details }?.stamp
-        let latest = max(presentStamp, entry.registers.newest ?? presentStamp)
+        let latest = max(currentStamp, entry.registers.newest ?? currentStamp)
         guard let given = record.detailsAt.map({ min($0, latest) }) else { return registered }
         return max(given, registered ?? given)
     }

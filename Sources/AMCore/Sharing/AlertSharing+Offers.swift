@@ -84,8 +84,8 @@ extension AlertSharing {
         if entries[taken: slot].details == offer.details {
             guard entries[taken: slot].detailsAt < stamp else { return false }
             let hadNewest = entries[taken: slot].hasNewestDetails
-            entries[taken: slot].confirmDetails(at: min(stamp, presentStamp))
-            if !hadNewest { entries[taken: slot].settle(origins, makesOffers: makesOffers) }
+            entries[taken: slot].confirmDetails(at: min(stamp, currentStamp))
+            if !hadNewest { entries[taken: slot].updateMarkAndEnd(origins, makesOffers: makesOffers) }
             return false
         }
         return entries[taken: slot].detailsAt.wall <= stamp.wall
@@ -109,5 +109,5 @@ extension AlertSharing {
     /// The stamp of the current time. It is the upper limit for the time of received details, unless a
     /// register has a later stamp. Other nodes would not know of a stamp in the future, so their next updates
     /// would look older than it.
-    var presentStamp: HybridStamp { HybridStamp(now.wall + clock.shift) }
+    var currentStamp: HybridStamp { HybridStamp(now.wall + clock.shift) }
 }

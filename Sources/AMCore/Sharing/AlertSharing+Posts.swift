@@ -33,16 +33,16 @@ extension AlertSharing {
         // Offer a firing alert's details even if they are unchanged here, because different ones may have
         // been posted to a peer since the last update.
         if makesOffers, !merged.isResolved(at: now.wall) { entry.needsBody = true }
-        if makesOffers, !hadNewest { entry.settle(origins, makesOffers: true) }
+        if makesOffers, !hadNewest { entry.updateMarkAndEnd(origins, makesOffers: true) }
         // If the alert was resolved before this update began, say so in the new register. Otherwise an old
         // firing register that this node lacks, as after a restart, would give the new incident its earlier
         // `startsAt`.
-        let followsEnd =
-            entry.pending?.showsEnd(before: merged.startsAt) == true
-            || entry.registers.all.contains { $0.showsEnd(before: merged.startsAt) }
+        let followsResolution =
+            entry.pending?.showsResolution(before: merged.startsAt) == true
+            || entry.registers.all.contains { $0.showsResolution(before: merged.startsAt) }
         entry.pending = AlertRegister(
             origin: OriginTable.own, stamp: stamp, details: entry.details, times: times,
-            followsEnd: followsEnd)
+            followsResolution: followsResolution)
         entry.isRestored = false
         entry.postedAt = SharedAlert.second(of: now.steady)
         entry.refreshes = 0

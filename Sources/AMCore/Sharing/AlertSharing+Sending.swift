@@ -31,11 +31,11 @@ extension AlertSharing {
                 continue
             }
             let hasBody = entry.needsBody && (entry.isChanged || !makesOffers)
-            let isBehindDisk = entry.isChanged || hasBody || entry.batch > lastSentBatch
+            let mustWaitForDisk = entry.isChanged || hasBody || entry.batch > lastSentBatch
             // Send it if this node's update is unsent, or if a refresh has sent the update without its
             // details.
             let isWanted = entry.isQueued && (entry.pending != nil || hasBody)
-            if isWanted, isBehindDisk, isBlocked {
+            if isWanted, mustWaitForDisk, isBlocked {
                 remaining.append(slot)
             } else {
                 entry.isQueued = false
@@ -48,7 +48,7 @@ extension AlertSharing {
                 let sinceOwn = entry.registers.all.drop { $0.origin != OriginTable.own }
                 let registers = sinceOwn.prefix(hasBody ? sinceOwn.count : 1)
                 let body = hasBody ? reader.body(of: slot) : nil
-                if isBehindDisk {
+                if mustWaitForDisk {
                     entry.batch = lastBatch + 1
                     changes.add(entry, body, registers, origins)
                 } else {

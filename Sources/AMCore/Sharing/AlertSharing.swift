@@ -64,7 +64,7 @@ struct AlertSharing: Sendable {
     /// differences.
     var nextBucket = 0
     /// Whether the clock of any other node is known.
-    var isAligned = false
+    var knowsPeerClock = false
     var health = ClusterHealth()
     /// Why the last unreadable message could not be read.
     var lastDecodingError: PeerMessageError?
@@ -149,7 +149,7 @@ struct AlertSharing: Sendable {
     }
 
     /// Called when the next batch is on disk and is sent.
-    mutating func batchLeaves() { lastSentBatch += 1 }
+    mutating func recordBatchSent() { lastSentBatch += 1 }
 
     /// Whether too many batches wait for the disk.
     var isBlocked: Bool { lastBatch - lastSentBatch >= limits.waitingBatches }
@@ -176,7 +176,7 @@ struct AlertSharing: Sendable {
     /// when half of the time to `endsAt` is left, so one is late only if a peer cannot be reached. In that
     /// case an alert whose `endsAt` has passed counts as firing a little longer.
     var endRule: EndRule {
-        EndRule(behind: time.behind, relayWait: hasUnreachablePeer ? limits.lapseGrace : .zero)
+        EndRule(behind: time.behind, relayWait: hasUnreachablePeer ? limits.unreachablePeerGrace : .zero)
     }
 
     // MARK: Peers
@@ -185,7 +185,7 @@ struct AlertSharing: Sendable {
     /// lacks.
     private var hasUnreachablePeer: Bool {
         known.values.contains { peer in
-            if let lostAt = peer.lostAt { return now.steady - lostAt < limits.lostFor }
+            if let lostAt = peer.lostAt { return now.steady - lostAt < limits.lostPeerTimeout }
             return now.steady - peer.receivedAt > limits.unreachableAfter
         }
     }
@@ -237,7 +237,7 @@ struct AlertSharing: Sendable {
     private mutating func setMakesOffers(_ makesOffers: Bool) {
         if makesOffers != self.makesOffers {
             self.makesOffers = makesOffers
-            for slot in entries.indices { entries[slot]?.settle(origins, makesOffers: makesOffers) }
+            for slot in entries.indices { entries[slot]?.updateMarkAndEnd(origins, makesOffers: makesOffers) }
             if !makesOffers { queueDetails(of: Array(entries.indices)) }
         }
         if !makesOffers { _ = offers.takeAll() }

@@ -18,7 +18,7 @@ extension Alertmanager {
     mutating func applySharingAction(_ action: SharingAction) {
         switch action {
         case .send(let message, let names):
-            let withDifferences = cluster?.knowOffers(names) == true
+            let withDifferences = cluster?.allSupportOffers(names) == true
             let data = message.encoded(withDifferences: withDifferences)
             // Hashes and deltas do not compress. The exception is a digest (the hash sums by which nodes
             // compare alerts) that is mostly zeros, because there are few alerts.
@@ -34,7 +34,7 @@ extension Alertmanager {
 
     /// Sends a batch that is on disk now.
     mutating func sendBatch(_ messages: [PeerMessage], to name: NodeName?) {
-        sharing?.batchLeaves()
+        sharing?.recordBatchSent()
         let names = name.map { [$0] } ?? sharing?.peers ?? []
         runThroughWorkList(messages.map { FeatureAction.sharing(.send($0, to: names)) })
     }
@@ -65,7 +65,7 @@ extension Alertmanager {
             if let change = sharing?.merge(record, origins: origins, into: slot) { store(change, slot) }
         } else if let body = record.body,
             let (entry, times) = sharing?.admit(record, body, origins: origins),
-            isAdmissible(body, times) || sparesInbound(body, times)
+            isAdmissible(body, times) || admitToInboundReserve(body, times)
         {
             let slot = insert(record.fingerprint, body.detached, times)
             sharing?.add(entry, in: slot)

@@ -178,7 +178,7 @@ extension PeerMessage {
             case (8, .varint(let number)): register.times.startOffset = Int16(truncatingIfNeeded: number)
             case (9, .varint(let number)): register.times.endOffset = Int16(truncatingIfNeeded: number)
             case (10, .varint(let number)): register.times.isTimeout = number != 0
-            case (11, .varint(let number)): register.followsEnd = number != 0
+            case (11, .varint(let number)): register.followsResolution = number != 0
             default: break
             }
         }

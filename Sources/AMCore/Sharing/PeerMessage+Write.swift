@@ -88,7 +88,7 @@ extension PeerMessage {
         out.int(8, Int64(register.times.startOffset))
         out.int(9, Int64(register.times.endOffset))
         out.bool(10, register.times.isTimeout)
-        out.bool(11, register.followsEnd)
+        out.bool(11, register.followsResolution)
     }
 
     /// Little-endian numbers of eight bytes each.

@@ -31,16 +31,17 @@ package struct PeerMessage: Sendable, Hashable {
         package var stamp: HybridStamp
         package var details: UInt64
         package var times: AlertTimes
-        package var followsEnd: Bool
+        package var followsResolution: Bool
 
         package init(
-            origin: Int, stamp: HybridStamp, details: UInt64, times: AlertTimes, followsEnd: Bool = false
+            origin: Int, stamp: HybridStamp, details: UInt64, times: AlertTimes,
+            followsResolution: Bool = false
         ) {
             self.origin = origin
             self.stamp = stamp
             self.details = details
             self.times = times
-            self.followsEnd = followsEnd
+            self.followsResolution = followsResolution
         }
     }
 

@@ -38,7 +38,8 @@ struct RecordPacker {
             record.registers.append(
                 PeerMessage.Register(
                     origin: position(of: register.origin, origins), stamp: register.stamp,
-                    details: register.details, times: register.times, followsEnd: register.followsEnd))
+                    details: register.details, times: register.times,
+                    followsResolution: register.followsResolution))
         }
         let length = PeerMessage.size(of: record)
         used += length

@@ -79,7 +79,7 @@ struct SharedAlert: Sendable {
     ///   different details, which must not make their marks differ. So the mark then uses the newest
     /// register's
     ///   hash of the details, unless this node's details are older than that register.
-    mutating func settle(_ origins: borrowing OriginTable, makesOffers: Bool) {
+    mutating func updateMarkAndEnd(_ origins: borrowing OriginTable, makesOffers: Bool) {
         guard !isWithheld else { return }
         let shared = registers.effective(pending: nil, origins)
         let shown = makesOffers && hasNewestDetails ? shared?.details : nil
@@ -92,7 +92,7 @@ struct SharedAlert: Sendable {
         guard let own = pending else { return }
         pending = nil
         _ = registers.put(own, origins)
-        settle(origins, makesOffers: makesOffers)
+        updateMarkAndEnd(origins, makesOffers: makesOffers)
     }
 
     /// If a peer got the alert as resolved after this node's unsent update, ends that update at the same

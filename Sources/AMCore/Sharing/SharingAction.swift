@@ -24,7 +24,7 @@ enum SharingInput: Sendable {
 enum SharingAction: Sendable {
     /// Send a message at once. It has no changes that are not on disk.
     indirect case send(PeerMessage, to: [NodeName])
-    /// Send a batch as soon as all changes so far are on disk, and call `batchLeaves` then. A nil recipient
+    /// Send a batch as soon as all changes so far are on disk, and call `recordBatchSent` then. A nil recipient
     /// means all peers.
     case sendWhenWritten([PeerMessage], to: NodeName?)
     /// Merge what another node knows of alerts: look up each record's alert and call `AlertSharing.merge`. An

@@ -44,13 +44,13 @@ package struct SharingLimits: Sendable {
     package var unreachableAfter: GoDuration = .seconds(25)
     /// How long a peer that vanished without announcing a shutdown is assumed to be running behind a network
     /// partition.
-    package var lostFor: GoDuration = .minutes(2)
+    package var lostPeerTimeout: GoDuration = .minutes(2)
     /// While a peer is unreachable, an alert whose `endsAt` has passed counts as firing for this much longer,
     /// because that peer may have received an update.
-    package var lapseGrace: GoDuration = .seconds(30)
+    package var unreachablePeerGrace: GoDuration = .seconds(30)
     /// How long a resolved alert is kept for a peer that is missing. If that peer's copy would still fire
     /// after this time, the alert is kept for the whole retention period.
-    package var keepsEnded: GoDuration = .hours(1)
+    package var resolvedRetention: GoDuration = .hours(1)
     /// Operators are warned if clocks differ by more than this.
     package var clockTolerance: GoDuration = .seconds(5)
     /// How long configurations may differ before operators are warned, because reloads reach one node after

@@ -12,7 +12,7 @@ extension Alertmanager {
     {
         let (list, skippedEnd) = tables.silences.matching(
             probe.run, fingerprint, times, since: min(times.beganAt, times.updatedAt), tables.labels)
-        guard skippedEnd > .zero, wasProbeNotified(before: skippedEnd, on: routes) else { return list }
+        guard skippedEnd > .zero, wasNewAlertNotified(before: skippedEnd, on: routes) else { return list }
         return tables.silences.matching(probe.run, fingerprint, times, since: .zero, tables.labels).list
     }
 
@@ -27,7 +27,7 @@ extension Alertmanager {
         tables.alerts[slot].silences = found.list
     }
 
-    private func wasProbeNotified(before moment: Timestamp, on routes: [Int]) -> Bool {
+    private func wasNewAlertNotified(before moment: Timestamp, on routes: [Int]) -> Bool {
         for position in routes {
             let route = tables.routes.entries[position]
             let labels = tables.labels.texts.set(router.withGroupLabels(of: position, probe) { LabelRun($0) })
@@ -62,7 +62,7 @@ extension Alertmanager {
 
     /// Removes ended silences from `Alert.silences`, so that they cost nothing from now on. If the clock was
     /// set back, restores those that have not ended after all.
-    mutating func followEndsOfSilences() {
+    mutating func updateEndedSilences() {
         if now.wall <= tables.silences.endedUpTo {
             for (number, silence) in tables.silences.unmarkEnded(from: now.wall) {
                 for slot in SilencedSlots.find(silence, tables.labels, tables.alerts) {
@@ -99,7 +99,7 @@ extension Alertmanager {
             if list != tables.alerts[slot].silences { tables.alerts[slot].silences = list }
         }
         sendToOnCall(.silencesRenumbered(numbers))
-        followOverrides()
+        overridesDidChange()
     }
 
     /// Deletes from the journal a silence that is not in the table. In a cluster a tombstone may stay.

@@ -155,7 +155,7 @@ extension Alertmanager {
         out.changes.append(.silence(silence))
         publishWhenWritten(.silence(silence))
         sendToOnCall(.silenceChanged(silence))
-        if silence.isOverride { followOverrides() }
+        if silence.isOverride { overridesDidChange() }
         if options.logSilences {
             let message =
                 switch action {

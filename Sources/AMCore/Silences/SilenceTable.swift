@@ -57,7 +57,7 @@ package struct SilenceTable: Sendable {
         slots.append(silence)
         numbers[silence.id] = number
         index.insert(silence, number: number, &labels)
-        awaitEnd(silence.endsAt)
+        updateNextEnd(silence.endsAt)
         return number
     }
 
@@ -69,7 +69,7 @@ package struct SilenceTable: Sendable {
             preconditionFailure("an unknown silence was changed")
         }
         slots[number] = silence
-        awaitEnd(silence.endsAt)
+        updateNextEnd(silence.endsAt)
         if known.endsAt <= endedUpTo { index.clearCache() }
         // AMServer nodes never change a silence's matchers, but other implementations might.
         let isSame = known.matcherSets.elementsEqual(silence.matcherSets) { a, b in
@@ -205,7 +205,7 @@ extension SilenceTable {
         (endedUpTo, nextEnd) = (.zero, nil)
         for number in slots.indices {
             guard let end = slots[number]?.endsAt else { continue }
-            if end < moment { endedUpTo = max(endedUpTo, end) } else { awaitEnd(end) }
+            if end < moment { endedUpTo = max(endedUpTo, end) } else { updateNextEnd(end) }
         }
     }
 
@@ -223,5 +223,5 @@ extension SilenceTable {
         return running
     }
 
-    private mutating func awaitEnd(_ end: Timestamp) { nextEnd = min(nextEnd ?? end, end) }
+    private mutating func updateNextEnd(_ end: Timestamp) { nextEnd = min(nextEnd ?? end, end) }
 }

@@ -45,7 +45,7 @@ package struct StatusReader {
         }
         (status.isSilenced, status.acknowledgedBy) = (muting.isSilenced, muting.acknowledgedBy)
         status.acknowledgedAt = muting.acknowledgedAt
-        if let source = view.inhibition.cause(of: slot, among: view.alerts, view.hearing, at: now)?.slot {
+        if let source = view.inhibition.cause(of: slot, among: view.alerts, view.gapTracker, at: now)?.slot {
             status.inhibitedBy = view.alerts[source]?.fingerprint
         }
         return status

@@ -78,7 +78,7 @@ extension AlertmanagerView {
         var byRule = settings.inhibitRules.map { _ in [(source: Fingerprint, target: Fingerprint)]() }
         for slot in slots {
             guard let target = alerts[slot],
-                let cause = inhibition.cause(of: slot, among: alerts, hearing, at: now),
+                let cause = inhibition.cause(of: slot, among: alerts, gapTracker, at: now),
                 let source = alerts[cause.slot]?.fingerprint
             else { continue }
             byRule[Int(cause.rule)].append((source, target.fingerprint))

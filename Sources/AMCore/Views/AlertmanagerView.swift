@@ -15,7 +15,7 @@ package final class AlertmanagerView: Sendable {
     /// Silences by number. Nil marks a deleted silence.
     package let silences: Chunked<SilenceNumber, Silence?>
     package let inhibition: InhibitionTable
-    let hearing: Hearing
+    let gapTracker: GapTracker
     package let routeSets: RouteSets
     package let settings: Settings
     /// The number that identifies the current configuration, as given in `Input.reload`.
@@ -65,7 +65,7 @@ package final class AlertmanagerView: Sendable {
         counters.alertLimit = engine.alertLimit.status
         self.counters = counters
         heartbeats = engine.heartbeats.watches
-        hearing = tables.hearing
+        gapTracker = tables.gapTracker
         inboundWarnings = engine.inbound.warnings
         routeSets = tables.routeSets
         generation = engine.generation

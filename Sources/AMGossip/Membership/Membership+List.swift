@@ -39,7 +39,7 @@ extension Membership {
     }
 
     /// Removes the nodes that have been gone for long, and shuffles the others.
-    mutating func renewList(_ step: inout Step) {
+    mutating func pruneAndShuffleMembers(_ step: inout Step) {
         members.removeAll { member in
             member.state.isGone && member.name != settings.name
                 && step.now - member.changedAt > settings.deadNodeRetention

@@ -21,7 +21,7 @@ extension Membership {
         var looked = 0
         while looked < members.count {
             if probeIndex >= members.count {
-                renewList(&step)
+                pruneAndShuffleMembers(&step)
                 probeIndex = 0
                 looked += 1
                 continue

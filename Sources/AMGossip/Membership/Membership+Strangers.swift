@@ -19,12 +19,12 @@ extension Membership {
     package mutating func setSeeds(_ endpoints: [Endpoint]) { acquaintances.seeds = Set(endpoints) }
 
     /// Whether this node may contact an address at which it knows no member.
-    package func mayCall(_ endpoint: Endpoint) -> Bool {
+    package func mayContact(_ endpoint: Endpoint) -> Bool {
         !settings.avoidsStrangers || acquaintances.seeds.contains(endpoint)
     }
 
     /// Whether a member list comes from another cluster.
-    func isOfStranger(_ list: PushPull) -> Bool {
+    func isFromOtherCluster(_ list: PushPull) -> Bool {
         settings.avoidsStrangers
             && !list.nodes.contains { node in
                 let endpoint = node.address.map {

@@ -60,7 +60,7 @@ extension Membership {
         guard let exchange = outgoingStreams.removeValue(forKey: id) else { return }
         switch (exchange, message) {
         case (.pushPull(let endpoint, let isJoin, _), .pushPull(let theirs))
-        where !mayCall(endpoint) && isOfStranger(theirs):
+        where !mayContact(endpoint) && isFromOtherCluster(theirs):
             end(endpoint, isJoin, "the node at this address is of another cluster", &step)
         case (.pushPull(let endpoint, let isJoin, let former), .pushPull(let theirs)):
             // Skip the check if this exchange has just corrected former addresses. The peer wrote its
@@ -118,7 +118,7 @@ extension Membership {
             }
             step.log(.warn, "got a ping for unexpected node \(ping.node) on a stream")
         case .user(let bytes): if !bytes.isEmpty { deliver(bytes, &step) }
-        case .pushPull(let theirs) where isOfStranger(theirs):
+        case .pushPull(let theirs) where isFromOtherCluster(theirs):
             step.log(.warn, "refusing a node of another cluster")
         case .pushPull(let theirs):
             let pending = stateRequests.count { if case .answer = $0 { true } else { false } }

@@ -29,7 +29,7 @@ package struct StreamReader: Sendable {
     private var bytes: [UInt8] = []
     private var at = 0
     /// Whether no more bytes can follow, because they come from a compressed message.
-    private var isWhole = false
+    private var isInputComplete = false
     private var header = Header()
 
     /// A reader for the side that accepts a connection, where the label comes first.
@@ -67,7 +67,7 @@ package struct StreamReader: Sendable {
             switch try step() {
             case .again: continue
             case .more:
-                if isWhole { throw .truncated }
+                if isInputComplete { throw .truncated }
                 return nil
             case .message(let message):
                 stage = .done
@@ -75,7 +75,7 @@ package struct StreamReader: Sendable {
                 return message
             }
         }
-        if isWhole { throw .truncated }
+        if isInputComplete { throw .truncated }
         return nil
     }
 
@@ -133,7 +133,7 @@ package struct StreamReader: Sendable {
         let first = bytes[at]
         at += 1
         switch MessageType(rawValue: first) {
-        case .compress where !isWhole: stage = .packed
+        case .compress where !isInputComplete: stage = .packed
         case .encrypt: throw .encrypted
         case .some(let type)
         where [.ping, .ack, .user, .pushPull, .error].contains(type): stage = .body(type)
@@ -152,7 +152,7 @@ package struct StreamReader: Sendable {
             return try moreOrThrow(error)
         }
         at = 0
-        isWhole = true
+        isInputComplete = true
         stage = .type
         return .again
     }
@@ -160,7 +160,7 @@ package struct StreamReader: Sendable {
     /// Returns `.more` if the error only means that the bytes so far end within a MessagePack map, which is
     /// then parsed again with the next piece. Throws any other error.
     private func moreOrThrow(_ error: WireError) throws(WireError) -> Step {
-        if case .malformed(let inner) = error, inner.reason == .truncated, !isWhole { return .more }
+        if case .malformed(let inner) = error, inner.reason == .truncated, !isInputComplete { return .more }
         throw error
     }
 

@@ -10,7 +10,7 @@ final class TokenCache: Sendable {
     /// Sends a request that needs no token.
     typealias Send = @Sendable (OutgoingRequest) async throws(TransportFailure) -> IncomingResponse
 
-    private struct Kept {
+    private struct CachedToken {
         var authorization: String
         /// The client secret or private key with which the token was fetched.
         var secret: String
@@ -20,7 +20,7 @@ final class TokenCache: Sendable {
 
     private enum State {
         case fetching(Promise<Void>)
-        case kept(Kept)
+        case kept(CachedToken)
     }
 
     private struct Storage {
@@ -87,10 +87,10 @@ final class TokenCache: Sendable {
                         options: options, secret: secret, userAgent: userAgent,
                         deadline: UInt64(end.nanoseconds))
                     let token = try await fetch(tokenRequest, send)
-                    settle(options, token, secret, generation)
+                    completeFetch(options, token, secret, generation)
                     return token.authorization
                 } catch {
-                    settle(options, nil, secret, generation)
+                    completeFetch(options, nil, secret, generation)
                     throw error
                 }
             }
@@ -122,7 +122,7 @@ final class TokenCache: Sendable {
     }
 
     /// Completes a fetch. The waiting tasks check the cache again; if the fetch failed, one of them retries.
-    private func settle(
+    private func completeFetch(
         _ options: OAuth2Options, _ token: TokenResponse.Token?, _ secret: String, _ generation: Int
     ) {
         let fetch: Promise<Void>? = storage.withLock { storage in
@@ -132,7 +132,7 @@ final class TokenCache: Sendable {
                 let left = token.lifetime.map { max(0, $0 - Self.margin) }
                 let end = left.map { SystemClock.uptime() &+ UInt64(min($0, 1 << 32)) &* 1_000_000_000 }
                 storage.states[options] = .kept(
-                    Kept(authorization: token.authorization, secret: secret, end: end))
+                    CachedToken(authorization: token.authorization, secret: secret, end: end))
             }
             return fetch
         }
@@ -267,18 +267,18 @@ extension TokenCache {
         let now = SystemClock.uptime()
         let half = now + (max(now, tokenRequest.deadline) - now) / 2
         let outcome = await Self.sendCompletely(request, by: half, send)
-        if Task.isCancelled || Self.isOfEndpoint(outcome) { return try outcome.get() }
+        if Task.isCancelled || Self.isFromTokenEndpoint(outcome) { return try outcome.get() }
         var direct = request
         direct.options.proxy = .none
         direct.options.proxyConnectHeaders = []
         let other = await Self.sendCompletely(direct, by: tokenRequest.deadline, send)
         // If both tries failed, report the one through the proxy, because the operator configured the proxy.
-        return try (Self.isOfEndpoint(other) ? other : outcome).get()
+        return try (Self.isFromTokenEndpoint(other) ? other : outcome).get()
     }
 
     /// Whether a response comes from a token endpoint, and not from a proxy that cannot reach it.
     /// Source: RFC 6749 §5.2.
-    private static func isOfEndpoint(_ outcome: Result<IncomingResponse, TransportFailure>) -> Bool {
+    private static func isFromTokenEndpoint(_ outcome: Result<IncomingResponse, TransportFailure>) -> Bool {
         guard case .success(let response) = outcome else { return false }
         return (200..<300).contains(response.status) || response.status == 400 || response.status == 401
     }

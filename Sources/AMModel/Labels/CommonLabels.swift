@@ -3,7 +3,7 @@ package struct CommonLabels {
     /// The labels of the first alert, encoded as in an `AlertBody`.
     private var first: [UInt8] = []
     /// The offsets of the shared labels in `first`, or nil if no list was added yet.
-    private var places: [Int]?
+    private var sharedOffsets: [Int]?
 
     package init() {}
 
@@ -12,9 +12,9 @@ package struct CommonLabels {
     package mutating func add(_ list: UnsafeRawBufferPointer) {
         var other = BodyCursor(list)
         var left = other.varint() ?? 0
-        guard var shared = places.take() else {
+        guard var shared = sharedOffsets.take() else {
             list.append(to: &first)
-            places = (0..<left).map { _ in
+            sharedOffsets = (0..<left).map { _ in
                 defer { _ = (other.text(), other.text()) }
                 return other.position
             }
@@ -33,7 +33,7 @@ package struct CommonLabels {
             }
             shared.removeLast(shared.count - kept)
         }
-        places = shared
+        sharedOffsets = shared
     }
 
     /// Advances through a sorted list up to a name, and returns its value, or nil if the list lacks the name.
@@ -55,7 +55,7 @@ package struct CommonLabels {
     package var set: LabelSet {
         first.withUnsafeBytes { raw in
             var cursor = BodyCursor(raw)
-            let labels = (places ?? []).compactMap { place -> Label? in
+            let labels = (sharedOffsets ?? []).compactMap { place -> Label? in
                 cursor.position = place
                 guard let name = cursor.text(), let value = cursor.text() else { return nil }
                 return Label(String(decoding: name, as: UTF8.self), String(decoding: value, as: UTF8.self))
@@ -69,7 +69,7 @@ package struct CommonLabels {
         out.append("{")
         first.withUnsafeBytes { raw in
             var cursor = BodyCursor(raw)
-            for (i, place) in (places ?? []).enumerated() {
+            for (i, place) in (sharedOffsets ?? []).enumerated() {
                 if i > 0 { out.append(",") }
                 cursor.position = place
                 out.appendJSONMember(from: &cursor)
@@ -95,7 +95,7 @@ extension CommonLabels {
     ) -> LabelSet {
         var common = CommonLabels()
         var list = ByteBuilder()
-        for alert in alerts where common.places?.isEmpty != true {
+        for alert in alerts where common.sharedOffsets?.isEmpty != true {
             list.removeAll()
             append(alert, &list)
             list.read { common.add($0) }

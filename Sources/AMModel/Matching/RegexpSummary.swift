@@ -10,7 +10,7 @@ package struct RegexpSummary: Sendable {
         /// The text that every match begins with.
         var start: String
         /// Set if the alternative is a literal prefix followed by `.*` or `.+`. `needsMore` is true for `.+`.
-        var opening: (prefix: String, needsMore: Bool)?
+        var prefixWildcard: (prefix: String, needsMore: Bool)?
     }
 
     private let branches: [Branch]
@@ -37,13 +37,13 @@ package struct RegexpSummary: Sendable {
 
     /// Whether every string matches (line breaks aside).
     var isUniversal: Bool {
-        branches.contains { $0.opening.map { $0.prefix.isEmpty && !$0.needsMore } ?? false }
+        branches.contains { $0.prefixWildcard.map { $0.prefix.isEmpty && !$0.needsMore } ?? false }
             || isAnythingButEmpty && matches("")
     }
 
     /// Whether every string but the empty one matches (line breaks aside).
     var isAnythingButEmpty: Bool {
-        branches.contains { $0.opening.map { $0.prefix.isEmpty } ?? false }
+        branches.contains { $0.prefixWildcard.map { $0.prefix.isEmpty } ?? false }
     }
 
     /// Whether a string matches.
@@ -72,22 +72,24 @@ package struct RegexpSummary: Sendable {
 
     private static func isSubset(_ a: Branch, of b: Branch) -> Bool {
         if a.text.sameBytes(as: b.text) { return true }
-        guard let opening = b.opening else { return false }
-        let isLonger = a.start.utf8.count > opening.prefix.utf8.count || a.opening?.needsMore ?? false
-        return a.start.utf8.starts(with: opening.prefix.utf8) && (!opening.needsMore || isLonger)
+        guard let prefixWildcard = b.prefixWildcard else { return false }
+        let isLonger =
+            a.start.utf8.count > prefixWildcard.prefix.utf8.count || a.prefixWildcard?.needsMore ?? false
+        return a.start.utf8.starts(with: prefixWildcard.prefix.utf8)
+            && (!prefixWildcard.needsMore || isLonger)
     }
 
     private static func branch(_ text: String) -> Branch {
-        var opening: (prefix: String, needsMore: Bool)?
+        var prefixWildcard: (prefix: String, needsMore: Bool)?
         for (tail, needsMore) in [(".*", false), (".+", true)] where text.hasSuffix(tail) {
             let head = String(text.dropLast(2))
             if let only = Regexp.literalAlternatives(of: head), only.count == 1 {
-                opening = (only[0], needsMore)
+                prefixWildcard = (only[0], needsMore)
             }
         }
         return Branch(
             text: text, values: Regexp.literalAlternatives(of: text),
-            start: Regexp.requiredPrefix(of: text), opening: opening)
+            start: Regexp.requiredPrefix(of: text), prefixWildcard: prefixWildcard)
     }
 
     /// The expression without anchors and parentheses around the whole.

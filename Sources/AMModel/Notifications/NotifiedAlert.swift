@@ -24,19 +24,19 @@ package struct NotifiedAlert: Sendable {
     package var endsAt: Timestamp
     package var endOffset: Int16
     /// Stored indirectly to save memory: most alerts have neither value, and many alerts may be queued.
-    private var marks: Indirect<(acknowledgedBy: String, silence: NotifiedSilence?)>?
+    private var ackAndSilence: Indirect<(acknowledgedBy: String, silence: NotifiedSilence?)>?
 
     /// Who has acknowledged the firing alert, or empty if nobody has.
     package var acknowledgedBy: String {
-        get { marks?.wrappedValue.acknowledgedBy ?? "" }
-        set { if newValue != acknowledgedBy { marks = Indirect(wrappedValue: (newValue, silence)) } }
+        get { ackAndSilence?.wrappedValue.acknowledgedBy ?? "" }
+        set { if newValue != acknowledgedBy { ackAndSilence = Indirect(wrappedValue: (newValue, silence)) } }
     }
 
     /// The silence that mutes the alert. It is set only in a notification that reports the silence
     /// (`notify_silenced`).
     package var silence: NotifiedSilence? {
-        get { marks?.wrappedValue.silence }
-        set { marks = Indirect(wrappedValue: (acknowledgedBy, newValue)) }
+        get { ackAndSilence?.wrappedValue.silence }
+        set { ackAndSilence = Indirect(wrappedValue: (acknowledgedBy, newValue)) }
     }
 
     package init(

@@ -37,7 +37,7 @@ package struct RouteTable: Sendable {
 
         /// Whether a failed notification can trigger another one: an escalation step with `if: failed`, or an
         /// integration with `after`.
-        package var followsFailures: Bool {
+        package var escalatesOnFailure: Bool {
             hasDelays || route.escalation.contains { $0.condition == .failed }
         }
 

@@ -50,7 +50,7 @@ package struct PageSummary: Sendable {
     package var lead: NotifiedAlert? { kinds.first?.alerts.first }
 
     /// The kinds, each split into its new firing alerts and the alerts that the receiver already knows.
-    package var kindsByNews: [Kind] {
+    package var kindsSplitIntoNewAndKnown: [Kind] {
         kinds.flatMap { kind -> [Kind] in
             guard kind.isNew, let firstKnown = kind.alerts.firstIndex(where: { !$0.isNew }) else {
                 return [kind]

@@ -18,11 +18,11 @@ final class AcceptedStream {
     init(_ number: UInt64, _ streams: GossipStreams) {
         self.number = number
         self.streams = streams
-        connection = StreamConnection(Self.intake(streams), readsAhead: streams.tls != nil)
+        connection = StreamConnection(Self.decoder(streams), readsAhead: streams.tls != nil)
     }
 
-    private static func intake(_ streams: GossipStreams) -> StreamIntake {
-        StreamIntake(streams.shared, streams.eventLoop, .accepting(label: streams.shared.settings.label))
+    private static func decoder(_ streams: GossipStreams) -> StreamDecoder {
+        StreamDecoder(streams.shared, streams.eventLoop, .accepting(label: streams.shared.settings.label))
     }
 
     private var id: StreamID { .accepted(number) }
@@ -59,7 +59,7 @@ final class AcceptedStream {
         idleSince = .now()
         guard !carriesPackets else { return }
         carriesPackets = true
-        connection.clearLimit()
+        connection.clearDeadline()
     }
 
     /// Handles the start of a stream, which must complete within the timeout.
@@ -92,7 +92,7 @@ final class AcceptedStream {
     }
 
     private func awaitNextStream() {
-        let former = connection.replaceIntake(Self.intake(streams))
+        let former = connection.replaceDecoder(Self.decoder(streams))
         number = streams.advance(from: number, holding: former, until: deadline)
         idleSince = .now()
         connection.limit(deadline)

@@ -16,7 +16,7 @@ final class DialledStream {
         self.dial = dial
         self.streams = streams
         connection = StreamConnection(
-            StreamIntake(streams.shared, streams.eventLoop, .dialling()), readsAhead: streams.tls != nil)
+            StreamDecoder(streams.shared, streams.eventLoop, .dialling()), readsAhead: streams.tls != nil)
     }
 
     private var timeout: TimeAmount { .nanoseconds(max(1, dial.timeout.count)) }

@@ -12,8 +12,8 @@ final class GossipStreams {
     let kept = KeptConnections()
     private var accepted: [UInt64: AcceptedStream] = [:]
     /// The user messages (application data) that were delivered and are not handled yet, by stream number.
-    /// Each `intake` keeps its message counted in the memory budget.
-    private var unhandled: [UInt64: (intake: StreamIntake, timer: Scheduled<Void>)] = [:]
+    /// Each `decoder` keeps its message counted in the memory budget.
+    private var unhandled: [UInt64: (decoder: StreamDecoder, timer: Scheduled<Void>)] = [:]
     private var nextNumber: UInt64 = 1
     private var dialled = 0
     private var waiting: [Dial] = []
@@ -52,13 +52,13 @@ final class GossipStreams {
 
     /// Gives an accepted connection a new stream number after a user message was read, so that it can carry
     /// the next message.
-    /// - Parameter intake: Keeps the message that was read counted in the memory budget, until its stream is
+    /// - Parameter decoder: Keeps the message that was read counted in the memory budget, until its stream is
     ///   closed or the deadline passes.
     /// - Returns: The number of the next stream.
-    func advance(from number: UInt64, holding intake: StreamIntake, until deadline: NIODeadline) -> UInt64 {
+    func advance(from number: UInt64, holding decoder: StreamDecoder, until deadline: NIODeadline) -> UInt64 {
         let bound = NIOLoopBound(self, eventLoop: eventLoop)
         unhandled[number] = (
-            intake, eventLoop.scheduleTask(deadline: deadline) { bound.value.release(number) }
+            decoder, eventLoop.scheduleTask(deadline: deadline) { bound.value.release(number) }
         )
         let next = takeNumber()
         accepted[next] = accepted.removeValue(forKey: number)
@@ -66,9 +66,9 @@ final class GossipStreams {
     }
 
     private func release(_ number: UInt64) {
-        guard let (intake, timer) = unhandled.removeValue(forKey: number) else { return }
+        guard let (decoder, timer) = unhandled.removeValue(forKey: number) else { return }
         timer.cancel()
-        intake.end()
+        decoder.end()
     }
 
     /// Forgets an accepted connection that has ended.

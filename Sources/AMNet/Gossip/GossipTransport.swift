@@ -102,7 +102,7 @@ package final class GossipTransport: Sendable {
         let bootstrap = ServerBootstrap(group: streams.eventLoop)
             .serverChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(AcceptWatch(shared))
+                    try channel.pipeline.syncOperations.addHandler(AcceptErrorHandler(shared))
                 }
             }
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
@@ -178,7 +178,7 @@ package final class GossipTransport: Sendable {
 }
 
 /// Reports failures of the listening socket.
-final class AcceptWatch: ChannelInboundHandler {
+final class AcceptErrorHandler: ChannelInboundHandler {
     typealias InboundIn = any Channel
 
     private let shared: GossipShared

@@ -25,7 +25,7 @@ final class StreamConnection: ChannelInboundHandler {
     /// with it.
     static let receipt: UInt8 = 0xA5
 
-    private var intake: StreamIntake
+    private var decoder: StreamDecoder
     private var report: ((Event) -> Void)?
     private var context: ChannelHandlerContext?
     private var timer: Scheduled<Void>?
@@ -45,8 +45,8 @@ final class StreamConnection: ChannelInboundHandler {
     /// Whether to read even when no message is expected. TLS needs this for its handshake and its shutdown.
     private let readsAhead: Bool
 
-    init(_ intake: StreamIntake, readsAhead: Bool = false) {
-        self.intake = intake
+    init(_ decoder: StreamDecoder, readsAhead: Bool = false) {
+        self.decoder = decoder
         self.readsAhead = readsAhead
     }
 
@@ -56,14 +56,14 @@ final class StreamConnection: ChannelInboundHandler {
     func handlerAdded(context: ChannelHandlerContext) { self.context = context }
 
     func handlerRemoved(context: ChannelHandlerContext) {
-        inputEnded("EOF", isWhole: true)
+        inputEnded("EOF", isOutputClosed: true)
         self.context = nil
     }
 
     /// Starts to read and decode a message.
     func beginReading() {
         isReading = true
-        if intake.isWorking { return decode() }
+        if decoder.isWorking { return decode() }
         if let ending { return fail(ending) }
         context?.read()
     }
@@ -76,7 +76,7 @@ final class StreamConnection: ChannelInboundHandler {
     }
 
     /// Replaces the decoder with one for the next message, and returns the previous decoder.
-    func replaceIntake(_ next: StreamIntake) -> StreamIntake { exchange(&intake, with: next) }
+    func replaceDecoder(_ next: StreamDecoder) -> StreamDecoder { exchange(&decoder, with: next) }
 
     /// Writes bytes. The event `written` follows when all have been written to the socket.
     func write(_ bytes: [UInt8]) {
@@ -102,11 +102,11 @@ final class StreamConnection: ChannelInboundHandler {
     /// Handles the deadline. If received bytes are still being decoded, the failure waits for the result.
     private func timeIsUp() {
         let text = "i/o timeout"
-        if isReading, intake.isWorking { ending = ending ?? text } else { fail(text) }
+        if isReading, decoder.isWorking { ending = ending ?? text } else { fail(text) }
     }
 
     /// Removes the deadline.
-    func clearLimit() {
+    func clearDeadline() {
         timer?.cancel()
         timer = nil
     }
@@ -128,17 +128,17 @@ final class StreamConnection: ChannelInboundHandler {
 
     private func finish(_ text: String) {
         isReading = false
-        clearLimit()
-        intake.end()
+        clearDeadline()
+        decoder.end()
         let handler = report
         self.report = nil
-        handler?(.failed(text, hasBegun: intake.hasBegun))
+        handler?(.failed(text, hasBegun: decoder.hasBegun))
     }
 
     // MARK: In
 
     func channelActive(context: ChannelHandlerContext) {
-        if readsAhead || isReading && !intake.isWorking { context.read() }
+        if readsAhead || isReading && !decoder.isWorking { context.read() }
         context.fireChannelActive()
     }
 
@@ -148,25 +148,25 @@ final class StreamConnection: ChannelInboundHandler {
         if expectsReceipts {
             guard buffer.readableBytesView.elementsEqual([Self.receipt]) else { return fail("no receipt") }
             report?(.receipt)
-        } else if !intake.add(buffer) {
+        } else if !decoder.add(buffer) {
             fail("too much is being received at the same time")
         }
     }
 
     func channelReadComplete(context: ChannelHandlerContext) {
         guard isReading else {
-            if expectsReceipts || readsAhead && !intake.hasBegun { context.read() }
+            if expectsReceipts || readsAhead && !decoder.hasBegun { context.read() }
             return
         }
-        if intake.isWorking { decode() } else if ending == nil { context.read() }
+        if decoder.isWorking { decode() } else if ending == nil { context.read() }
     }
 
     private func decode() {
-        intake.work { [self] outcome in
+        decoder.work { [self] outcome in
             guard isReading else { return }
             switch outcome {
             case .more:
-                if intake.isWorking { return decode() }
+                if decoder.isWorking { return decode() }
                 if let ending { return fail(ending) }
                 context?.read()
             case .message(let message):
@@ -180,29 +180,31 @@ final class StreamConnection: ChannelInboundHandler {
     }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        if case ChannelEvent.inputClosed? = event as? ChannelEvent { inputEnded("EOF", isWhole: false) }
+        if case ChannelEvent.inputClosed? = event as? ChannelEvent {
+            inputEnded("EOF", isOutputClosed: false)
+        }
         if case .handshakeCompleted? = event as? TLSUserEvent { report?(.secured) }
         context.fireUserInboundEventTriggered(event)
     }
 
     func channelInactive(context: ChannelHandlerContext) {
-        inputEnded("EOF", isWhole: true)
+        inputEnded("EOF", isOutputClosed: true)
         context.fireChannelInactive()
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        inputEnded(GossipFailures.text(error), isWhole: true)
+        inputEnded(GossipFailures.text(error), isOutputClosed: true)
         context.close(promise: nil)
     }
 
-    /// Handles the end of the input. With `isWhole`, the output is closed too. If bytes are still being
+    /// Handles the end of the input. With `isOutputClosed`, the output is closed too. If bytes are still being
     /// decoded, the failure waits for the result, because they may complete the message.
-    private func inputEnded(_ text: String, isWhole: Bool) {
-        if ending == nil { ending = text == "EOF" && intake.hasBegun ? "unexpected EOF" : text }
+    private func inputEnded(_ text: String, isOutputClosed: Bool) {
+        if ending == nil { ending = text == "EOF" && decoder.hasBegun ? "unexpected EOF" : text }
         guard let ending else { return }
         if isReading {
-            if intake.isWorking { decode() } else { fail(ending) }
-        } else if isWhole || expectsReceipts {
+            if decoder.isWorking { decode() } else { fail(ending) }
+        } else if isOutputClosed || expectsReceipts {
             fail(ending)
         }
     }

@@ -10,7 +10,7 @@ import NIOSSL
 /// Connects to mail servers. One thread serves all connections; it starts with the first of them or with
 /// `prepare`.
 package final class MailClient: Sendable {
-    let dialer: StreamDialer
+    let streamDialer: StreamDialer
     private let slots: ConnectionSlots
 
     /// Creates a client.
@@ -24,34 +24,34 @@ package final class MailClient: Sendable {
         hungAfter: GoDuration = ClientLimits().hungAfter, files: SecretFiles = SecretFiles(),
         lookup: @escaping PeerResolver.Lookup = { PeerResolver.systemLookup($0) }
     ) {
-        dialer = StreamDialer(environment: environment, files: files, lookup: lookup)
+        streamDialer = StreamDialer(environment: environment, files: files, lookup: lookup)
         slots = ConnectionSlots(total: connections, perHost: connections / 4, hungAfter: hungAfter)
     }
 
     /// Starts the thread now. Its event queue needs file descriptors, which may run out later.
     package func prepare() {
         // This fails only after `stop`.
-        _ = try? dialer.loop()
+        _ = try? streamDialer.loop()
     }
 
     /// Reads the system's CAs in the background, so that the first email need not wait for them.
-    package func readSystemRoots() { dialer.readRoots() }
+    package func readSystemRoots() { streamDialer.readRoots() }
 
     /// Ends the thread and closes all connections.
-    package func stop() { dialer.stop() }
+    package func stop() { streamDialer.stop() }
 
     /// Connects to a server. Cancelling the task cancels the attempt.
     /// - Throws: Go's error message, e.g. `dial tcp 127.0.0.1:25: connect: connection refused`.
     package func connect(_ server: MailServer) async throws(TransportFailure) -> any MailConnection {
         let deadline = NIODeadline.now() + .milliseconds(Int64(max(1, server.timeoutMilliseconds)))
         let time = SystemClock.steady() + .milliseconds(Int64(max(1, server.timeoutMilliseconds)))
-        let tls = try await MailTLS(server, dialer)
+        let tls = try await MailTLS(server, streamDialer)
         if server.isImplicitTLS { try await tls.awaitRoots() }
         guard let port = Int(server.port), port > 0, port < 65_536 else {
             throw TransportFailure(.setup, "dial tcp: address \(server.port): invalid port")
         }
-        let addresses = try await dialer.addresses(of: server.host, until: time)
-        let loop = try dialer.loop()
+        let addresses = try await streamDialer.addresses(of: server.host, until: time)
+        let loop = try streamDialer.loop()
         let place = "\(server.host):\(port)"
         guard let slot = await slots.enter(owner: server.owner, host: place, until: time) else {
             throw StreamDialer.late("dial tcp \(place)")

@@ -20,7 +20,7 @@ package struct HTTPServerConfiguration: Sendable {
     /// changed.
     package var tls: (@Sendable () -> Result<ServerTLS, HTTPServerError>)?
     /// The response if the handler has not responded within `limits.answerMilliseconds`.
-    package var lateAnswer: @Sendable () -> HTTPResponse = { HTTPResponse(status: 503) }
+    package var timeoutResponse: @Sendable () -> HTTPResponse = { HTTPResponse(status: 503) }
     /// Decides from a request's header section whether and how much of its body is read. Must not block.
     package var bodyPolicy: @Sendable (HTTPRequest) -> BodyPolicy = { _ in .read }
     /// Called when the server itself rejects a request after parsing its header section. Must not block.

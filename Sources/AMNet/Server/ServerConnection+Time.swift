@@ -84,7 +84,7 @@ extension ServerConnection {
         while let index = pending.firstIndex(where: { $0.response == nil }),
             let deadline = pending[index].deadline, deadline <= now.steady
         {
-            pending[index].response = lateAnswer()
+            pending[index].response = timeoutResponse()
         }
     }
 

@@ -106,7 +106,7 @@ struct ServerConnection {
         var isHTTP10 = false
         /// The bytes of the request's body as counted in `ServerCounters.bodyBytes`.
         var heldBytes = 0
-        /// When the timeout response `lateAnswer` is sent if the application has not responded, or nil if
+        /// When the timeout response `timeoutResponse` is sent if the application has not responded, or nil if
         /// there is no timeout.
         var deadline: SteadyTime?
         /// Nil until the application responds.
@@ -141,7 +141,7 @@ struct ServerConnection {
 
     let isHTTP2: Bool
     let limits: HTTPServerLimits
-    let lateAnswer: @Sendable () -> HTTPResponse
+    let timeoutResponse: @Sendable () -> HTTPResponse
     let bodyPolicy: @Sendable (HTTPRequest) -> BodyPolicy
     let refused: @Sendable (HTTPRequest, HTTPResponse) -> Void
     /// The client's address, `ip:port`.
@@ -183,7 +183,7 @@ struct ServerConnection {
         self.counters = counters
         self.now = now
         limits = configuration.limits
-        lateAnswer = configuration.lateAnswer
+        timeoutResponse = configuration.timeoutResponse
         bodyPolicy = configuration.bodyPolicy
         refused = configuration.refused
         receiving = isHTTP2 ? .head : configuration.tls == nil ? .nothing : .handshake

@@ -12,13 +12,13 @@ package struct WebSocketClient: Sendable {
     package static let maxMessageBytes = 1 << 20
     private static let maxFragments = 1_024
 
-    private let dialer: StreamDialer
+    private let streamDialer: StreamDialer
     private let environment: [String: String]
 
     /// Creates a client.
     /// - Parameter environment: The environment variables, for `proxy_from_environment`.
     package init(beside mail: MailClient, environment: [String: String] = [:]) {
-        dialer = mail.dialer
+        streamDialer = mail.streamDialer
         self.environment = environment
     }
 
@@ -35,8 +35,8 @@ package struct WebSocketClient: Sendable {
             url, options, environment: environment, nonce: SecureRandom.bytes(16))
         let tls =
             handshake.usesTLS
-            ? try await dialer.context(for: options.tls, within: SecretFiles.maxWait) : nil
-        if let tls { try await dialer.awaitRoots(of: tls) }
+            ? try await streamDialer.context(for: options.tls, within: SecretFiles.maxWait) : nil
+        if let tls { try await streamDialer.awaitRoots(of: tls) }
         let opened = Promise<TransportFailure?>()
         let channel = try await dial(handshake.firstHop, until: end) { channel in
             try channel.pipeline.syncOperations.addHandlers([
@@ -62,8 +62,8 @@ package struct WebSocketClient: Sendable {
         guard let port = UInt16(place.port) else {
             throw TransportFailure(.setup, "dial tcp: address \(place.port): invalid port")
         }
-        let addresses = try await dialer.addresses(of: place.host, until: end)
-        let loop = try dialer.loop()
+        let addresses = try await streamDialer.addresses(of: place.host, until: end)
+        let loop = try streamDialer.loop()
         do {
             return try await ClientBootstrap(group: loop)
                 .resolver(KnownAddresses(addresses: addresses, loop: loop))

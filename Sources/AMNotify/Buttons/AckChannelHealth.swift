@@ -50,11 +50,11 @@ package struct AckChannelHealth: Sendable {
 
 /// Exponential backoff for consecutive failures. It starts at one second and doubles each time.
 struct ExponentialBackoff: Sendable {
-    private var coming = GoDuration.seconds(1)
+    private var nextDelay = GoDuration.seconds(1)
 
     /// - Parameter asked: The pause that the service has asked for.
     mutating func next(atLeast asked: GoDuration) -> GoDuration {
-        defer { coming = min(coming * 2, AckChannelHealth.maxPause) }
-        return max(coming, min(asked, DeliveryAttempt.maxPause))
+        defer { nextDelay = min(nextDelay * 2, AckChannelHealth.maxPause) }
+        return max(nextDelay, min(asked, DeliveryAttempt.maxPause))
     }
 }

@@ -86,17 +86,17 @@ package struct ConfigCheck: Sendable {
         var set: TemplateSet?
         // If a template file is not Unicode, record the error and continue, so that the other findings are
         // reported too.
-        var foreign: [TextFailure] = []
+        var nonUnicodeErrors: [TextFailure] = []
         do throws(TextFailure) {
             let loading = TemplateLoading(zones: options.environment.zones)
             set = try loading.load(configuration.templates, files: files) { path, reason in
-                foreign.append(TemplateLoading.refusal(path, reason))
+                nonUnicodeErrors.append(TemplateLoading.refusal(path, reason))
             }
         } catch {
             checked.templatesError = error.text
         }
-        checked.templatesError = checked.templatesError ?? foreign.first?.text
-        if options.explains { explain(&checked, configuration, set, foreign.map(\.text)) }
+        checked.templatesError = checked.templatesError ?? nonUnicodeErrors.first?.text
+        if options.explains { explain(&checked, configuration, set, nonUnicodeErrors.map(\.text)) }
         return checked
     }
 
@@ -110,7 +110,7 @@ package struct ConfigCheck: Sendable {
 
     private func explain(
         _ checked: inout CheckedConfig, _ configuration: Configuration<any Integration>, _ set: TemplateSet?,
-        _ foreign: [String]
+        _ nonUnicodeErrors: [String]
     ) {
         var findings = configuration.review(options.review, files: files)
         if options.review.looksForFiles {
@@ -124,7 +124,7 @@ package struct ConfigCheck: Sendable {
             findings += PayloadCheck(set: set).findings(configuration)
             findings += EscapingCheck(TemplateCache(set)).findings(configuration)
         }
-        let refusals = set == nil ? [checked.templatesError ?? ""] : foreign
+        let refusals = set == nil ? [checked.templatesError ?? ""] : nonUnicodeErrors
         findings += refusals.map { refusal in
             ReviewFinding(.error, "template-broken", at: ConfigPath().key("templates"), refusal)
         }

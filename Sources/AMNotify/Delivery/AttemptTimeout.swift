@@ -3,13 +3,13 @@ internal import AMText
 
 /// Implements the `timeout` setting, which ends an attempt and all its requests before the flush's deadline.
 ///
-/// The timeout is measured on the countdown to that deadline: it expires when `leftOfFlush` has dropped to
-/// `leftAtEnd`.
+/// The timeout is measured on the countdown to that deadline: it expires when `millisecondsUntilDeadline` has dropped to
+/// `millisecondsLeftAtTimeout`.
 struct AttemptTimeout: Sendable {
     private let text: String
     /// Returns the milliseconds that remain until the flush's deadline.
-    private let leftOfFlush: @Sendable () -> Int
-    private let leftAtEnd: Int
+    private let millisecondsUntilDeadline: @Sendable () -> Int
+    private let millisecondsLeftAtTimeout: Int
 
     /// How many milliseconds too early a wait may end, because clocks and timers round.
     private static let rounding = 5
@@ -18,13 +18,13 @@ struct AttemptTimeout: Sendable {
     init?(of notification: Notification, over context: IntegrationContext) {
         let limit = notification.integration.timeout
         guard limit > .zero else { return nil }
-        leftOfFlush = { [left = context.millisecondsLeft] in left(notification) }
-        leftAtEnd = leftOfFlush() - max(1, Int(limit.nanoseconds / 1_000_000))
+        millisecondsUntilDeadline = { [left = context.millisecondsLeft] in left(notification) }
+        millisecondsLeftAtTimeout = millisecondsUntilDeadline() - max(1, Int(limit.nanoseconds / 1_000_000))
         text = "configured \(notification.integration.kind) timeout reached (\(limit))"
-        guard leftAtEnd > 0 else { return nil }
+        guard millisecondsLeftAtTimeout > 0 else { return nil }
     }
 
-    var millisecondsLeft: Int { max(1, leftOfFlush() - leftAtEnd) }
+    var millisecondsLeft: Int { max(1, millisecondsUntilDeadline() - millisecondsLeftAtTimeout) }
 
     /// Applies this timeout to the requests and file reads of `context`.
     func limit(_ context: inout IntegrationContext) {

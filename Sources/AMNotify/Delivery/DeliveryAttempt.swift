@@ -21,7 +21,7 @@ package enum DeliveryAttempt {
         /// Whether some recipients have the notification although the attempt failed.
         package var hasReachedSome = false
         /// How to query the notification's delivery status, or nil if the service does not report one.
-        package var question: StatusRequest?
+        package var statusRequest: StatusRequest?
 
         package init(result: DeliveryOutcome.Result, retryAfter: GoDuration) {
             self.result = result
@@ -67,21 +67,21 @@ package enum DeliveryAttempt {
         }
         do throws(DeliveryFailure) {
             let receipt = try await integration.deliver(notification, over: observed)
-            if let lost = last.lostBody(of: integration) { throw lost }
+            if let lost = last.droppedBodyFailure(of: integration) { throw lost }
             var ending = Ending(result: .delivered(keep: receipt.keep), retryAfter: .zero)
             ending.unreached = receipt.unreached.map {
                 Truncate.bytes(collector.hide($0), maxUnreachedBytes).text
             }
-            ending.question = receipt.question
-            ending.question?.hide = { collector.hide($0) }
-            ending.question?.request.dialer = kind
+            ending.statusRequest = receipt.statusRequest
+            ending.statusRequest?.hide = { collector.hide($0) }
+            ending.statusRequest?.request.dialer = kind
             // The HTTP client takes turns between requests with different `owner` keys. Status requests get
             // their own key, so that they do not delay this integration's notifications if they hang.
-            ending.question?.request.owner = "status of " + owner
+            ending.statusRequest?.request.owner = "status of " + owner
             return ending
         } catch {
             let (failure, answer) = (
-                last.lostBody(of: integration) ?? timeout?.explaining(error) ?? error, last.answer
+                last.droppedBodyFailure(of: integration) ?? timeout?.explaining(error) ?? error, last.answer
             )
             let text = collector.hide(failure.text)
             let result = DeliveryOutcome.Result.failed(
@@ -128,7 +128,7 @@ private final class LastResponse: Sendable {
 
     /// Returns an error if a redirect dropped the request body and its target, such as a sign-in page,
     /// responded with 2xx. Webhooks are exempt, because some endpoints report success in this way.
-    func lostBody(of integration: any Integration) -> DeliveryFailure? {
+    func droppedBodyFailure(of integration: any Integration) -> DeliveryFailure? {
         guard hasLostBody.load(ordering: .relaxed), !(integration is Webhook) else { return nil }
         return DeliveryFailure(
             "a redirect turned the request into a GET without the message, as a sign-in page does",

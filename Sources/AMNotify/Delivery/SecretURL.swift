@@ -11,7 +11,7 @@ internal import AMText
 /// | any other word | only after `/` or `=`, so that a sentence may still use it |
 enum SecretURL {
     /// Common path segments that are not secret and also appear in error messages.
-    private static let usualWords: Set<String> = [
+    private static let commonWords: Set<String> = [
         "alert", "alerting", "alertmanager", "alerts", "api", "callback", "channel", "channels", "connect",
         "connection", "create", "critical", "default", "endpoint", "error", "errors", "event", "events",
         "failed", "failure", "firing", "gateway", "hook", "hooks", "incident", "incidents", "incoming",
@@ -27,7 +27,7 @@ enum SecretURL {
         guard let url = try? GoURL(parsing: address) else { return [] }
         let segments = url.escapedPath.split(separator: "/").map(String.init)
         var texts: [String] = []
-        if !segments.allSatisfy(usualWords.contains) { texts += [url.escapedPath, url.path] }
+        if !segments.allSatisfy(commonWords.contains) { texts += [url.escapedPath, url.path] }
         if !url.rawQuery.isEmpty { texts.append(url.requestTarget) }
         for (place, segment) in segments.enumerated() {
             let decoded = URLEscape.decodePathSegment(segment) ?? segment
@@ -47,7 +47,7 @@ enum SecretURL {
     /// JavaScript or PHP would.
     /// - Parameter mark: If the part is a plain lowercase word, it is redacted only after this prefix.
     private static func forms(_ sent: String, _ decoded: String, after mark: String) -> [String] {
-        guard sent.utf8.count >= Secret.minRedactedLength, !usualWords.contains(sent) else { return [] }
+        guard sent.utf8.count >= Secret.minRedactedLength, !commonWords.contains(sent) else { return [] }
         if sent.utf8.allSatisfy({ (UInt8(ascii: "a")...UInt8(ascii: "z")).contains($0) }) {
             return [mark + sent]
         }

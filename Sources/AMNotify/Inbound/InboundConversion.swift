@@ -109,7 +109,7 @@ struct InboundConversion {
         try charge(body.start.utf8.count, for: "labels")
         warn("labels", "they do not fit this body, which notifies as it is: \(body.quoted)")
         var alert = body.alert(labels: labels, webhook: webhook.name)
-        (alert.startsAt, alert.endsAt) = (context.now, context.now + webhook.noticeLasts)
+        (alert.startsAt, alert.endsAt) = (context.now, context.now + webhook.noticeDuration)
         post.events.append(InboundEvent(alert))
     }
 
@@ -131,7 +131,7 @@ struct InboundConversion {
         let (ofLabels, areSound) = (context.fields, failures == 0 && !labels.isEmpty)
         let isResolved = try trimmed(webhook.resolved, dot) == "true"
         let isEndRead = context.fields.found > ofLabels.found
-        let lasts = try trimmed(webhook.notice, dot) == "true" ? webhook.noticeLasts : webhook.lasts
+        let lasts = try trimmed(webhook.notice, dot) == "true" ? webhook.noticeDuration : webhook.lasts
         var event = InboundEvent(
             PlainAlert(
                 labels: labels, annotations: LabelSet(try pairs(webhook.annotations, dot)),

@@ -28,7 +28,7 @@ package final class InboundWebhook: InboundConverter {
 
     /// How long an alert fires if no request is expected to resolve it: its `notice` template is true, or its
     /// body was not understood.
-    var noticeLasts: GoDuration { min(lasts, .hours(1)) }
+    var noticeDuration: GoDuration { min(lasts, .hours(1)) }
 
     /// Compiles the inbound webhooks of a configuration, keyed by name.
     /// - Throws: The first template error, with its source location.

@@ -9,7 +9,7 @@ extension Notification {
     var endsThread: Bool { reason == .allAlertsResolved }
 
     /// Returns a string that the integration stored in the notification log at its last successful delivery.
-    func keptText(_ key: String) -> String? {
+    func storedString(_ key: String) -> String? {
         if case .text(let text)? = receiverValues.first(where: { $0.key == key })?.value { text } else { nil }
     }
 }

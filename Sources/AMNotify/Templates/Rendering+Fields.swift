@@ -11,14 +11,14 @@ extension Rendering {
             return try text(template)
         } catch {
             note(error.text, in: field, isReplaced: true)
-            return plainFacts(for: template, error: error.text)
+            return fallbackText(for: template, error: error.text)
         }
     }
 
     /// Renders a message body that the service requires. A `PlainMessage` also replaces blank output.
     package func mainText(_ template: MessageTemplate, _ field: String) -> String {
         let text = message(template, field)
-        return text.isBlank ? plainFacts(for: template, error: nil) : text
+        return text.isBlank ? fallbackText(for: template, error: nil) : text
     }
 
     /// A title of one line. If its template fails, the status and the group's labels replace it.
@@ -68,7 +68,7 @@ extension Rendering {
     }
 
     /// Returns the fallback `PlainMessage`, escaped for the template's field.
-    func plainFacts(for template: MessageTemplate, error: String?) -> String {
+    func fallbackText(for template: MessageTemplate, error: String?) -> String {
         let facts = PlainMessage(notification, externalURL: context.externalURL, listed: listed).text(
             error: error)
         return template.engine == .html ? PlainMessage.asHTML(facts) : markup.escape(facts)

@@ -53,7 +53,7 @@ package struct TemplatedYAML: Sendable {
                 return .text(try rendering.text(template))
             } catch {
                 rendering.note(error.text, in: field, isReplaced: true)
-                return .facts(rendering.plainFacts(for: template, error: error.text))
+                return .facts(rendering.fallbackText(for: template, error: error.text))
             }
         }
     }

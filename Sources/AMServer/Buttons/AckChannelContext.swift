@@ -33,7 +33,7 @@ struct AckChannelContext: Sendable {
     /// Sends the reply to a button press.
     func answer(_ request: OutgoingRequest) async -> Outcome { await send(request, as: "answers of \(name)") }
 
-    func works() { monitor.succeeded(handle) }
+    func reportHealthy() { monitor.succeeded(handle) }
 
     /// Records a failure, and returns the delay before the next attempt.
     @discardableResult

@@ -5,7 +5,7 @@ import AMText
 import Synchronization
 
 /// Detects presses of Pushover's acknowledge button by polling the receipt that Pushover issues for each such
-/// message. `ReceiptRounds` schedules the requests, and `PressFetchers` decides which node of a cluster makes
+/// message. `ReceiptPollSchedule` schedules the requests, and `PressFetchers` decides which node of a cluster makes
 /// them. The task starts with the first configuration in which Pushover has a button.
 final class ReceiptReader: Sendable {
     /// How often the notification log is checked for receipts to poll or to cancel.
@@ -36,7 +36,7 @@ private struct Rounds {
 
     private let engine: RunningEngine
     private let acknowledger: Acknowledger
-    private var rounds = ReceiptRounds()
+    private var rounds = ReceiptPollSchedule()
     /// The integrations whose receipts this node polls. One that a reload has removed stays here while its
     /// messages still sound an alarm.
     private var sources: [IntegrationID: Source] = [:]
@@ -91,7 +91,7 @@ private struct Rounds {
         }
     }
 
-    private func outcome(of request: ReceiptRequest) async -> ReceiptRounds.Outcome {
+    private func outcome(of request: ReceiptRequest) async -> ReceiptPollSchedule.Outcome {
         guard let (receipts, channel) = sources[request.receipt.integration] else { return .over }
         let answer = await receipts.send(request, over: engine.integrationContext)
         if case .failed(let cause, let retryAfter) = answer {

@@ -9,7 +9,7 @@ import Synchronization
 /// Receives button presses from Slack over WebSockets until its task is cancelled. `SlackSocketMode`
 /// implements the protocol, and this type performs its I/O.
 final class SlackListener: Sendable {
-    private struct Line {
+    private struct Connection {
         let opening: Task<Void, Never>
         /// A promise, because the first messages may arrive before `connect` has returned the socket.
         let socket: Promise<WebSocket>
@@ -17,7 +17,7 @@ final class SlackListener: Sendable {
 
     private struct State {
         var mode = SlackSocketMode()
-        var lines: [Int: Line] = [:]
+        var connections: [Int: Connection] = [:]
         var lastPress: Task<Void, Never>?
         var isOver = false
     }
@@ -40,7 +40,7 @@ final class SlackListener: Sendable {
         }
         let numbers = state.withLock { state in
             state.isOver = true
-            return state.lines.keys.sorted()
+            return state.connections.keys.sorted()
         }
         numbers.forEach(close)
     }
@@ -54,13 +54,15 @@ final class SlackListener: Sendable {
             case .ping(let number): socket(number)?.observe { $0.ping() }
             case .close(let number): close(number)
             case .acknowledge(let press): acknowledge(press)
-            case .works: context.works()
+            case .reportHealthy: context.reportHealthy()
             case .failed(let cause): context.failed(AckChannelFailure(cause))
             }
         }
     }
 
-    private func socket(_ number: Int) -> Promise<WebSocket>? { state.withLock { $0.lines[number]?.socket } }
+    private func socket(_ number: Int) -> Promise<WebSocket>? {
+        state.withLock { $0.connections[number]?.socket }
+    }
 
     private func open(_ number: Int) {
         let socket = Promise<WebSocket>()
@@ -73,7 +75,7 @@ final class SlackListener: Sendable {
                     handle(.closed(socket: number, error))
                 }
             }
-            state.lines[number] = Line(opening: opening, socket: socket)
+            state.connections[number] = Connection(opening: opening, socket: socket)
         }
     }
 
@@ -95,7 +97,7 @@ final class SlackListener: Sendable {
     }
 
     private func close(_ number: Int) {
-        let line = state.withLock { $0.lines.removeValue(forKey: number) }
+        let line = state.withLock { $0.connections.removeValue(forKey: number) }
         line?.opening.cancel()
         line?.socket.observe { $0.close() }
     }

@@ -19,7 +19,7 @@ struct TelegramListener {
             let (begin, offset) = (SystemClock.steady(), poll.offset)
             do throws(AckChannelFailure) {
                 try await round(&poll)
-                context.works()
+                context.reportHealthy()
                 guard poll.offset == offset else { continue }
                 await Tasks.sleep(for: begin + Self.minIdlePollDuration - SystemClock.steady())
             } catch {

@@ -93,7 +93,7 @@ final class NotificationSender: Sendable {
                 case (nil, _): .notConfigured(notification)
                 }
             trace?.finish(ending.result)
-            if let question = ending.question { follow(question, notification) }
+            if let statusRequest = ending.statusRequest { follow(statusRequest, notification) }
             outcome = DeliveryOutcome(
                 id: notification.id, result: ending.result,
                 seconds: (SystemClock.now().steady - begun).inSeconds, retryAfter: ending.retryAfter)

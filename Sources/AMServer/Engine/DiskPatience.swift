@@ -8,11 +8,11 @@ import AMText
 /// Prometheus sends its next batch only after that response. These waits add up, so their sum is limited to
 /// three seconds.
 struct DiskPatience {
-    static let ofNotifications = GoDuration.seconds(1)
-    static let ofPosts = GoDuration.seconds(3)
-    /// Once senders have been delayed by `ofPosts`, their requests are answered without waiting for the disk
+    static let maxNotificationDelay = GoDuration.seconds(1)
+    static let maxSenderDelay = GoDuration.seconds(3)
+    /// Once senders have been delayed by `maxSenderDelay`, their requests are answered without waiting for the disk
     /// for this long, so that they can catch up.
-    static let respite = GoDuration.seconds(10)
+    static let catchUpDuration = GoDuration.seconds(10)
     /// This much of each commit is normal, and does not count as delay. It adds up to little, because a full
     /// Prometheus queue has at most 157 batches.
     private static let usualCommit = GoDuration.milliseconds(10)
@@ -24,7 +24,7 @@ struct DiskPatience {
     private var writtenAt = SteadyTime(nanoseconds: 0)
     private var slowCommits = GoDuration.zero
     /// How far the disk has put the senders behind, as of `countedAt`.
-    private var arrears = GoDuration.zero
+    private var senderDelay = GoDuration.zero
     private var countedAt = SteadyTime(nanoseconds: 0)
     private var hasWaitingSender = false
     private var catchUpEnd = SteadyTime(nanoseconds: 0)
@@ -33,12 +33,12 @@ struct DiskPatience {
 
     /// When to call `review` next, because more effects may then have to stop waiting for the disk.
     var dueAt: SteadyTime? {
-        let posts = hasWaitingSender ? countedAt + (Self.ofPosts - arrears) : nil
+        let posts = hasWaitingSender ? countedAt + (Self.maxSenderDelay - senderDelay) : nil
         guard lag == .nothing, let notifications = overdueAt else { return posts }
         return min(notifications, posts ?? notifications)
     }
 
-    private var overdueAt: SteadyTime? { unwritten.first.map { $0.since + Self.ofNotifications } }
+    private var overdueAt: SteadyTime? { unwritten.first.map { $0.since + Self.maxNotificationDelay } }
 
     /// Call when the changes of a turn go to the journal.
     mutating func submit(_ turn: borrowing Turn, at now: SteadyTime) {
@@ -58,14 +58,16 @@ struct DiskPatience {
         count(until: time)
         // The commit is done, so stop counting: until the next turn ends, senders wait for the engine and not
         // for the disk.
-        (arrears, hasWaitingSender) = (max(.zero, arrears - Self.usualCommit), false)
+        (senderDelay, hasWaitingSender) = (max(.zero, senderDelay - Self.usualCommit), false)
     }
 
     /// Decides which effects stop waiting for the disk. Call this before each turn.
     /// - Returns: The new value of `lag`, or nil if it is unchanged.
     mutating func review(at now: SteadyTime) -> DiskLag? {
         count(until: now)
-        if arrears >= Self.ofPosts { (arrears, catchUpEnd, wasSlow) = (.zero, now + Self.respite, true) }
+        if senderDelay >= Self.maxSenderDelay {
+            (senderDelay, catchUpEnd, wasSlow) = (.zero, now + Self.catchUpDuration, true)
+        }
         let isOverdue = overdueAt.map { $0 <= now } ?? false
         let found: DiskLag = now < catchUpEnd ? .posts : isOverdue ? .notifications : .nothing
         return exchange(&lag, with: found) == found ? nil : found
@@ -74,13 +76,13 @@ struct DiskPatience {
     /// Returns whether the disk has been slow since the last call.
     mutating func takeWasSlow() -> Bool { exchange(&wasSlow, with: false) }
 
-    /// Updates `arrears`, which grows while a sender waits for the disk and shrinks otherwise. It shrinks
+    /// Updates `senderDelay`, which grows while a sender waits for the disk and shrinks otherwise. It shrinks
     /// only at half speed, because a sender may spend part of the time between two requests on other work.
     private mutating func count(until time: SteadyTime) {
         guard time > countedAt else { return }
         let span = time - exchange(&countedAt, with: time)
-        arrears =
+        senderDelay =
             hasWaitingSender
-            ? arrears + span : max(.zero, arrears - GoDuration(nanoseconds: span.nanoseconds / 2))
+            ? senderDelay + span : max(.zero, senderDelay - GoDuration(nanoseconds: span.nanoseconds / 2))
     }
 }

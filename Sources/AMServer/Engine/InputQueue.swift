@@ -29,7 +29,7 @@ struct InputQueue {
     /// is true.
     func isReady(withPart: Bool) -> Bool {
         if !ofCluster.isEmpty || !others.isEmpty { return true }
-        return posts.isEmpty ? isClosing : withPart || posts.hasReadyLate
+        return posts.isEmpty ? isClosing : withPart || posts.hasUnblockedRequest
     }
 
     /// Adds an input.
@@ -86,7 +86,7 @@ struct InputQueue {
             handedOut += 1
             inputs.append(input)
         }
-        while weight < Self.turnLimit, let input = posts.nextLate(handedOut: handedOut) {
+        while weight < Self.turnLimit, let input = posts.nextUnblockedRequest(handedOut: handedOut) {
             weight += input.weight
             inputs.append(input)
         }

@@ -6,7 +6,7 @@ import AMSystem
 /// large one.
 struct LargePosts {
     /// A small request that waits for all large ones that came before it.
-    private struct Late {
+    private struct BlockedRequest {
         var intake: AlertBatch
         var request: RequestID
         /// It may proceed once this many large requests are finished.
@@ -17,9 +17,9 @@ struct LargePosts {
     }
 
     private var large = FIFOQueue<LargePost>()
-    private var waiting = FIFOQueue<Late>()
+    private var waiting = FIFOQueue<BlockedRequest>()
     /// For each alert, how many times it occurs in the waiting small requests.
-    private var lateAlerts: [Fingerprint: Int] = [:]
+    private var blockedAlerts: [Fingerprint: Int] = [:]
     /// The total numbers of large requests that were added and finished.
     private var begun: UInt64 = 0
     private var done: UInt64 = 0
@@ -43,36 +43,38 @@ struct LargePosts {
         guard !isEmpty, large.count > Self.searched || intake.alerts.contains(where: isAwaited) else {
             return false
         }
-        for alert in intake.alerts { lateAlerts[alert.fingerprint, default: 0] += 1 }
-        waiting.append(Late(intake: intake, request: request, after: begun, predecessors: predecessors))
+        for alert in intake.alerts { blockedAlerts[alert.fingerprint, default: 0] += 1 }
+        waiting.append(
+            BlockedRequest(intake: intake, request: request, after: begun, predecessors: predecessors))
         return true
     }
 
     private func isAwaited(_ alert: PostedAlert) -> Bool {
-        lateAlerts[alert.fingerprint] != nil || large.contains { $0.isAwaited(alert.fingerprint) }
+        blockedAlerts[alert.fingerprint] != nil || large.contains { $0.isAwaited(alert.fingerprint) }
     }
 
     /// Whether a small request no longer has to wait for large ones.
-    var hasReadyLate: Bool { waiting.first.map { $0.after <= done } ?? false }
+    var hasUnblockedRequest: Bool { waiting.first.map { $0.after <= done } ?? false }
 
     /// Removes and returns the next small request that no longer waits for a large request or an earlier
     /// input.
     /// - Parameter handedOut: The number of inputs that the `InputQueue` has passed to the engine.
-    mutating func nextLate(handedOut: UInt64) -> Input? {
+    mutating func nextUnblockedRequest(handedOut: UInt64) -> Input? {
         guard let first = waiting.first, first.after <= done, first.predecessors <= handedOut else {
             return nil
         }
         _ = waiting.popFirst()
         for alert in first.intake.alerts {
-            let count = lateAlerts[alert.fingerprint, default: 1] - 1
-            lateAlerts[alert.fingerprint] = count == 0 ? nil : count
+            let count = blockedAlerts[alert.fingerprint, default: 1] - 1
+            blockedAlerts[alert.fingerprint] = count == 0 ? nil : count
         }
         return .alerts(first.intake, first.request)
     }
 
     /// Removes and returns the next part of the oldest large request, or nil if earlier inputs must go first.
     mutating func nextPart(handedOut: UInt64) -> Input? {
-        guard !hasReadyLate, let predecessors = large.first?.predecessors, predecessors <= handedOut else {
+        guard !hasUnblockedRequest, let predecessors = large.first?.predecessors, predecessors <= handedOut
+        else {
             return nil
         }
         let piece = large.first?.next()

@@ -177,7 +177,8 @@ final class SnapshotExporter: Sendable {
     }
 
     /// Renames a file that this server has neither written nor imported, so that it is not overwritten.
-    private func keepUnknown(_ name: String, _ known: SnapshotFileStamps.Mark?) throws(SnapshotFiles.Failure)
+    private func setAsideIfUnknown(_ name: String, _ known: SnapshotFileStamps.Mark?) throws(SnapshotFiles
+        .Failure)
     {
         let now = SystemClock.now().wall
         guard let aside = try folder.setAsideUnknown(name, known: known, at: now) else { return }
@@ -203,7 +204,7 @@ final class SnapshotExporter: Sendable {
         for _ in 0..<2 {
             let begun = SystemClock.now().steady
             do throws(SnapshotFiles.Failure) {
-                try keepUnknown(name, mark)
+                try setAsideIfUnknown(name, mark)
                 let written = try body()
                 mark = written
                 let seconds = (SystemClock.now().steady - begun).inSeconds

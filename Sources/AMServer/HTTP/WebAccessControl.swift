@@ -34,9 +34,9 @@ final class WebAccessControl: @unchecked Sendable {
     private var refusedOrigins = RefusedOrigins()
     private var bucket: TokenBucket?
     /// The cached TLS configuration, with the settings and file stamps from which it was built.
-    private var ready: Ready?
+    private var cachedTLS: CachedTLS?
 
-    private struct Ready {
+    private struct CachedTLS {
         var settings: ServerTLSSettings
         /// The stamps of the files that the settings name.
         var stamps: [FileStamp]
@@ -132,18 +132,20 @@ final class WebAccessControl: @unchecked Sendable {
     private func server(_ settings: ServerTLSSettings) -> Result<ServerTLS, HTTPServerError> {
         // Get the stamps before reading the files, so that a file that changes in between is read again.
         let paths = [settings.certificateFile, settings.keyFile, settings.clientCAFile]
-        guard let stamps = files.result(of: { paths.map(FileStamp.init) }) else { return lastServer }
-        if let ready, ready.settings == settings, ready.stamps == stamps, stamps.allSatisfy(\.isSettled) {
-            return .success(ready.tls)
+        guard let stamps = files.result(of: { paths.map(FileStamp.init) }) else { return lastLoadedTLS }
+        if let cachedTLS, cachedTLS.settings == settings, cachedTLS.stamps == stamps,
+            stamps.allSatisfy(\.isSettled)
+        {
+            return .success(cachedTLS.tls)
         }
         let read = files.result { Result { () throws(ConfigError) in try settings.material(.system) } }
-        guard let read else { return lastServer }
+        guard let read else { return lastLoadedTLS }
         do throws(ConfigError) {
             guard let material = try read.get() else {
                 return .failure(HTTPServerError(.tls, "TLS is not configured any more"))
             }
             let tls = ServerTLS(settings, material)
-            ready = Ready(settings: settings, stamps: stamps, tls: tls)
+            cachedTLS = CachedTLS(settings: settings, stamps: stamps, tls: tls)
             return .success(tls)
         } catch {
             return .failure(HTTPServerError(.tls, error.text))
@@ -151,8 +153,9 @@ final class WebAccessControl: @unchecked Sendable {
     }
 
     /// The last loaded TLS settings, for use while the volume of their files hangs.
-    private var lastServer: Result<ServerTLS, HTTPServerError> {
-        ready.map { .success($0.tls) } ?? .failure(HTTPServerError(.tls, "the files for TLS do not answer"))
+    private var lastLoadedTLS: Result<ServerTLS, HTTPServerError> {
+        cachedTLS.map { .success($0.tls) }
+            ?? .failure(HTTPServerError(.tls, "the files for TLS do not answer"))
     }
 
     /// Applies the rules of the access file.

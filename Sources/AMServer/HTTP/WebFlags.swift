@@ -47,7 +47,7 @@ extension HTTPServerConfiguration {
         if let timeout = RequestTimeout(options.webTimeout) {
             let milliseconds = options.webTimeout.nanoseconds / 1_000_000
             limits.answerMilliseconds = max(1, Int(milliseconds))
-            lateAnswer = { timeout.response }
+            timeoutResponse = { timeout.response }
         }
         if accessControl.usesTLS { tls = { accessControl.tls() } }
         notice = { services.log($0.line) }

@@ -19,11 +19,11 @@ struct LogSink: Sendable {
     /// Writes a line if its level is enabled.
     func write(_ line: LogLine) {
         guard line.level >= level else { return }
-        put(whole(line))
+        put(formatted(line))
     }
 
     /// Formats a line with the current time and a trailing newline.
-    func whole(_ line: LogLine) -> [UInt8] {
+    func formatted(_ line: LogLine) -> [UInt8] {
         var bytes = rendered(line, at: SystemClock.now().wall)
         bytes.append(0x0A)
         return bytes
@@ -36,7 +36,7 @@ struct LogSink: Sendable {
         sink.droppedLines = { writer.droppedLines }
         writer.start { [self] count in
             // Written at every log level, because it replaces lines that passed the level filter.
-            whole(
+            formatted(
                 LogLine(
                     .warn, "Lines of the log are missing here: nobody took them in time",
                     [LogField("lines", .int(Int(count)))]))

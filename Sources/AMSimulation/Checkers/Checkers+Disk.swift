@@ -16,7 +16,7 @@ extension Checkers {
 
     /// Records a request to expire a silence. Whatever the response, nodes may now delete the silence
     /// earlier.
-    mutating func mayEnd(_ id: String, forgottenAt: Timestamp) {
+    mutating func recordExpiryRequest(_ id: String, forgottenAt: Timestamp) {
         for machine in machines.indices {
             guard let known = machines[machine].silences[id] else { continue }
             machines[machine].silences[id]?.expiresAt = min(known.expiresAt, forgottenAt)

@@ -15,7 +15,7 @@ extension Checkers {
         crossingWindow: Double?
     ) {
         accepted += 1
-        if followsOnCall { return }
+        if isOnCallRun { return }
         if crossingWindow != nil { strictlyAccepted += 1 }
         let target = GroupReceiver(
             receiver: notification.receiver, integration: notification.integration.index,

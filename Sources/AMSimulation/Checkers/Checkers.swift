@@ -97,7 +97,7 @@ package struct Checkers: Sendable {
     var hadWrongClocks = false
     /// Whether this is an `OnCallRun`, which has checks of its own. The checks that assume one receiver per
     /// group, and notifications only at regular flushes, are then skipped.
-    var followsOnCall = false
+    var isOnCallRun = false
     /// For each node, the furthest that its clock was ahead. Empty if no node can adopt a peer's wrong time,
     /// or in the strict phase.
     var clockLeads: [GoDuration] = []

@@ -29,7 +29,7 @@ struct HeartbeatChecks {
     private let plan: HeartbeatPlan
     /// The times that are not checked: while a node may miss beats that no peer can give it, and for one
     /// heartbeat timeout and a recovery time afterwards.
-    private let doubtful: RangeSet<Double>
+    private let uncheckedTimes: RangeSet<Double>
 
     /// The tolerance for deadlines. It is needed because the engine ignores a beat that comes within a second
     /// of the previous one.
@@ -47,7 +47,7 @@ struct HeartbeatChecks {
         let timeout = plan.heartbeats.map(\.timeout.inSeconds).max() ?? 0
         let lossy = plan.troubles.troubles.filter { $0.kind == .partition || $0.backupAt != nil }
         let spans = lossy.map(\.span) + [plan.troubles.unknown].filter { !$0.isEmpty }
-        doubtful = RangeSet(
+        uncheckedTimes = RangeSet(
             spans.map { $0.lowerBound..<$0.upperBound + timeout + TroublePlan.recovery }
                 + [TroublePlan.phases.end..<Double.infinity])
     }
@@ -87,7 +87,7 @@ struct HeartbeatChecks {
     private func incorrectMessages(_ messages: [Message], _ gaps: [Range<Double>]) -> [String] {
         messages.indices.compactMap { i -> String? in
             let (second, alert, start) = (messages[i].second, messages[i].alert, messages[i].start)
-            guard !doubtful.contains(second) else { return nil }
+            guard !uncheckedTimes.contains(second) else { return nil }
             if alert.isResolved {
                 let isMissing = gaps.contains {
                     $0.lowerBound + Self.gossip < second && second < $0.upperBound
@@ -98,7 +98,7 @@ struct HeartbeatChecks {
             guard let gap = gap(reportedBy: messages[i], after: messages[..<i], gaps) else {
                 return "raised falsely at \(second)"
             }
-            return abs(start - gap.lowerBound) > Self.precision && !doubtful.contains(gap.lowerBound)
+            return abs(start - gap.lowerBound) > Self.precision && !uncheckedTimes.contains(gap.lowerBound)
                 ? "starts at \(start) at \(second)" : nil
         }
     }
@@ -152,14 +152,14 @@ struct HeartbeatChecks {
         var faults: [String] = []
         for (i, gap) in gaps.enumerated() {
             let raisedBy = dueTime(of: gap.lowerBound)
-            if !doubtful.touches(from: gap.lowerBound, to: raisedBy),
+            if !uncheckedTimes.touches(from: gap.lowerBound, to: raisedBy),
                 raisedBy < min(gap.upperBound, TroublePlan.phases.end), !isOpen(at: raisedBy)
             {
                 faults.append("not raised by \(raisedBy)")
             }
             let resolvedBy = dueTime(of: gap.upperBound)
             let next = gaps.dropFirst(i + 1).first?.lowerBound ?? .infinity
-            if !doubtful.touches(from: gap.lowerBound, to: resolvedBy),
+            if !uncheckedTimes.touches(from: gap.lowerBound, to: resolvedBy),
                 resolvedBy < min(next - Self.precision, TroublePlan.phases.end), isOpen(at: resolvedBy)
             {
                 faults.append("not resolved by \(resolvedBy)")
@@ -185,7 +185,7 @@ struct HeartbeatChecks {
     private func wronglyListed(_ fingerprint: Fingerprint, _ gaps: [Range<Double>]) -> [String] {
         sightings.compactMap { sighting -> String? in
             let (second, machine) = (sighting.second, sighting.machine)
-            guard !doubtful.contains(second) else { return nil }
+            guard !uncheckedTimes.contains(second) else { return nil }
             let backAt = plan.troubles.troubles.last {
                 $0.machine == machine && $0.kind != .brokenDisk && $0.span.lowerBound <= second
             }?.span.upperBound

@@ -16,7 +16,7 @@ struct GroupTruth {
     /// When an alert or a silence began or ended.
     let changeTimes: [Double]
     /// The times at which the timing of the group's notifications is not guaranteed.
-    let upsets: RangeSet<Double>
+    let disruptedTimes: RangeSet<Double>
 
     init(_ name: String, of feature: MutesFeature, in site: Site) {
         let world = site.world
@@ -24,7 +24,7 @@ struct GroupTruth {
         timelines = world.workload.timelines.filter { $0.labels["alertname"] == name }
         mutes = feature.silences.filter { $0.matches(["alertname": name]) }
         messages = world.notifications.filter { $0.notification.groupLabels["alertname"] == name }
-        upsets = site.plan.upsets(of: timelines)
+        disruptedTimes = site.plan.disruptedTimes(of: timelines)
         changeTimes = (timelines.flatMap(\.firing) + mutes.map(\.span)).flatMap {
             [$0.lowerBound, $0.upperBound]
         }

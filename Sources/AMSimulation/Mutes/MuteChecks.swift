@@ -45,11 +45,11 @@ struct MuteChecks {
     }
 
     /// Checks a timing rule. A violation is ignored if it is within about the longest escalation delay of
-    /// `group.upsets`, in which timing is not guaranteed.
+    /// `group.disruptedTimes`, in which timing is not guaranteed.
     private mutating func require(_ holds: Bool, _ text: String, _ group: GroupTruth, at second: Double) {
         guard !holds else { return }
         let reach = (run.route.escalation.map(\.after.inSeconds).max() ?? 0) + flushTime + slack
-        let isExcused = group.upsets.touches(from: second - reach, to: second + reach)
+        let isExcused = group.disruptedTimes.touches(from: second - reach, to: second + reach)
         require(isExcused || second > TroublePlan.phases.end, text, group.name, at: second)
     }
 
@@ -89,7 +89,7 @@ struct MuteChecks {
                     continue
                 }
                 let timeline = run.timelines.first { $0.labels == alert.labels }
-                if let timeline, plan.hasOutdated(timeline, in: message) { continue }
+                if let timeline, plan.listsOutdatedAlert(timeline, in: message) { continue }
                 require(
                     alert.isResolved, "\(sent.receiver) never got the end", "\(alert.labels)",
                     at: message.second)
@@ -135,7 +135,7 @@ struct MuteChecks {
         plan.troubles.contains { span.overlaps(($0.span.lowerBound - 5)...($0.span.upperBound + 5)) }
     }
 
-    private func hasEndedItself(_ silence: Silence) -> Bool {
+    private func hasExpiredEarly(_ silence: Silence) -> Bool {
         run.chosenEnds[silence.id].map { silence.endsAt < $0 } ?? false
     }
 
@@ -145,7 +145,7 @@ struct MuteChecks {
         let delay = plan.race + (isNearTrouble(span) ? slack : 1.1)
         return group.wasEverFree(in: span)
             || group.mutes.contains {
-                span.contains($0.span.upperBound) && !hasEndedItself($0)
+                span.contains($0.span.upperBound) && !hasExpiredEarly($0)
                     && group.wouldHaveFreed($0, endedWithin: delay)
             }
     }
@@ -249,7 +249,7 @@ struct MuteChecks {
         let (period, end) = (
             isAcknowledgement ? 0.0 : 120, min(silence.span.upperBound, TroublePlan.phases.end)
         )
-        if hasEndedItself(silence) {
+        if hasExpiredEarly(silence) {
             let quiet = (end - period + 0.1)...max(end - period + 0.1, end - slack)
             require(!fires(in: quiet), "a silence ended itself too early", group, at: end)
         }

@@ -9,9 +9,9 @@ struct AlertTruth {
     /// When all senders say that it fires.
     let undisputed: RangeSet<Double>
     /// When the timing of its notifications is not guaranteed, because a node may not know its state.
-    let upsets: RangeSet<Double>
+    let disruptedTimes: RangeSet<Double>
     /// When a node may have missed an update of the alert, and has not yet got the next one.
-    let unheard: RangeSet<Double>
+    let missedUpdateTimes: RangeSet<Double>
     /// When a silence, an acknowledgement or an inhibition may apply to it.
     private(set) var muted = RangeSet<Double>()
 
@@ -19,8 +19,8 @@ struct AlertTruth {
         let plan = site.plan
         (self.timeline, fingerprint) = (timeline, Fingerprint(of: timeline.labels))
         undisputed = timeline.times.intersection(second.times)
-        upsets = plan.upsets(of: [timeline, second])
-        unheard = plan.unheard([timeline, second])
+        disruptedTimes = plan.disruptedTimes(of: [timeline, second])
+        missedUpdateTimes = plan.missedUpdateTimes([timeline, second])
         for silence in site.postedSilences where silence.matches(timeline.labels) {
             muted.insert(contentsOf: silence.span.lowerBound..<silence.span.upperBound + plan.race + 1)
         }
@@ -29,9 +29,9 @@ struct AlertTruth {
             where rule.source.match(source.labels)
                 && rule.equal.allSatisfy({ source.labels[$0] == timeline.labels[$0] })
             {
-                let upsets = plan.upsets(of: [source])
+                let disruptedTimes = plan.disruptedTimes(of: [source])
                 for period in source.firing {
-                    let known = upsets.ranges.first { $0.contains(period.upperBound) }?.upperBound
+                    let known = disruptedTimes.ranges.first { $0.contains(period.upperBound) }?.upperBound
                     let end = min(known ?? period.upperBound, period.upperBound + Prometheus.alertLife)
                     muted.insert(contentsOf: period.lowerBound..<end + 1)
                 }

@@ -28,10 +28,11 @@ struct FirstWaits {
             for period in member.timeline.firing {
                 // A resolved alert that is muted rejoins its group for as long as the sender repeats it.
                 let repeated = period.upperBound + Workload.resolvedRetention
-                let returns = member.muted.union(member.upsets).touches(from: period.lowerBound, to: repeated)
+                let returns = member.muted.union(member.disruptedTimes).touches(
+                    from: period.lowerBound, to: repeated)
                 busy.insert(contentsOf: period.lowerBound..<(returns ? repeated : period.upperBound))
             }
-            busy.formUnion(member.upsets)
+            busy.formUnion(member.disruptedTimes)
         }
         for span in feature.outages.map(\.span) + plan.restarts.map(\.span) { busy.insert(contentsOf: span) }
     }

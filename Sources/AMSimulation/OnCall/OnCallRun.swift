@@ -24,7 +24,7 @@ package struct OnCallRun {
         var configurations = (0...plan.configurations.count).map {
             Self.settings(features, $0, mutateSettings)
         }
-        configurations.append(Self.atRest(configurations[configurations.count - 1]))
+        configurations.append(Self.withoutPeriodicNotifications(configurations[configurations.count - 1]))
         var workload = Workload(configurations[0], stories: features.flatMap(\.timelines))
         (workload.settings, workload.senders, workload.resend) = (configurations, 0, Prometheus.resend)
         var base = Plan(seconds: plan.end, cluster: plan.cluster, workload: workload, seed: seed)
@@ -32,7 +32,7 @@ package struct OnCallRun {
         if plan.switches.contains(.faults) { base.faultsEndAt = TroublePlan.phases.calm }
         base.upkeep = .minutes(3)
         var world = World(base)
-        (world.keepsNotifications, world.checkers.followsOnCall) = (true, true)
+        (world.keepsNotifications, world.checkers.isOnCallRun) = (true, true)
         world.outages = features.flatMap(\.outages)
         world.originals = Set([plan.original].compactMap(\.self))
         // The Alertmanager node routes all alerts to a receiver without integrations.
@@ -62,8 +62,8 @@ package struct OnCallRun {
         site.close()
         report.unjudged = site.world.notifications.count { site.plan.unknown.contains($0.second) }
         report.judged = site.world.notifications.count - report.unjudged
-        let upsets = site.plan.upsets
-        report.timed = site.world.notifications.count { !upsets.contains($0.second) }
+        let disruptedTimes = site.plan.disruptedTimes
+        report.timed = site.world.notifications.count { !disruptedTimes.contains($0.second) }
         report.switches = Switch.allCases.filter(site.plan.switches.contains)
         return (report, site.world.trace)
     }
@@ -105,7 +105,7 @@ package struct OnCallRun {
     }
 
     /// Removes heartbeats and handover notices, which notify even when no alert is posted.
-    private static func atRest(_ settings: Settings) -> Settings {
+    private static func withoutPeriodicNotifications(_ settings: Settings) -> Settings {
         var resting = settings
         resting.heartbeats = []
         for i in resting.receivers.indices {

@@ -51,7 +51,7 @@ struct ReceiverChecks {
         for alert in over {
             if isPage, over.count == free.count {
                 report("paged for an alert that is over", alert, in: message)
-            } else if truths[alert.fingerprint]?.upsets.contains(message.flushSecond) == false {
+            } else if truths[alert.fingerprint]?.disruptedTimes.contains(message.flushSecond) == false {
                 report("listed as firing after its end", alert, in: message)
             }
         }
@@ -141,7 +141,7 @@ struct ReceiverChecks {
     private mutating func checkPaged(
         _ truth: AlertTruth, on route: Route, to receivers: [String], _ firstWaits: FirstWaits
     ) {
-        var working = RangeSet(0..<plan.end).subtracting(truth.unheard)
+        var working = RangeSet(0..<plan.end).subtracting(truth.missedUpdateTimes)
         for outage in outages
         where outage.index ?? 0 == 0 && outage.receivers.contains(where: receivers.contains) {
             guard outage.alertName ?? truth.timeline.labels["alertname"] == truth.timeline.labels["alertname"]

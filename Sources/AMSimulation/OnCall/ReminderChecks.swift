@@ -18,7 +18,7 @@ struct ReminderChecks {
             let truth = AlertTruth(timeline, second: second, in: site)
             var free = truth.undisputed.subtracting(
                 truth.muted.subtracting(feature.escalatedTimes(of: timeline.labels)))
-            free.subtract(truth.upsets)
+            free.subtract(truth.disruptedTimes)
             for outage in feature.outages {
                 free.remove(
                     contentsOf: outage.span.lowerBound..<outage.span.upperBound + plan.positionWait + 1)

@@ -8,7 +8,7 @@ struct RetentionCheck {
     /// no CPU time to simulate.
     private static let pause = 40 * 86_400.0
     /// The time after the pause for the last flushes and a few rounds of garbage collection.
-    private static let cleaning = 1_100.0
+    private static let cleanupTime = 1_100.0
 
     private let site: Site
 
@@ -24,7 +24,7 @@ struct RetentionCheck {
         for machine in site.world.clusterNodes { site.world.pause(machine) }
         site.run(until: site.second + Self.pause)
         for machine in site.world.clusterNodes { site.world.resume(machine) }
-        site.run(until: site.second + Self.cleaning)
+        site.run(until: site.second + Self.cleanupTime)
         return site.world.checkers.faults.dropFirst(known) + site.plan.ours.flatMap(leftovers)
     }
 

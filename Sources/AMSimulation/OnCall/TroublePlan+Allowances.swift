@@ -60,7 +60,7 @@ extension TroublePlan {
     /// The times at which the timing of notifications is not guaranteed, such as during and soon after a
     /// shutdown, a pause or a partition. Notifications must still be correct, and overdue ones must follow
     /// later.
-    var upsets: RangeSet<Double> {
+    var disruptedTimes: RangeSet<Double> {
         var times = stateLossTimes
         for trouble in troubles where [.stop, .standstill, .absence].contains(trouble.kind) {
             let start = trouble.kind == .absence ? trouble.span.upperBound : trouble.span.lowerBound
@@ -69,15 +69,15 @@ extension TroublePlan {
         return times
     }
 
-    /// Returns the times at which the timing of notifications for these alerts is not guaranteed: `upsets`,
+    /// Returns the times at which the timing of notifications for these alerts is not guaranteed: `disruptedTimes`,
     /// and the times after a node has missed one of their updates.
-    func upsets(of timelines: [Workload.AlertTimeline]) -> RangeSet<Double> {
-        adding(missedPostsOf: timelines, to: upsets)
+    func disruptedTimes(of timelines: [Workload.AlertTimeline]) -> RangeSet<Double> {
+        adding(missedPostsOf: timelines, to: disruptedTimes)
     }
 
     /// Returns the times at which a node may not know the state of these alerts, because it may have missed
     /// an update. Each period ends when a ready node gets the next update.
-    func unheard(_ timelines: [Workload.AlertTimeline]) -> RangeSet<Double> {
+    func missedUpdateTimes(_ timelines: [Workload.AlertTimeline]) -> RangeSet<Double> {
         var times = RangeSet(unknown)
         let edges = timelines.flatMap(\.edges)
         for trouble in troubles where trouble.kind == .stop || trouble.kind == .standstill {
@@ -162,7 +162,7 @@ extension TroublePlan {
     /// Whether a message lists a resolved alert as firing because its node missed every post of the
     /// resolution, while another node may have received one. Without shared alerts, both nodes then take the
     /// message for a new incident, so no resolved notification may follow.
-    func hasOutdated(_ timeline: Workload.AlertTimeline, in message: ReceivedNotification) -> Bool {
+    func listsOutdatedAlert(_ timeline: Workload.AlertTimeline, in message: ReceivedNotification) -> Bool {
         guard !sharesAlerts,
             let end = timeline.firing.last(where: { $0.lowerBound < message.second })?.upperBound
         else { return false }
@@ -220,7 +220,9 @@ extension TroublePlan {
         let labels = message.notification.groupLabels.labels
         let members = timelines.filter { alert in labels.allSatisfy { alert.labels[$0.name] == $0.value } }
         let spans =
-            members.flatMap(\.times.ranges) + upsets(of: members).ranges + [message.second..<message.second]
+            members.flatMap(\.times.ranges) + disruptedTimes(of: members).ranges + [
+                message.second..<message.second
+            ]
         let open = RangeSet(spans.map { $0.lowerBound..<$0.upperBound + Self.recovery })
         return message
             .second..<(open.ranges.first { $0.contains(message.second) }?.upperBound ?? message.second)

@@ -34,10 +34,13 @@ struct OverrideChecks {
         let (span, name) = (alert.firing[0], alert.labels["alertname"] ?? "")
         let messages = all.filter { $0.notification.groupLabels["alertname"] == name }
         // Check pages only until the first period in which timing is not guaranteed.
-        let upset = plan.troubles.upsets(of: [alert]).ranges.first { span.lowerBound < $0.upperBound }
-        let end = min(span.upperBound, upset?.lowerBound ?? .infinity)
+        let disruption = plan.troubles.disruptedTimes(of: [alert]).ranges.first {
+            span.lowerBound < $0.upperBound
+        }
+        let end = min(span.upperBound, disruption?.lowerBound ?? .infinity)
         let pages = messages.filter {
-            $0.second < upset?.lowerBound ?? .infinity && $0.notification.alerts.contains(where: \.isFree)
+            $0.second < disruption?.lowerBound ?? .infinity
+                && $0.notification.alerts.contains(where: \.isFree)
         }
         var found = strayPages(pages) + missedEnds(messages)
         if let first = pages.first, first.second < end {

@@ -21,7 +21,7 @@ struct CallChecks {
         var isOpen: Bool
         /// The earliest and the latest start of the duty. The latest is nil if a new node may restart the
         /// timer.
-        var came: (earliest: Double, latest: Double?)
+        var startTime: (earliest: Double, latest: Double?)
         /// When the duty really ends, and until when a node may assume that it continues.
         var end: (sure: Double, possible: Double)
 
@@ -29,8 +29,8 @@ struct CallChecks {
         /// duty, because a node waits for the nodes ahead of it before it sends.
         func contains(_ message: ReceivedNotification) -> Bool {
             message.notification.receiver == participant && message.isPage(about: group)
-                && came.earliest <= message.second + 0.001
-                && max(came.earliest, message.flushSecond + 1e-6) < end.possible
+                && startTime.earliest <= message.second + 0.001
+                && max(startTime.earliest, message.flushSecond + 1e-6) < end.possible
         }
     }
 
@@ -44,7 +44,7 @@ struct CallChecks {
         for attempt in record.attempts where attempt.notification.integration.index == 1 {
             guard
                 PagingPlan.groups.contains(where: {
-                    attempt.isAbout($0) && isOrdinary($0, at: attempt.second)
+                    attempt.isAbout($0) && isTimingGuaranteed($0, at: attempt.second)
                 })
             else { continue }
             guard PagingPlan.groups.contains(where: attempt.isPage) else {
@@ -53,16 +53,16 @@ struct CallChecks {
             }
             checkNotEarly(attempt, in: duties.first { $0.contains(attempt) })
         }
-        for duty in duties where isOrdinary(duty.group, at: duty.end.possible) { checkCalled(duty) }
+        for duty in duties where isTimingGuaranteed(duty.group, at: duty.end.possible) { checkCalled(duty) }
     }
 
     /// Whether timing was guaranteed all the way from the last flush before the group's alert began until
     /// `second`.
-    private func isOrdinary(_ group: String, at second: Double) -> Bool {
+    private func isTimingGuaranteed(_ group: String, at second: Double) -> Bool {
         let alerts = plan.timelines.filter { $0.labels["alertname"] == group }
         let start = alerts.flatMap(\.firing).last { $0.lowerBound <= second }?.lowerBound ?? 0
         let lastFlush = start - plan.settings.route.groupInterval.inSeconds - record.troubles.positionWait
-        return !record.troubles.upsets(of: alerts).touches(from: lastFlush, to: second)
+        return !record.troubles.disruptedTimes(of: alerts).touches(from: lastFlush, to: second)
     }
 
     private func duties(in free: PagingPlan.FreeSpan) -> [Duty] {
@@ -94,7 +94,9 @@ struct CallChecks {
                 return Duty(
                     group: free.group, participant: shift.participant, isFirstLine: offset == 0,
                     isOpen: shift.participant == open && shift.span.contains(free.span.lowerBound),
-                    came: (max(began, start.earliest + offset), start.latest.map { max(began, $0 + offset) }),
+                    startTime: (
+                        max(began, start.earliest + offset), start.latest.map { max(began, $0 + offset) }
+                    ),
                     end: (min(shift.span.upperBound, free.span.upperBound), min(shift.span.upperBound, known))
                 )
             }
@@ -160,12 +162,12 @@ struct CallChecks {
     private func outage(carriedInto duty: Duty) -> Outage? {
         let last = record.attempts.last {
             $0.notification.receiver == duty.participant && $0.notification.integration.index == 0
-                && $0.isAbout(duty.group) && $0.second < duty.came.earliest
+                && $0.isAbout(duty.group) && $0.second < duty.startTime.earliest
                 && ($0.isPage(about: duty.group) || record.outage(of: $0)?.kind == .hangs)
         }
         guard let last, let outage = record.outage(of: last), outage.kind != .refuses else { return nil }
         let end = outage.kind == .hangs ? outage.span.upperBound : last.second + Self.maxRetryDelay
-        return duty.came.earliest < end ? outage : nil
+        return duty.startTime.earliest < end ? outage : nil
     }
 
     /// Whether the push message that reports an earlier incident as resolved was failing when a call was
@@ -197,11 +199,11 @@ struct CallChecks {
             failure(
                 in: duty, at: decided,
                 ignoringDeliveriesFrom: call.flushSecond - record.troubles.race - PagingRecord.travel) != nil
-        if call.flushSecond + 0.001 < duty.came.earliest + plan.delays.call, !hasFailed,
+        if call.flushSecond + 0.001 < duty.startTime.earliest + plan.delays.call, !hasFailed,
             !hasEndFailed(in: duty, before: call), !wasGivenUp(in: duty, before: decided),
             carried?.kind != .hangs || !duty.isFirstLine
         {
-            faults.append("\(text), too early for a shift from \(duty.came.earliest.shown)")
+            faults.append("\(text), too early for a shift from \(duty.startTime.earliest.shown)")
         }
         // After a failure in a cluster, the push message and the call may both wait for the node's turn to
         // retry, and are then sent in either order.
@@ -231,16 +233,16 @@ struct CallChecks {
     private mutating func checkCalled(_ duty: Duty) {
         let calls = record.accepted.filter { $0.notification.integration.index == 1 && duty.contains($0) }
         let text =
-            "the call of \(duty.participant) about \(duty.group), whose shift came at \(duty.came.earliest.shown),"
+            "the call of \(duty.participant) about \(duty.group), whose shift came at \(duty.startTime.earliest.shown),"
         for (first, second) in zip(calls, calls.dropFirst())
-        where !record.mayRepeat(first, second, dueAt: duty.came.earliest) {
+        where !record.mayRepeat(first, second, dueAt: duty.startTime.earliest) {
             faults.append("\(text) was sent twice: at \(first.second.shown) and \(second.second.shown)")
         }
         if let first = calls.first, first.notification.reason != .notAcknowledged {
             faults.append("\(text) has the reason \(first.notification.reason.rawValue)")
         }
-        guard let came = duty.came.latest else { return }
-        var latest = deadline(came + plan.delays.call, in: duty)
+        guard let startTime = duty.startTime.latest else { return }
+        var latest = deadline(startTime + plan.delays.call, in: duty)
         // A failed push message makes the call due at once. Do not require that if a node restarted around
         // the failure, because the node that takes over calls early only after an attempt of its own has
         // failed.

@@ -12,7 +12,9 @@ struct NoticeChecks {
 
     init(_ record: PagingRecord) {
         self.record = record
-        let (upsets, stateLossTimes) = (record.troubles.upsets, record.troubles.stateLossTimes)
+        let (disruptedTimes, stateLossTimes) = (
+            record.troubles.disruptedTimes, record.troubles.stateLossTimes
+        )
         for roster in record.plan.rosters {
             let shifts = roster.shifts
             let isNotice = { (one: ReceivedNotification) in
@@ -22,8 +24,8 @@ struct NoticeChecks {
             where attempt.second < TroublePlan.phases.end && !stateLossTimes.contains(attempt.second) {
                 checkTruth(attempt, shifts)
             }
-            for shift in shifts where !upsets.touches(from: shift.span.lowerBound, to: shift.span.upperBound)
-            {
+            for shift in shifts
+            where !disruptedTimes.touches(from: shift.span.lowerBound, to: shift.span.upperBound) {
                 let told = record.accepted.filter {
                     isNotice($0) && Self.start(of: $0) == shift.span.lowerBound
                 }

@@ -40,7 +40,7 @@ final class PagingFeature: Feature {
             site.schedule(at: at) {
                 let id = site.anyReadyMachine().flatMap { site.post(draft, on: $0) }
                 // A node that does not know the alert yet has nothing to acknowledge.
-                if id == nil, !site.plan.upsets(of: self.timelines).contains(at) {
+                if id == nil, !site.plan.disruptedTimes(of: self.timelines).contains(at) {
                     site.world.reportFault("a post was refused at \(at.shown)")
                 }
             }

@@ -90,7 +90,7 @@ struct PlainChecks {
             guard let alert = truth.alert(in: message), !alert.isResolved,
                 let newest = values.last(where: { $0.second < message.flushSecond - Self.propagationDelay })?
                     .second,
-                !truth.upsets.touches(from: newest, to: message.second),
+                !truth.disruptedTimes.touches(from: newest, to: message.second),
                 !plan.restarts.contains(where: {
                     $0.span.overlaps(newest - TroublePlan.joining..<message.second)
                 })

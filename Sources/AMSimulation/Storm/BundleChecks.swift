@@ -8,13 +8,15 @@ struct BundleChecks {
     private(set) var faults: [String] = []
     private let run: CallsFeature
     private let plan: TroublePlan
-    private let upsets: RangeSet<Double>
+    private let disruptedTimes: RangeSet<Double>
 
     init(_ run: CallsFeature, _ site: Site) {
-        (self.run, plan, upsets) = (run, site.plan, site.plan.upsets(of: run.timelines))
+        (self.run, plan, disruptedTimes) = (run, site.plan, site.plan.disruptedTimes(of: run.timelines))
         let messages = run.own(site.world.notifications)
         checkPace(messages.filter { $0.notification.receiver == CallsFeature.telephone })
-        for press in run.presses where !upsets.touches(from: 0, to: press.span.lowerBound) { check(press) }
+        for press in run.presses where !disruptedTimes.touches(from: 0, to: press.span.lowerBound) {
+            check(press)
+        }
         for step in messages where step.notification.receiver == CallsFeature.backup { check(step: step) }
     }
 
@@ -63,7 +65,7 @@ struct BundleChecks {
     }
 
     private mutating func check(step: ReceivedNotification) {
-        guard !upsets.touches(from: 0, to: step.second) else { return }
+        guard !disruptedTimes.touches(from: 0, to: step.second) else { return }
         let free = step.notification.alerts.filter(\.isFree).map(\.fingerprint)
         let wasAnswered = run.presses.contains {
             $0.span.lowerBound + plan.race + 1 < step.flushSecond && step.flushSecond < $0.span.upperBound - 1

@@ -24,7 +24,7 @@ final class CallsFeature: Feature {
     private(set) var presses: [Press] = []
     /// Whether a key could not be pressed, because no node was certain to accept it.
     private(set) var hasMissedCall = false
-    private var heard = 0
+    private var handledCount = 0
 
     init(random: SeededRandom) {
         var random = random
@@ -65,8 +65,8 @@ final class CallsFeature: Feature {
 
     /// Presses the key in the calls that have rung for a while.
     private func answer(_ site: Site) {
-        let rung = site.world.notifications[heard...].prefix { $0.second + 10 < site.second }
-        heard += rung.count
+        let rung = site.world.notifications[handledCount...].prefix { $0.second + 10 < site.second }
+        handledCount += rung.count
         for call in rung where call.notification.receiver == Self.telephone && !press(in: call, site) {
             hasMissedCall = true
         }

@@ -7,7 +7,7 @@ struct StormChecks {
     private let run: StormFeature
     private let plan: TroublePlan
     /// The times at which the timing of notifications is not guaranteed.
-    private let upsets: RangeSet<Double>
+    private let disruptedTimes: RangeSet<Double>
     private(set) var faults: [String] = []
 
     /// The time from the start of the storm to the first flush of the last node, in seconds.
@@ -16,7 +16,7 @@ struct StormChecks {
     private static let takeover = 60.0
 
     init(_ run: StormFeature, _ site: Site) {
-        (self.run, plan, upsets) = (run, site.plan, site.plan.upsets(of: run.timelines))
+        (self.run, plan, disruptedTimes) = (run, site.plan, site.plan.disruptedTimes(of: run.timelines))
         checkPace(site.world)
         let received = Dictionary(grouping: run.own(site.world.notifications)) {
             $0.notification.groupLabels["service"]
@@ -30,7 +30,7 @@ struct StormChecks {
 
     private mutating func checkPace(_ world: World) {
         // Partitioned nodes each apply the rate limit separately.
-        for second in world.robot?.blocks ?? [] where !plan.stateLossTimes.contains(second) {
+        for second in world.chatBot?.blocks ?? [] where !plan.stateLossTimes.contains(second) {
             faults.append("the robot was blocked at \(second)")
         }
         for machine in world.clusterNodes {
@@ -41,7 +41,7 @@ struct StormChecks {
             // restart, because a new process may not know of its predecessor's last attempt.
             let early = zip(starts, starts.dropFirst()).first { first, second in
                 second.second - first.second < StormFeature.pause - 0.1 && !plan.wasInFlight(first)
-                    && !upsets.contains(second.second) && !isForgottenFailure(first, before: second)
+                    && !disruptedTimes.contains(second.second) && !isForgottenFailure(first, before: second)
             }
             if let early { faults.append("the pause was not kept by \(machine) at \(early.1.second)") }
         }
@@ -77,17 +77,17 @@ struct StormChecks {
             faults.append("notified twice at \(same.map(\.second)): \(alert.labels)")
         }
         let hadTime =
-            !upsets.touches(from: StormFeature.phases.over, to: plan.end)
+            !disruptedTimes.touches(from: StormFeature.phases.over, to: plan.end)
         // If the firing notification was never delivered, only the nodes that attempted it know that. So its
         // resolution is required only if no trouble can have made them forget.
-        let knowsMissed = upsets.isEmpty && !plan.troubles.contains(where: \.isEmpty)
+        let knowsMissed = disruptedTimes.isEmpty && !plan.troubles.contains(where: \.isEmpty)
         if ends.isEmpty, hadTime,
             knowsMissed || starts.contains(where: { !plan.mayForget($0, among: [alert]) })
         {
             faults.append("the end was never notified: \(alert.labels)")
         }
         guard alert.holds(at: StormFeature.phases.over),
-            !upsets.touches(from: 0, to: StormFeature.phases.over)
+            !disruptedTimes.touches(from: 0, to: StormFeature.phases.over)
         else { return }
         guard let first = starts.first else { return faults.append("never notified: \(alert.labels)") }
         // After an outage, allow one more `group_interval`, because a rejected group waits for its next
@@ -95,7 +95,7 @@ struct StormChecks {
         let interval = run.settings.route.groupInterval.inSeconds
         let begin =
             !run.outages.isEmpty
-            ? StormFeature.phases.robotIsBack + interval : StormFeature.phases.storm + Self.firstFlush
+            ? StormFeature.phases.chatBotIsBack + interval : StormFeature.phases.storm + Self.firstFlush
         if first.second > begin + Double(StormFeature.groups) * StormFeature.pause + Self.takeover
             * Double(max(1, plan.restarts.count))
         {
@@ -106,7 +106,7 @@ struct StormChecks {
     private mutating func checkEscalation(_ step: ReceivedNotification?, about alert: Workload.AlertTimeline)
     {
         guard !run.outages.isEmpty else {
-            if let step, !upsets.touches(from: 0, to: step.second) {
+            if let step, !disruptedTimes.touches(from: 0, to: step.second) {
                 faults.append("escalated without a failure at \(step.second): \(alert.labels)")
             }
             return
@@ -119,7 +119,8 @@ struct StormChecks {
             StormFeature.phases.storm + Self.firstFlush + patience.inSeconds + StormFeature.fallbackAfter
         // Skip the check after a restart, because the node that takes over starts the step's timer only when
         // an attempt of its own has failed.
-        guard !upsets.touches(from: 0, to: due), !plan.restarts.contains(where: { $0.span.lowerBound < due })
+        guard !disruptedTimes.touches(from: 0, to: due),
+            !plan.restarts.contains(where: { $0.span.lowerBound < due })
         else { return }
         if alert.holds(at: due), step?.second ?? .infinity > due {
             faults.append("not escalated by \(due): \(alert.labels)")

@@ -11,7 +11,7 @@ final class StormFeature: Feature {
     static let fallback = "sms"
     static let pause = 3.2
     static let fallbackAfter = 120.0
-    static let phases = (storm: 100.0, robotIsBack: 400.0, over: 1_600.0)
+    static let phases = (storm: 100.0, chatBotIsBack: 400.0, over: 1_600.0)
 
     let alertNames = ["Unreachable"]
     let timelines: [Workload.AlertTimeline]
@@ -31,13 +31,14 @@ final class StormFeature: Feature {
                 firing: [Self.phases.storm...end])
         }
         let outage = Outage(
-            receivers: Self.teams, kind: random.pick(Outage.Kind.allCases), span: 0..<Self.phases.robotIsBack)
+            receivers: Self.teams, kind: random.pick(Outage.Kind.allCases),
+            span: 0..<Self.phases.chatBotIsBack)
         outages = plan.switches.contains(.outages) ? [outage] : []
     }
 
     func settings(generation: Int) -> Settings { settings }
 
-    func begin(in site: Site) { site.world.robot = Robot(receivers: Self.teams) }
+    func begin(in site: Site) { site.world.chatBot = RateLimitedChatBot(receivers: Self.teams) }
 
     func faults(in site: Site) -> [String] { StormChecks(self, site).faults }
 
@@ -54,10 +55,10 @@ final class StormFeature: Feature {
         // The matcher is valid.
         second.matchers = [try? Matcher(name: "team", op: .equal, value: teams[1])].compactMap(\.self)
         route.children = [second]
-        var robot = IntegrationRef(kind: "dingtalk", index: 0, sendResolved: true)
-        (robot.pause, robot.destination) = (GoDuration(nanoseconds: Int64(pause * 1e9)), 1)
+        var chatBot = IntegrationRef(kind: "dingtalk", index: 0, sendResolved: true)
+        (chatBot.pause, chatBot.destination) = (GoDuration(nanoseconds: Int64(pause * 1e9)), 1)
         let hook = IntegrationRef(kind: "webhook", index: 0, sendResolved: false)
-        let receivers = teams.map { Receiver(name: $0, integrations: [robot]) }
+        let receivers = teams.map { Receiver(name: $0, integrations: [chatBot]) }
         return Settings(
             route: route, receivers: receivers + [Receiver(name: fallback, integrations: [hook])])
     }

@@ -277,7 +277,8 @@ struct EscalationChecks {
         // The second message needs its own timer, which starts after the first timer has stopped.
         let from = min(first.flushSecond, second.flushSecond) - group.raceWindow - 1
         let span = from..<max(from + 0.1, second.flushSecond - step.after.inSeconds + 0.1)
-        guard certainTimerSpans.covers(span), !group.upsets.touches(from: from, to: second.second) else {
+        guard certainTimerSpans.covers(span), !group.disruptedTimes.touches(from: from, to: second.second)
+        else {
             return
         }
         if step.condition == .failed, hasRecovered(in: from...second.second) { return }

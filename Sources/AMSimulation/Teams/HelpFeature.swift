@@ -144,10 +144,13 @@ final class HelpFeature: Feature {
             return []
         }
         let plan = site.plan
-        let upset = plan.upsets(of: incident.timelines).ranges.first { incident.start < $0.upperBound }
+        let disruption = plan.disruptedTimes(of: incident.timelines).ranges.first {
+            incident.start < $0.upperBound
+        }
         // A handover pages the stand-in and moves the steps, so only `ReminderChecks` applies afterwards.
         let end = min(
-            upset?.lowerBound ?? .infinity, handover ?? .infinity, incident.timelines[0].firing[0].upperBound)
+            disruption?.lowerBound ?? .infinity, handover ?? .infinity,
+            incident.timelines[0].firing[0].upperBound)
         guard askedAt < end else { return [] }
         let pages = own(site.world.notifications).filter {
             $0.notification.groupLabels["service"] == incident.service && $0.notification.needsAcknowledgement

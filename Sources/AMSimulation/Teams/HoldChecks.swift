@@ -10,7 +10,7 @@ struct HoldChecks {
             let shown = (group.record.sightings[firing.fingerprint] ?? []).filter {
                 firing.span.contains($0.second)
                     && $0.second > firing.span.lowerBound + TroublePlan.joining + 1
-                    && !group.upsets.contains($0.second)
+                    && !group.disruptedTimes.contains($0.second)
             }
             let unseen = shown.first {
                 $0.heldBy != nil && $0.second < firing.acknowledgedFrom ?? .infinity

@@ -38,7 +38,7 @@ struct PagedGroup {
     let record: TeamsRecord
     let restarts: [TroublePlan.Trouble]
     /// The times at which the timing of the group's notifications is not guaranteed.
-    let upsets: RangeSet<Double>
+    let disruptedTimes: RangeSet<Double>
     /// The messages that the group's receivers accepted (`messages`), and all attempts to notify the first
     /// line (`pages`), in chronological order.
     let messages: [ReceivedNotification]
@@ -60,7 +60,7 @@ struct PagedGroup {
         raceWindow = run.plan.troubles.race
         restarts = run.plan.troubles.restarts
         let alerts = zip(run.plan.timelines, run.plan.secondTimelines).flatMap { [$0, $1] }
-        upsets = run.plan.troubles.upsets(
+        disruptedTimes = run.plan.troubles.disruptedTimes(
             of: alerts.filter { $0.labels["alertname"] == name && $0.labels["team"] ?? "" == team.label })
         presses = run.record.presses.filter { isOurs($0.message) }
         extensions = run.record.extensions.filter { isOurs($0.message) }
@@ -71,7 +71,7 @@ struct PagedGroup {
                     fingerprint: Fingerprint(of: alert.labels),
                     name: "instance \(alert.labels["instance"] ?? "")",
                     span: period.lowerBound..<period.upperBound)
-                follow(&firing, lapses: lapses)
+                computeSpans(&firing, lapses: lapses)
                 firings.append(firing)
             }
         }
@@ -99,19 +99,19 @@ struct PagedGroup {
     private func posted(after second: Double) -> Double {
         let away = restarts.last { $0.span.overlaps(second - TroublePlan.joining..<second + 1) }
         let next = away.map { $0.span.upperBound + TroublePlan.joining + 1 } ?? second + 1
-        return max(next, upsets.ranges.first { $0.contains(second) }?.upperBound ?? next)
+        return max(next, disruptedTimes.ranges.first { $0.contains(second) }?.upperBound ?? next)
     }
 
     /// Returns when all nodes know a silence. A node that is down or joining gets it with a state exchange.
-    private func spread(after second: Double) -> Double {
+    private func silenceKnownAt(after second: Double) -> Double {
         let isMissed = restarts.contains { $0.span.overlaps((second - 5)..<(second + 5)) }
         return second + raceWindow + 1 + (isMissed ? plan.troubles.cluster.pushPullInterval : 0)
     }
 
-    private func follow(_ firing: inout Firing, lapses: [Double]) {
+    private func computeSpans(_ firing: inout Firing, lapses: [Double]) {
         let (begin, end) = (firing.span.lowerBound, firing.span.upperBound)
         let lag = plan.troubles.lag
-        var disputed = upsets
+        var disputed = disruptedTimes
         // The senders may disagree at the start, while the late sender still repeats the previous resolution.
         // They also disagree after it has wrongly resolved the alert, because it then posts a later start.
         if lag > 0 { disputed.insert(contentsOf: begin..<posted(after: begin + lag)) }
@@ -131,7 +131,7 @@ struct PagedGroup {
         var muted = RangeSet<Double>()
         for mute in record.mutes where mute.alert == firing.fingerprint {
             muted.insert(contentsOf: mute.span)
-            let known = min(spread(after: mute.span.lowerBound), mute.span.upperBound)
+            let known = min(silenceKnownAt(after: mute.span.lowerBound), mute.span.upperBound)
             firing.possiblyFree.remove(contentsOf: known..<mute.span.upperBound)
         }
         firing.surelyFree.subtract(muted)
@@ -155,7 +155,7 @@ struct PagedGroup {
                 got.compactMap(firing.alert).last?.isResolved == false, !isOverwritten(press)
             else { continue }
             firing.surelyHeld.insert(
-                contentsOf: min(spread(after: at), press.span.upperBound)..<press.span.upperBound)
+                contentsOf: min(silenceKnownAt(after: at), press.span.upperBound)..<press.span.upperBound)
         }
         firing.surelyHeld.subtract(disputed)
         firing.possiblyFree.subtract(firing.surelyHeld)

@@ -43,7 +43,7 @@ final class TeamsFeature: Feature {
         }
         site.schedule(every: 10, from: 30) {
             guard site.second < TroublePlan.phases.over else { return }
-            self.look(site)
+            self.recordSightings(site)
             self.readMessages(site)
         }
     }
@@ -145,7 +145,7 @@ final class TeamsFeature: Feature {
     }
 
     /// Records the API status of each firing alert, on the nodes that have had time to join.
-    private func look(_ site: Site) {
+    private func recordSightings(_ site: Site) {
         guard site.plan.switches.contains(.links) else { return }
         for machine in site.readyMachines {
             let startedAt =

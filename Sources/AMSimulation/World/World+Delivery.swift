@@ -24,7 +24,7 @@ extension World {
         }
         checkers.check(
             notification, from: process.machine, at: second, rules: settings.inhibitRules, view)
-        if isStrict, !checkers.followsOnCall {
+        if isStrict, !checkers.isOnCallRun {
             checkPosition(notification, process.machine)
             checkValues(notification, from: process.machine)
         }
@@ -42,7 +42,7 @@ extension World {
             return fail(notification, process, delay, retry: outage.kind != .refuses)
         }
         let arrival = second
-        if robot?.refuses(notification.receiver, at: arrival) == true {
+        if chatBot?.refuses(notification.receiver, at: arrival) == true {
             let result = DeliveryOutcome.Result.failed(text: "too fast", retry: true, reason: .rateLimited)
             let outcome = DeliveryOutcome(id: notification.id, result: result, seconds: latency)
             return after(latency, .outcome(process, outcome, of: notification))
@@ -102,7 +102,7 @@ extension World {
                     second: second, machine: process.machine, notification: notification,
                     isAnswered: getsResponse && !isCancelled))
         }
-        if isStrict, !checkers.followsOnCall { checkTruth(notification, from: process.machine) }
+        if isStrict, !checkers.isOnCallRun { checkTruth(notification, from: process.machine) }
         // A paused node cannot inform its peers, and may abandon the attempt before it reads the response. A
         // reload that moves alerts also abandons it, although the cancellation may still wait for the disk.
         let machine = machines[process.machine]
@@ -133,7 +133,7 @@ extension World {
 
     /// Whether this node gets alerts only through its one peer, and that peer was recently paused or down
     /// until the alerts timed out.
-    private func wereAllPostsUnread(by machine: Int) -> Bool {
+    private func missedPostsThroughPeer(by machine: Int) -> Bool {
         guard plan.cluster.senderRoute == .gapped, clusterNodes.count == 2, workload.senders == 1,
             machine == 0
         else { return false }
@@ -157,7 +157,7 @@ extension World {
                 let couldFire = timeline.firing.contains {
                     $0.lowerBound <= second && earliest < $0.upperBound
                 }
-                if alert.isResolved, fires, !wereAllPostsUnread(by: machine) {
+                if alert.isResolved, fires, !missedPostsThroughPeer(by: machine) {
                     checkers.fault("sent as resolved while it fires at \(second): \(alert.labels)")
                 } else if !alert.isResolved, !couldFire {
                     checkers.fault("sent as firing long after its end at \(second): \(alert.labels)")

@@ -199,7 +199,7 @@ extension World {
         checkers.clockLeads = []
         checkers.endExcuses()
         // Even in the strict phase, paused nodes must not cause duplicate notifications.
-        if isCluster, plan.faultsEndAt < .infinity, !checkers.followsOnCall { scheduleStrictPause() }
+        if isCluster, plan.faultsEndAt < .infinity, !checkers.isOnCallRun { scheduleStrictPause() }
     }
 
     mutating func ask(_ machine: Int, _ asked: RequestContent, _ make: (RequestID) -> Input) {
@@ -224,7 +224,7 @@ extension World {
         guard let id = silenceIDs[i] else { return }
         let machine = anyMachine()
         // The clock of this node may be ahead of the clock of the node that created the silence.
-        checkers.mayEnd(id, forgottenAt: now(machine).wall + plan.cluster.retention)
+        checkers.recordExpiryRequest(id, forgottenAt: now(machine).wall + plan.cluster.retention)
         if isCluster, machines[machine].node == nil { return after(20, .endSilence(i)) }
         ask(machine, .endOfSilence(workloadIndex: i)) { .expireSilence(id: id, $0) }
     }

@@ -34,7 +34,7 @@ extension World {
     }
 
     /// The process at an address.
-    private func resident(_ endpoint: Endpoint) -> ProcessID? {
+    private func runningProcess(_ endpoint: Endpoint) -> ProcessID? {
         for (machine, its) in machines.enumerated() where its.endpoint == endpoint {
             if let life = its.node?.life { return ProcessID(machine: machine, life: life) }
         }
@@ -60,7 +60,8 @@ extension World {
     }
 
     private mutating func packetArrives(_ from: SimulatedNetwork.Place, _ to: Endpoint, _ bytes: [UInt8]) {
-        guard let process = resident(to), !connections.isCut(from: from.machine, to: process.machine) else {
+        guard let process = runningProcess(to), !connections.isCut(from: from.machine, to: process.machine)
+        else {
             return
         }
         turn(process.machine, [.gossip(.datagram(from: from.endpoint, bytes))])
@@ -93,7 +94,7 @@ extension World {
     ) {
         let expectsAnswer = connections.oneWay.remove(key) == nil
         guard connections.open.contains(key), isRunning(key.process) else { return }
-        guard let process = resident(to) else {
+        guard let process = runningProcess(to) else {
             // A machine without a process refuses the connection. An unused address does not answer.
             if machines.contains(where: { $0.endpoint == to }) {
                 after(latency(), .network(.end(key, .failed("dial tcp \(to): connection refused"))))

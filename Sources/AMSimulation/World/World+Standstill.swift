@@ -80,7 +80,7 @@ extension World {
     }
 
     mutating func pauseRandomMachine() {
-        if haveFaultsEnded, checkers.followsOnCall { return }
+        if haveFaultsEnded, checkers.isOnCallRun { return }
         scheduleNext(.standstill, faultPlan.standstills)
         if isStrict { scheduleStrictPause() }
         let machine = anyMachine()

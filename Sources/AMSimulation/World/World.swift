@@ -90,7 +90,7 @@ package struct World {
     var attempts: [ReceivedNotification] = []
     package var keepsNotifications = false
     var outages: [Outage] = []
-    var robot: Robot?
+    var chatBot: RateLimitedChatBot?
     /// Machines that act as an Alertmanager: they share no alerts and have no heartbeats.
     var originals: Set<Int> = []
     /// The configuration with which `originals` start, or nil to use the same as the other nodes.

@@ -4,7 +4,7 @@ import AMCore
 /// updates of its times as records in the table `refresh`. Both have sequence numbers: the times with the
 /// higher number apply, and those of the refresh record if the numbers are equal.
 extension JournalScan {
-    mutating func runEarlierAlerts(_ each: (Change) -> Void) throws(SQLiteFailure) {
+    mutating func readLegacyAlerts(_ each: (Change) -> Void) throws(SQLiteFailure) {
         var newest: NewestTimes?
         var failure: SQLiteFailure?
         try walk(AlertRowCodec.query) { scan, row in

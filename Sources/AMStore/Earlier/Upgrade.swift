@@ -20,23 +20,23 @@ enum Upgrade {
             CREATE TABLE IF NOT EXISTS files(id INTEGER PRIMARY KEY, row BLOB);
             \(Schema.tablesOfAlerts)
             """)
-        var filer = RecordFiler(try Statements(database))
+        var tableWriter = RecordTableWriter(try Statements(database))
         var scan = JournalScan(database, options, version: version)
         let reading = Result { () throws(SQLiteFailure) in
-            try scan.runEarlierAlerts {
+            try scan.readLegacyAlerts {
                 if case .alert(let slot, let row) = $0, !database.isIdle {
-                    filer.add(row, slot: slot.rawValue)
+                    tableWriter.add(row, slot: slot.rawValue)
                 }
             }
         }
         // A failed write or read may have rolled back the transaction, even if the scan succeeded on a retry.
         // Nothing may be written in that case.
         guard !database.isIdle else {
-            throw filer.failure ?? database.failedRead
+            throw tableWriter.failure ?? database.failedRead
                 ?? SQLiteFailure(code: SQLiteFailure.readCode, text: "a failed read has ended the upgrade")
         }
         try reading.get()
-        _ = try filer.finish()
+        _ = try tableWriter.finish()
         if let damage = scan.damage {
             throw scan.failedRead ?? SQLiteFailure(code: SQLITE_CORRUPT, text: damage)
         }

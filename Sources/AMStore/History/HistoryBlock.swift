@@ -45,7 +45,7 @@ final class HistoryBlock {
 
     /// Returns false if no record can contain this alert. It only searches for the fingerprint's bytes, so
     /// true may be a false positive.
-    func mayName(_ fingerprint: Fingerprint) -> Bool {
+    func mayContain(_ fingerprint: Fingerprint) -> Bool {
         let wanted = fingerprint.rawValue
         guard var at = records.baseAddress, records.count >= 8 else { return false }
         let end = at + records.count - 7

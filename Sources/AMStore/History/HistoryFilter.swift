@@ -45,7 +45,7 @@ struct HistoryFilter {
     /// separately, so the caller must check them with `selects(list:)`.
     mutating func select(in block: HistoryBlock, _ visit: (HistoryPosition, RowReader) -> Void) {
         let hasAlerts = [.alert, .mute, .notification].contains(block.kind)
-        if let wanted = query.fingerprint, hasAlerts, !block.mayName(wanted) { return }
+        if let wanted = query.fingerprint, hasAlerts, !block.mayContain(wanted) { return }
         if !conditions.isEmpty, hasAlerts, !matchLabels(in: block.texts) { return }
         if query.receiver != nil { receivers = Array(repeating: .unknown, count: block.texts.count + 1) }
         block.forEachRecord { position, fields in

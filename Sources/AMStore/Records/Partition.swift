@@ -29,7 +29,7 @@ struct Partition {
     private var isInDoubt = [Bool](repeating: false, count: slots)
     /// Whether some of the newest changes are lost. Any entry that is still to be applied may then refer to a
     /// different alert.
-    var hasGapsAhead = false
+    var hasLostRecentChanges = false
     /// The key that the next record has unless one is lost.
     private var nextKey: Int64
     /// Neighbouring alerts often belong to the same groups, and then share the array.
@@ -73,7 +73,7 @@ struct Partition {
             // After lost entries, a different `startsAt` means either that the alert fires again or that
             // another alert uses the slot. A wrong guess could cause a false notification, so drop the alert.
             // Its sender will repeat it.
-            let mayBeAnother = isInDoubt[index] || hasGapsAhead
+            let mayBeAnother = isInDoubt[index] || hasLostRecentChanges
             if mayBeAnother, rows[index]?.times.startsAt != entry.times.startsAt { rows[index] = nil }
             rows[index]?.times = entry.times
             guard entry.kind == .details, let body = rows[index]?.body else { break }

@@ -11,7 +11,7 @@ struct PendingRecords {
     private(set) var drops = 0
     /// Set if the commit does not fit into the recent pages. Further changes then go through it directly to
     /// the main tables.
-    var filer: RecordFiler?
+    var tableWriter: RecordTableWriter?
     private var packer = RecordPacker()
     private var packed = RowWriter()
 
@@ -23,18 +23,18 @@ struct PendingRecords {
     var hasFullRecord: Bool { alerts.isFull || rows.count >= Self.rowBytes }
 
     mutating func add(_ entry: AlertEntry) {
-        if filer == nil { alerts.add(entry) } else { filer?.add(entry) }
+        if tableWriter == nil { alerts.add(entry) } else { tableWriter?.add(entry) }
     }
 
     mutating func add(_ change: RowChange) {
-        if filer == nil { change.write(to: &rows) } else { filer?.add(change) }
+        if tableWriter == nil { change.write(to: &rows) } else { tableWriter?.add(change) }
     }
 
     mutating func clear() {
         alerts.clear()
         rows.clear()
         records.removeAll(keepingCapacity: true)
-        (pages, unpackedBytes, drops, filer) = (0, 0, 0, nil)
+        (pages, unpackedBytes, drops, tableWriter) = (0, 0, 0, nil)
     }
 
     /// Compresses the changes collected so far, and appends them to `records`.

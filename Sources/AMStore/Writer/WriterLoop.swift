@@ -13,11 +13,11 @@ final class WriterLoop {
     /// The last batch number that was reported.
     private var reported: UInt64 = 0
     /// The number of pages in the write-ahead log when a checkpoint was last run or requested.
-    private var copiedFrames = 0
+    private var checkpointedFrames = 0
     /// Whether the writer has checkpointed the pages that the last background checkpoint left. It does this
     /// only once, because it would otherwise repeat it after every commit while another program's open read
     /// keeps the log from restarting.
-    private var isRestCopied = false
+    private var isRestCheckpointed = false
     /// Whether the log certainly has pages that were never checkpointed: the last commit wrote some, and no
     /// checkpoint has been running since that commit began.
     private var hasFreshPages = false
@@ -175,7 +175,7 @@ final class WriterLoop {
             // If the lock file is gone, someone may still be deleting the directory, and the new file with
             // it. Retry in that case.
         } while !journal.folder.isLocked && !attempted.isSuccess && attempts < Self.maxAttempts
-        (copiedFrames, isRestCopied, hasFreshPages) = (0, false, false)
+        (checkpointedFrames, isRestCheckpointed, hasFreshPages) = (0, false, false)
         if journal.isHealthy { journal.keepReserve() }
         publish()
         // Clear `needsWholeState`: another immediate rewrite would fail too.
@@ -211,8 +211,8 @@ final class WriterLoop {
         let options = journal.options
         let frames = journal.logFrames
         // If the log is shorter than before, SQLite has restarted it from the beginning.
-        if frames < copiedFrames { copiedFrames = 0 }
-        let grown = frames - copiedFrames
+        if frames < checkpointedFrames { checkpointedFrames = 0 }
+        let grown = frames - checkpointedFrames
         let isLong = frames >= min(options.checkpointFrames, options.maxLogPages)
         if isLong, BackupHold.isInForce(in: journal.directory, for: SQLiteJournal.fileName) { return }
         if journal.lockingMode != .shared {
@@ -221,11 +221,11 @@ final class WriterLoop {
             if frames >= options.maxLogPages { finishLog() }
         } else if grown >= options.checkpointFrames, hasFreshPages, checkpointer.request() {
             journal.files.isCopied = true
-            copiedFrames = frames
-            isRestCopied = false
+            checkpointedFrames = frames
+            isRestCheckpointed = false
         } else if grown >= 4 * options.maxLogPages {
             finishLog()
-        } else if frames >= options.maxLogPages, !isRestCopied, checkpointer.isIdle {
+        } else if frames >= options.maxLogPages, !isRestCheckpointed, checkpointer.isIdle {
             finishLog()
         }
     }
@@ -254,8 +254,8 @@ final class WriterLoop {
         shared.withLock {
             if isCopied { $0.stats.checkpoints += 1 } else { $0.stats.checkpointFailures += 1 }
         }
-        copiedFrames = journal.logFrames
-        isRestCopied = true
+        checkpointedFrames = journal.logFrames
+        isRestCheckpointed = true
     }
 
     private func upkeep() {

@@ -11,7 +11,7 @@ struct GoFormatPrinter {
     /// The flags of the directive that is being printed.
     var flags = GoFormatFlags()
     /// The value to show in a bad-verb error such as `%!d(string=abc)`.
-    private var named: TemplateValue = .nothing
+    private var currentValue: TemplateValue = .nothing
     /// Whether an error is being printed, in which values do not use their own `String` method.
     private var isPrintingError = false
 
@@ -42,7 +42,7 @@ struct GoFormatPrinter {
 
     /// Prints one argument of a call.
     mutating func argument(_ value: TemplateValue, _ verb: Unicode.Scalar) {
-        named = value
+        currentValue = value
         switch value {
         case .nothing, .null:
             if verb == "T" || verb == "v" { padded("<nil>") } else { printVerbError(verb) }
@@ -108,7 +108,7 @@ struct GoFormatPrinter {
 
     /// Prints an element, key or field of another value.
     private mutating func member(_ value: TemplateValue, _ verb: Unicode.Scalar, depth: Int) {
-        named = value
+        currentValue = value
         if case .null = value { return self.value(value, verb, depth: depth) }
         if !printWithStringMethod(value, verb) { self.value(value, verb, depth: depth) }
     }
@@ -160,7 +160,7 @@ struct GoFormatPrinter {
                 self.member(member, verb, depth: depth + 1)
             } else {
                 // Go cannot call the methods of unexported fields.
-                named = member
+                currentValue = member
                 value(member, verb, depth: depth + 1)
             }
         }
@@ -235,12 +235,12 @@ struct GoFormatPrinter {
         put("%!")
         GoUTF8.append(verb.value, to: &out)
         put("(")
-        switch named {
+        switch currentValue {
         case .nothing, .null: put("<nil>")
         default:
-            out.append(contentsOf: named.typeName.utf8)
+            out.append(contentsOf: currentValue.typeName.utf8)
             put("=")
-            argument(named, "v")
+            argument(currentValue, "v")
         }
         put(")")
         isPrintingError = false

@@ -8,7 +8,7 @@ enum HTMLEntities {
     private struct Entity {
         let text: [UInt8]
         /// Whether the semicolon may be missing.
-        let isKnownBare: Bool
+        let isSemicolonOptional: Bool
     }
 
     /// The length of the longest name whose semicolon may be missing, in bytes.
@@ -24,7 +24,8 @@ enum HTMLEntities {
             for code in entry[entry.index(after: mark)...].split(separator: UInt8(ascii: "+")) {
                 GoUTF8.append(UInt32(Substring(code), radix: 16) ?? 0xFFFD, to: &text)
             }
-            all[Array(entry[..<mark])] = Entity(text: text, isKnownBare: entry[mark] == UInt8(ascii: "!"))
+            all[Array(entry[..<mark])] = Entity(
+                text: text, isSemicolonOptional: entry[mark] == UInt8(ascii: "!"))
         }
         return all
     }()
@@ -104,7 +105,7 @@ enum HTMLEntities {
             return end + 1
         }
         for length in stride(from: min(name.count, maxBareNameLength), through: 2, by: -1) {
-            if let entity = entities[Array(name.prefix(length))], entity.isKnownBare {
+            if let entity = entities[Array(name.prefix(length))], entity.isSemicolonOptional {
                 out.append(contentsOf: entity.text)
                 return from + 1 + length
             }

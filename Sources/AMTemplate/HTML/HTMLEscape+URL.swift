@@ -11,12 +11,12 @@ extension HTMLEscape {
 
     /// Escapes the characters that are invalid in a URL, but keeps separators such as `/` and existing `%XX`
     /// escapes.
-    static func urlNormalized(_ value: SafeText) -> TemplateText { processed(value, keepsMarks: true) }
+    static func urlNormalized(_ value: SafeText) -> TemplateText { processed(value, keepsSeparators: true) }
 
     /// Escapes a value in a query or fragment, including separators such as `&`, unless the value is marked
     /// as a safe URL.
     static func urlEncoded(_ value: SafeText) -> TemplateText {
-        processed(value, keepsMarks: value.kind == .url)
+        processed(value, keepsSeparators: value.kind == .url)
     }
 
     /// For a `srcset`: URLs with optional descriptors, separated by commas.
@@ -24,7 +24,7 @@ extension HTMLEscape {
         value.text.withBytes { bytes in
             var out: [UInt8] = []
             if value.kind == .url {
-                appendURL(bytes, keepsMarks: true, to: &out, limit: value.limit)
+                appendURL(bytes, keepsSeparators: true, to: &out, limit: value.limit)
                 guard out.contains(UInt8(ascii: ",")) else { return TemplateText(out) }
                 return TemplateText(out).rewritten(limit: value.limit) { bytes, escaped in
                     for byte in bytes {
@@ -56,7 +56,7 @@ extension HTMLEscape {
         }
         guard isDescription, isSafeURL(url) else { return unsafeURL.append(to: &out) }
         out.append(contentsOf: Bytes(rebasing: bytes[..<start]))
-        appendURL(url, keepsMarks: true, to: &out, limit: limit)
+        appendURL(url, keepsSeparators: true, to: &out, limit: limit)
         out.append(contentsOf: Bytes(rebasing: bytes[end...]))
     }
 
@@ -81,22 +81,23 @@ extension HTMLEscape {
         }
     }
 
-    private static func processed(_ value: SafeText, keepsMarks: Bool) -> TemplateText {
+    private static func processed(_ value: SafeText, keepsSeparators: Bool) -> TemplateText {
         value.text.withBytes { bytes in
-            guard bytes.indices.contains(where: { !isKept(bytes, at: $0, keepsMarks: keepsMarks) }) else {
+            guard bytes.indices.contains(where: { !isKept(bytes, at: $0, keepsSeparators: keepsSeparators) })
+            else {
                 return value.text
             }
             var out: [UInt8] = []
             out.reserveCapacity(bytes.count + bytes.count / 4 + 16)
-            appendURL(bytes, keepsMarks: keepsMarks, to: &out, limit: value.limit)
+            appendURL(bytes, keepsSeparators: keepsSeparators, to: &out, limit: value.limit)
             return TemplateText(out)
         }
     }
 
-    private static func appendURL(_ bytes: Bytes, keepsMarks: Bool, to out: inout [UInt8], limit: Int) {
+    private static func appendURL(_ bytes: Bytes, keepsSeparators: Bool, to out: inout [UInt8], limit: Int) {
         for i in bytes.indices where out.count <= limit {
             let byte = bytes[i]
-            if isKept(bytes, at: i, keepsMarks: keepsMarks) {
+            if isKept(bytes, at: i, keepsSeparators: keepsSeparators) {
                 out.append(byte)
             } else {
                 out.append(UInt8(ascii: "%"))
@@ -109,14 +110,14 @@ extension HTMLEscape {
     /// Whether a byte needs no escape. Quotes and parentheses are always escaped, so that the URL cannot
     /// break out of a quoted attribute or a CSS `url(…)`.
     @inline(always)
-    private static func isKept(_ bytes: Bytes, at: Int, keepsMarks: Bool) -> Bool {
+    private static func isKept(_ bytes: Bytes, at: Int, keepsSeparators: Bool) -> Bool {
         let byte = bytes[at]
         if HTMLNames.isLetter(byte) || HTMLNames.isDigit(byte) { return true }
         switch Unicode.Scalar(byte) {
         case "-", ".", "_", "~": return true
-        case "!", "#", "$", "&", "*", "+", ",", "/", ":", ";", "=", "?", "@", "[", "]": return keepsMarks
+        case "!", "#", "$", "&", "*", "+", ",", "/", ":", ";", "=", "?", "@", "[", "]": return keepsSeparators
         case "%":
-            return keepsMarks && at + 2 < bytes.count && HTMLNames.isHexDigit(bytes[at + 1])
+            return keepsSeparators && at + 2 < bytes.count && HTMLNames.isHexDigit(bytes[at + 1])
                 && HTMLNames.isHexDigit(bytes[at + 2])
         default: return false
         }

@@ -8,7 +8,7 @@ extension HTMLEscapePass {
         // An assignment prints nothing.
         if !node.pipeline.declarations.isEmpty { return (context, .action(node)) }
         var next = context.outputContext
-        if let name = misplaced(next, node.pipeline) {
+        if let name = misplacedEscaper(next, node.pipeline) {
             let failure = HTMLFailure(
                 "predefined escaper \"\(name)\" disallowed in template", place: place(node.position))
             return (HTMLContext(failure: failure), .action(node))
@@ -42,7 +42,7 @@ extension HTMLEscapePass {
 
     /// Returns the name of a predefined escaper (`html` or `urlquery`) that the pipeline calls where its
     /// result would be unsafe, or nil if there is none.
-    private func misplaced(_ context: HTMLContext, _ pipeline: PipelineNode) -> String? {
+    private func misplacedEscaper(_ context: HTMLContext, _ pipeline: PipelineNode) -> String? {
         let isUnquoted = context.state == .attribute && context.delimiter == .spaceOrTagEnd
         for (i, command) in pipeline.commands.enumerated() {
             guard let name = Self.isPredefined(command) else { continue }

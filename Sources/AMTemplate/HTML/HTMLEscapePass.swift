@@ -31,7 +31,7 @@ struct HTMLEscapePass {
     static let maximumWorkAfterError = 10_000
     /// Walks of templates that are called more deeply than this are not cached. A cached walk also stores the
     /// results of all walks nested in it, so deep nesting would waste memory.
-    static let maximumKeptNesting = 8
+    static let maximumCachedNesting = 8
 
     /// The templates that the source being escaped defines itself. They override the templates of the
     /// `TemplateSet`, which are in `shared`.
@@ -93,8 +93,8 @@ struct HTMLEscapePass {
     }
 
     private func checkLimits(_ context: HTMLContext) throws(TemplateError) {
-        let isLost = context.state == .error && workAfterError > Self.maximumWorkAfterError
-        guard depth > Self.maximumDepth || work > Self.maximumWork || isLost else { return }
+        let hasGivenUpAfterError = context.state == .error && workAfterError > Self.maximumWorkAfterError
+        guard depth > Self.maximumDepth || work > Self.maximumWork || hasGivenUpAfterError else { return }
         if let failure = context.failure { throw TemplateError(.escaping, failure.message(name: entry)) }
         let what = depth > Self.maximumDepth ? "nested too deeply" : "too intricate to escape"
         throw TemplateError(.escaping, HTMLFailure("templates are \(what)").message(name: entry))
@@ -299,7 +299,7 @@ extension HTMLEscapePass {
     private mutating func cacheWalk(
         of derived: TemplateText, from start: HTMLContext, to end: HTMLContext, since mark: Mark
     ) {
-        guard nesting <= Self.maximumKeptNesting, start.isCacheable, end.isCacheable,
+        guard nesting <= Self.maximumCachedNesting, start.isCacheable, end.isCacheable,
             workAfterError == mark.workAfterError,
             !lookups[mark.lookups...].contains(where: { isOwn($0) || $0.output?.isCacheable == false })
         else { return }

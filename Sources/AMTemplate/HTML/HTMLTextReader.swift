@@ -78,10 +78,10 @@ struct HTMLTextReader {
             return (HTMLContext(failure: failure), bytes.count)
         }
         guard let end else { return (Self.afterValuePart(context, value), bytes.count) }
-        let isTypeOfOther =
+        let isNonScriptType =
             context.state == .attribute && context.element == .script && context.attribute == .scriptType
             && !HTMLNames.isScriptType(value)
-        let next = HTMLContext(.tag, element: isTypeOfOther ? .none : context.element)
+        let next = HTMLContext(.tag, element: isNonScriptType ? .none : context.element)
         return (next, from + end + (context.delimiter == .spaceOrTagEnd ? 0 : 1))
     }
 

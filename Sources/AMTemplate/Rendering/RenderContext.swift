@@ -43,7 +43,7 @@ package final class RenderContext {
     /// The limits. `steps` counts down, and is shared by all renderings that use this context.
     var limits: RenderLimits
     /// The remaining budget for strings that functions return, in bytes.
-    private var textsLeft: Int
+    private var stringBytesLeft: Int
     /// The number of nested renderings.
     var nesting = 0
 
@@ -57,7 +57,7 @@ package final class RenderContext {
         self.now = now
         self.data = data
         self.limits = limits
-        textsLeft = limits.texts
+        stringBytesLeft = limits.texts
         self.attachment = attachment
         self.isMissingEmpty = isMissingEmpty
     }
@@ -81,7 +81,7 @@ extension RenderContext {
     }
 
     /// Whether the budget for steps or strings is used up, so that no further rendering can succeed.
-    package var isExhausted: Bool { limits.steps < 0 || textsLeft < 0 }
+    package var isExhausted: Bool { limits.steps < 0 || stringBytesLeft < 0 }
 
     package func takeDiscardedBytes() -> Int {
         defer { discardedBytes = 0 }
@@ -103,12 +103,12 @@ extension RenderContext {
     package var textLimit: Int { limits.output }
 
     /// Subtracts the cost of a function's result from the remaining steps and, if it is a string, its length
-    /// from `textsLeft`.
+    /// from `stringBytesLeft`.
     func chargeResult(_ result: TemplateValue) throws(TemplateCallError) {
         try charge(result)
         guard case .string(let text, _) = result else { return }
-        textsLeft -= text.count
-        if textsLeft < 0 {
+        stringBytesLeft -= text.count
+        if stringBytesLeft < 0 {
             throw TemplateCallError("exceeded maximum size of all texts (\(limits.texts) bytes)")
         }
     }

@@ -219,7 +219,7 @@ extension TemplateCompiler {
             emit(.at(site(node.position, .pipeline(node))))
         }
         for (i, command) in node.commands.enumerated() {
-            self.command(command, hasFinal: i > 0)
+            self.command(command, hasPipedArgument: i > 0)
             let isLast = i == node.commands.count - 1
             if !isLast || isUnwrapped || !node.declarations.isEmpty { emit(.unwrap) }
         }
@@ -238,17 +238,17 @@ extension TemplateCompiler {
         }
     }
 
-    private mutating func command(_ node: CommandNode, hasFinal: Bool) {
+    private mutating func command(_ node: CommandNode, hasPipedArgument: Bool) {
         let first = node.arguments[0]
         let arguments = node.arguments.dropFirst()
-        let isGivenArguments = hasFinal || !arguments.isEmpty
+        let isGivenArguments = hasPipedArgument || !arguments.isEmpty
         switch first {
         case .function(let name, _):
             enter(first)
             let place = site(node.position, .command(node))
-            call(name, Array(arguments), hasFinal: hasFinal, site: place)
+            call(name, Array(arguments), hasPipedArgument: hasPipedArgument, site: place)
         case .field, .chain, .variable:
-            access(first, Array(arguments), hasFinal: hasFinal)
+            access(first, Array(arguments), hasPipedArgument: hasPipedArgument)
         case .pipeline(let inner):
             if isGivenArguments {
                 fail("can't give argument to non-function \(Self.shown(first))")
@@ -275,8 +275,8 @@ extension TemplateCompiler {
 
     /// Emits code that pushes the value of `.A.B`, `$x.A.B` or `(pipeline).A.B`. If the last name is a
     /// method, it gets the arguments.
-    private mutating func access(_ operand: OperandNode, _ arguments: [OperandNode], hasFinal: Bool) {
-        let isPlain = arguments.isEmpty && !hasFinal
+    private mutating func access(_ operand: OperandNode, _ arguments: [OperandNode], hasPipedArgument: Bool) {
+        let isPlain = arguments.isEmpty && !hasPipedArgument
         switch operand {
         case .field(let node):
             let site = site(operand)
@@ -285,7 +285,7 @@ extension TemplateCompiler {
             } else {
                 emit(.at(site))
                 emit(.dot)
-                members(node.names, arguments, hasFinal: hasFinal, site: site)
+                members(node.names, arguments, hasPipedArgument: hasPipedArgument, site: site)
             }
         case .variable(let node):
             let site = site(operand)
@@ -297,7 +297,7 @@ extension TemplateCompiler {
             }
             emit(.variable(slot: slot))
             if !node.fields.isEmpty {
-                members(node.fields, arguments, hasFinal: hasFinal, site: site)
+                members(node.fields, arguments, hasPipedArgument: hasPipedArgument, site: site)
             } else if !isPlain {
                 fail("can't give argument to non-function \(Self.shown(operand))")
             }
@@ -305,7 +305,7 @@ extension TemplateCompiler {
             let site = site(operand)
             emit(.at(site))
             argument(node.base, nil)
-            members(node.fields, arguments, hasFinal: hasFinal, site: site)
+            members(node.fields, arguments, hasPipedArgument: hasPipedArgument, site: site)
         default: preconditionFailure("Only fields and variables are accessed.")
         }
     }
@@ -313,9 +313,9 @@ extension TemplateCompiler {
     /// Emits code that replaces the value on top of the stack with the result of `.A.B` on it. The last name
     /// gets the arguments.
     private mutating func members(
-        _ names: [String], _ arguments: [OperandNode], hasFinal: Bool, site: Int32
+        _ names: [String], _ arguments: [OperandNode], hasPipedArgument: Bool, site: Int32
     ) {
-        if arguments.isEmpty && !hasFinal {
+        if arguments.isEmpty && !hasPipedArgument {
             emit(.fields(chain: chain(names), site: site))
             return
         }
@@ -323,7 +323,8 @@ extension TemplateCompiler {
             emit(.fields(chain: chain(names.dropLast()), site: site))
         }
         let member = TemplateProgram.Member(
-            name: TemplateName(names[names.count - 1]), argumentCount: arguments.count, hasFinal: hasFinal,
+            name: TemplateName(names[names.count - 1]), argumentCount: arguments.count,
+            hasPipedArgument: hasPipedArgument,
             site: site,
             end: 0)
         let place = Self.add(member, to: &tables.members)
@@ -350,40 +351,43 @@ extension TemplateCompiler {
 
 extension TemplateCompiler {
     /// Emits code that pushes the result of a function call. The caller has already set the node for errors
-    /// with `enter`. If `hasFinal` is set, the last argument is piped in, as `x` in `x | f`, and is already
+    /// with `enter`. If `hasPipedArgument` is set, the last argument is piped in, as `x` in `x | f`, and is already
     /// on the stack.
-    private mutating func call(_ name: String, _ arguments: [OperandNode], hasFinal: Bool, site: Int32) {
+    private mutating func call(
+        _ name: String, _ arguments: [OperandNode], hasPipedArgument: Bool, site: Int32
+    ) {
         guard let function = functions[name] else {
             return fail("\(Quote.quote(name)) is not a defined function")
         }
         let parameters = function.parameters
-        let count = arguments.count + (hasFinal ? 1 : 0)
+        let count = arguments.count + (hasPipedArgument ? 1 : 0)
         if let problem = parameters.problem(name, count: count, written: arguments.count) {
             return fail(problem)
         }
         if name == "and" || name == "or" {
-            return shortCircuit(arguments, isOr: name == "or", hasFinal: hasFinal)
+            return shortCircuit(arguments, isOr: name == "or", hasPipedArgument: hasPipedArgument)
         }
         for (i, operand) in arguments.enumerated() { argument(operand, parameters.type(at: i)) }
         var callee: TemplateText?
         if name == "call" { callee = arguments.first.map { TemplateText(Self.shown($0)) } ?? "" }
         let call = TemplateProgram.Call(
-            function: function, argumentCount: arguments.count, hasFinal: hasFinal, site: site,
+            function: function, argumentCount: arguments.count, hasPipedArgument: hasPipedArgument,
+            site: site,
             callee: callee)
         emit(.call(Self.add(call, to: &tables.calls)))
     }
 
     /// Compiles `and` and `or`, which evaluate arguments until one decides the result.
-    private mutating func shortCircuit(_ arguments: [OperandNode], isOr: Bool, hasFinal: Bool) {
+    private mutating func shortCircuit(_ arguments: [OperandNode], isOr: Bool, hasPipedArgument: Bool) {
         var exits: [Int] = []
         conditionalDepth += 1
         for (i, operand) in arguments.enumerated() {
             argument(operand, .anything)
             // The last argument is the result, whatever its value is.
-            if i < arguments.count - 1 || hasFinal { exits.append(emit(.jump(0))) }
+            if i < arguments.count - 1 || hasPipedArgument { exits.append(emit(.jump(0))) }
         }
         conditionalDepth -= 1
-        if hasFinal {
+        if hasPipedArgument {
             let end = emit(.jump(0))
             for place in exits { code[place] = .decide(isOr: isOr, target: here) }
             emit(.dropBeneath)
@@ -403,10 +407,10 @@ extension TemplateCompiler {
             enter(operand)
             emit(.dot)
         case .field, .variable, .chain:
-            access(operand, [], hasFinal: false)
+            access(operand, [], hasPipedArgument: false)
         case .function(let name, _):
             enter(operand)
-            call(name, [], hasFinal: false, site: site(operand))
+            call(name, [], hasPipedArgument: false, site: site(operand))
         case .pipeline(let node):
             enter(operand)
             pipeline(node, isUnwrapped: true)

@@ -80,7 +80,7 @@ final class TemplateProgram: Sendable {
         /// The number of arguments in the source.
         let argumentCount: Int
         /// Whether a further, last argument is piped in, as `x` in `x | f`.
-        let hasFinal: Bool
+        let hasPipedArgument: Bool
         /// The node to which errors of the function are attributed.
         let site: Int32
         /// The operand's source text, for the errors of the builtin `call`. Nil for other functions.
@@ -91,7 +91,7 @@ final class TemplateProgram: Sendable {
     struct Member: Sendable {
         let name: TemplateName
         let argumentCount: Int
-        let hasFinal: Bool
+        let hasPipedArgument: Bool
         let site: Int32
         /// The instruction after the call. If the receiver is "no value", the renderer skips the call and
         /// jumps there.

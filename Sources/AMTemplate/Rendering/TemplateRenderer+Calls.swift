@@ -55,14 +55,14 @@ extension TemplateRenderer {
     mutating func beginMember(_ member: TemplateProgram.Member) throws(TemplateError) {
         let receiver = stack.removeLast()
         if case .nothing = receiver {
-            if member.hasFinal { stack.removeLast() }
+            if member.hasPipedArgument { stack.removeLast() }
             stack.append(.nothing)
             counter = Int(member.end)
             return
         }
         if let type = receiver.type, case .method(let place) = type.member(member.name) {
             let method = type.methods[place]
-            let count = member.argumentCount + (member.hasFinal ? 1 : 0)
+            let count = member.argumentCount + (member.hasPipedArgument ? 1 : 0)
             if let problem = method.parameters.problem(
                 member.name.text, count: count, written: member.argumentCount) ?? method.unavailableReason
             {
@@ -85,7 +85,7 @@ extension TemplateRenderer {
     mutating func callMember(_ member: TemplateProgram.Member) throws(TemplateError) {
         let call = pending.removeLast()
         let arguments = try popArguments(
-            member.argumentCount, hasFinal: member.hasFinal, call.method.parameters)
+            member.argumentCount, hasPipedArgument: member.hasPipedArgument, call.method.parameters)
         stack.append(try invoke(call.method, on: call.receiver, arguments, member.site))
     }
 
@@ -116,14 +116,14 @@ extension TemplateRenderer.Boxed {
 }
 
 extension TemplateRenderer {
-    /// Pops the arguments of a call. A piped argument (`hasFinal`) comes last in the result, but was pushed
+    /// Pops the arguments of a call. A piped argument (`hasPipedArgument`) comes last in the result, but was pushed
     /// first.
     mutating func popArguments(
-        _ count: Int, hasFinal: Bool, _ parameters: TemplateParameters
+        _ count: Int, hasPipedArgument: Bool, _ parameters: TemplateParameters
     ) throws(TemplateError) -> [TemplateValue] {
         var arguments = Array(stack[(stack.count - count)...])
         stack.removeLast(count)
-        if hasFinal {
+        if hasPipedArgument {
             arguments.append(try fitted(stack.removeLast(), parameters.type(at: count)))
         }
         return arguments
@@ -131,7 +131,7 @@ extension TemplateRenderer {
 
     mutating func call(_ call: TemplateProgram.Call) throws(TemplateError) {
         var arguments = try popArguments(
-            call.argumentCount, hasFinal: call.hasFinal, call.function.parameters)
+            call.argumentCount, hasPipedArgument: call.hasPipedArgument, call.function.parameters)
         if let callee = call.callee {
             // The builtin `call` names its first argument in errors. If that was piped in, it has no source
             // text, so its string value or type name is used.

@@ -77,7 +77,7 @@ package final class GoTime: TemplateObject {
     /// The time in RFC 3339, for JSON and plain text.
     /// Source: Go time.Time.MarshalText.
     /// - Throws: An error if RFC 3339 cannot represent it.
-    func strictText(_ method: String) throws(TemplateCallError) -> String {
+    func rfc3339Text(_ method: String) throws(TemplateCallError) -> String {
         let civil = civil
         guard (0...9999).contains(civil.date.year) else {
             throw TemplateCallError("Time.\(method): year outside of range [0,9999]")

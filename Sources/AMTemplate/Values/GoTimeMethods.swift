@@ -150,14 +150,14 @@ enum GoTimeMethods {
 
     private static let encodings = [
         TemplateMethod("MarshalJSON") { receiver, _, _ throws(TemplateCallError) in
-            bytes(Array("\"\(try time(receiver).strictText("MarshalJSON"))\"".utf8))
+            bytes(Array("\"\(try time(receiver).rfc3339Text("MarshalJSON"))\"".utf8))
         },
         TemplateMethod("MarshalText") { receiver, _, _ throws(TemplateCallError) in
-            bytes(Array(try time(receiver).strictText("MarshalText").utf8))
+            bytes(Array(try time(receiver).rfc3339Text("MarshalText").utf8))
         },
         TemplateMethod("AppendText", TemplateParameters([.byteList])) {
             receiver, arguments, _ throws(TemplateCallError) in
-            bytes(arguments[0], Array(try time(receiver).strictText("AppendText").utf8))
+            bytes(arguments[0], Array(try time(receiver).rfc3339Text("AppendText").utf8))
         },
         TemplateMethod("MarshalBinary") { receiver, _, _ throws(TemplateCallError) in
             bytes(try time(receiver).binary())
@@ -175,16 +175,16 @@ enum GoTimeMethods {
     private static let unavailable = [
         unavailable("Clock", "function Clock has 3 return values; should be 1 or 2"),
         unavailable("Date", "function Date has 3 return values; should be 1 or 2"),
-        unavailable("ISOWeek", secondResult("ISOWeek", "int")),
-        unavailable("Zone", secondResult("Zone", "int")),
-        unavailable("ZoneBounds", secondResult("ZoneBounds", "time.Time")),
+        unavailable("ISOWeek", secondResultError("ISOWeek", "int")),
+        unavailable("Zone", secondResultError("Zone", "int")),
+        unavailable("ZoneBounds", secondResultError("ZoneBounds", "time.Time")),
     ]
 
     private static func unavailable(_ name: String, _ text: String) -> TemplateMethod {
         TemplateMethod(name, TemplateParameters([]), failureMessage: text)
     }
 
-    private static func secondResult(_ name: String, _ type: String) -> String {
+    private static func secondResultError(_ name: String, _ type: String) -> String {
         "invalid function signature for \(name): second return value should be error; is \(type)"
     }
 

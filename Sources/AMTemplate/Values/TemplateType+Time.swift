@@ -14,7 +14,7 @@ extension TemplateType {
             goText: { TemplateText(GoTimeMethods.time($0).goText) },
             json: { value throws(TemplateCallError) in
                 do throws(TemplateCallError) {
-                    return TemplateText("\"\(try GoTimeMethods.time(value).strictText("MarshalJSON"))\"")
+                    return TemplateText("\"\(try GoTimeMethods.time(value).rfc3339Text("MarshalJSON"))\"")
                 } catch {
                     throw TemplateCallError(
                         "json: error calling MarshalJSON for type time.Time: \(error.message)")

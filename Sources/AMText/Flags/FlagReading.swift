@@ -105,15 +105,15 @@ struct FlagReading<Options> {
 
     /// Finds a flag in the selected commands or their default subcommands. If a default subcommand has it,
     /// selects that subcommand.
-    private mutating func find(_ isMeant: (Flag<Options>) -> Bool) -> Flag<Options>? {
+    private mutating func find(_ predicate: (Flag<Options>) -> Bool) -> Flag<Options>? {
         for command in path.reversed() {
-            if let flag = command.flags.first(where: isMeant) { return flag }
+            if let flag = command.flags.first(where: predicate) { return flag }
         }
         var deeper: [Command<Options>] = []
         var next = current.defaultCommand
         while let command = next {
             deeper.append(command)
-            if let flag = command.flags.first(where: isMeant) {
+            if let flag = command.flags.first(where: predicate) {
                 path += deeper
                 return flag
             }

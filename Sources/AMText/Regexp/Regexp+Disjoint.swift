@@ -6,7 +6,8 @@ extension Regexp {
     /// does not describe exactly, such as a large character class, is assumed to match any character. So a
     /// result of true is always correct.
     package static func areDisjoint(_ a: String, _ b: String) -> Bool {
-        guard let first = tree(a).flatMap(PatternSteps.init), let second = tree(b).flatMap(PatternSteps.init),
+        guard let first = tree(a).flatMap(PatternAutomaton.init),
+            let second = tree(b).flatMap(PatternAutomaton.init),
             first.count * second.count <= 1 << 16
         else { return false }
         return !first.shares(with: second)
@@ -14,7 +15,7 @@ extension Regexp {
 }
 
 /// A pattern as a nondeterministic finite automaton (NFA). A "step" is a transition between two states.
-private struct PatternSteps {
+private struct PatternAutomaton {
     /// What a step consumes.
     enum Symbol {
         /// No input (an epsilon transition).
@@ -23,7 +24,7 @@ private struct PatternSteps {
         case any
         case oneOf([UInt32])
 
-        func meets(_ other: Symbol) -> Bool {
+        func overlaps(_ other: Symbol) -> Bool {
             switch (self, other) {
             case (.none, _), (_, .none): false
             case (.any, _), (_, .any): true
@@ -130,7 +131,7 @@ private struct PatternSteps {
     }
 
     /// Whether both automata accept a common string.
-    func shares(with other: PatternSteps) -> Bool {
+    func shares(with other: PatternAutomaton) -> Bool {
         var seen = [Bool](repeating: false, count: count * other.count)
         var waiting = [(0, 0)]
         while let (a, b) = waiting.popLast() {
@@ -140,7 +141,7 @@ private struct PatternSteps {
             seen[place] = true
             for step in steps[a] {
                 if case .none = step.symbol { waiting.append((step.to, b)) }
-                for second in other.steps[b] where step.symbol.meets(second.symbol) {
+                for second in other.steps[b] where step.symbol.overlaps(second.symbol) {
                     waiting.append((step.to, second.to))
                 }
             }

@@ -35,7 +35,7 @@ enum CrossOrigin: Sendable, Equatable {
             "Vary", "Origin, Access-Control-Request-Method, Access-Control-Request-Headers")
         let method = request.headers["Access-Control-Request-Method"] ?? ""
         let asked = request.headers.values("Access-Control-Request-Headers").joined(separator: ",")
-        guard request.headers["Origin"] != nil, methods.contains(method), areKnown(asked) else {
+        guard request.headers["Origin"] != nil, methods.contains(method), areHeadersAllowed(asked) else {
             return answer
         }
         allow(&answer)
@@ -64,7 +64,7 @@ enum CrossOrigin: Sendable, Equatable {
 
     /// Whether all headers in `asked`, the value of `Access-Control-Request-Headers`, are allowed. They must
     /// be in lower case and sorted, as browsers send them.
-    private func areKnown(_ asked: String) -> Bool {
+    private func areHeadersAllowed(_ asked: String) -> Bool {
         if case .matched = self { return true }
         let headers =
             ["accept"] + (self == .any ? [] : ["authorization"]) + ["content-type", "x-requested-with"]

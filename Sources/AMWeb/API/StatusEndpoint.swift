@@ -37,12 +37,13 @@ enum StatusEndpoint {
                 + (storage.historyStats()?.warnings ?? [])
             let ofCluster =
                 (context.view.cluster?.warnings ?? []) + context.view.overrideWarnings(at: context.now.wall)
-            let ofLines = context.view.waitingWarnings(at: context.now.wall) + context.buttonWarnings
+            let ofQueuesAndButtons =
+                context.view.waitingWarnings(at: context.now.wall) + context.buttonWarnings
             let ofInbound = context.view.inboundWarnings.sentences(at: context.now.steady)
             let ofSetUp =
                 (context.view.shadow?.warnings ?? []) + context.senderWarnings
                 + context.configuration.warnings
-            Self.append(warnings: ofCluster + ofStorage + ofLines + ofInbound + ofSetUp, to: &body)
+            Self.append(warnings: ofCluster + ofStorage + ofQueuesAndButtons + ofInbound + ofSetUp, to: &body)
             body.append(contentsOf: "}\n".utf8)
             return Responses.json(200, body)
         }

@@ -19,7 +19,7 @@ extension AckPage {
                 problem: "that alert has ended, or its sender repeats it", outcome: "Not resolved")
         }
         let body = """
-            <h1>Resolve this alert?</h1>\(AckPageAlerts.whole(sent))
+            <h1>Resolve this alert?</h1>\(AckPageAlerts.alertWithAllLabels(sent))
             <p>Do this if the problem is over and its sender will not say so. Nobody is paged for it any more, and it
             cannot be undone.</p>
             <form method="post">\(Self.nameField(linked.receiver))

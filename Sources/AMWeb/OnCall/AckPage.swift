@@ -30,22 +30,22 @@ struct AckPage {
         -> HTTPResponse
     {
         let holder = linked.acknowledgements.last
-        var news = holder.map { box(.held(by: $0.createdBy, for: $0.endsAt - now)) } ?? ""
+        var noticeHTML = holder.map { box(.held(by: $0.createdBy, for: $0.endsAt - now)) } ?? ""
         if let problem {
-            news += "<p class=\"box bad\" role=\"alert\"><b>\(outcome):</b> \(Self.text(problem)).</p>"
+            noticeHTML += "<p class=\"box bad\" role=\"alert\"><b>\(outcome):</b> \(Self.text(problem)).</p>"
         }
         return Self.response(
-            status, title, body(news, author: linked.receiver, isAcknowledged: holder != nil))
+            status, title, body(noticeHTML, author: linked.receiver, isAcknowledged: holder != nil))
     }
 
     /// Returns the page that confirms an acknowledgement.
     /// - Parameter isKept: Whether the acknowledgement is on disk.
     func confirmation(_ draft: SilenceDraft, isKept: Bool = true) -> HTTPResponse {
         let end = draft.furtherParts.map(\.endsAt).reduce(draft.endsAt, min)
-        var news = box(.held(by: draft.createdBy, for: end - now))
-        if !isKept { news += "<p class=\"box bad\" role=\"alert\">\(AckNotice.notKept)</p>" }
+        var noticeHTML = box(.held(by: draft.createdBy, for: end - now))
+        if !isKept { noticeHTML += "<p class=\"box bad\" role=\"alert\">\(AckNotice.notKept)</p>" }
         return Self.response(
-            200, "Acknowledged: " + title, body(news, author: draft.createdBy, isAcknowledged: true))
+            200, "Acknowledged: " + title, body(noticeHTML, author: draft.createdBy, isAcknowledged: true))
     }
 
     func escalated(_ request: EscalationRequest, by author: String) -> HTTPResponse {
@@ -81,7 +81,7 @@ struct AckPage {
     private var title: String { alerts.name ?? linked.groupLabels["alertname"] ?? "Alerts" }
 
     /// The content above the form has a limited height, so that a phone shows the buttons without scrolling.
-    private func body(_ news: String, author: String, isAcknowledged: Bool) -> String {
+    private func body(_ noticeHTML: String, author: String, isAcknowledged: Bool) -> String {
         let count = linked.labelSets.count
         let state = unconfirmed.count == count ? "unconfirmed" : "firing"
         let chips = AckPageAlerts.chips(
@@ -91,7 +91,7 @@ struct AckPage {
             <b class="bad">\(count) \(count == 1 ? "alert" : "alerts") \(state)</b>
             for \(AckNotice.words(now - (linked.since ?? now))) \(alerts.severity)</p>
             <h1>\(Self.text(title))</h1>\(alerts.summary)</header>
-            \(news)\(form(author, isAcknowledged: isAcknowledged))\(newer)\(chips)\(alerts.details)
+            \(noticeHTML)\(form(author, isAcknowledged: isAcknowledged))\(newer)\(chips)\(alerts.details)
             """
     }
 

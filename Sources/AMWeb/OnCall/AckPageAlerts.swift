@@ -48,7 +48,7 @@ struct AckPageAlerts {
         guard let lead = kinds.first?.alerts[0] else { return "" }
         let headline =
             lead.headline.isEmpty ? "" : "<p class=\"summary\">\(Self.linkedText(lead.headline))</p>"
-        let all = page.kindsByNews
+        let all = page.kindsSplitIntoNewAndKnown
         let named = all.prefix(Self.limits.counted - (all.count > Self.limits.counted ? 1 : 0))
         let lines = named.map { kind in
             let short = AlertPlaces(of: kind, among: all, pageLabels: pageLabels)
@@ -124,7 +124,7 @@ struct AckPageAlerts {
     }
 
     /// The HTML of one alert with all its labels.
-    static func whole(_ alert: NotifiedAlert) -> String {
+    static func alertWithAllLabels(_ alert: NotifiedAlert) -> String {
         let visible = chips(alert.labels.labels.filter { !LabelOrder.isHidden($0.name) })
         return "<div class=\"alert\"><div><p>\(linkedText(alert.headline))</p>\(visible)</div></div>"
     }

@@ -54,7 +54,7 @@ struct PageRouter {
     func match() -> RouteMatch {
         let path = target.decodedPath
         let prefix = options.routePrefix
-        if !prefix.isEmpty, path == "/" { return RouteMatch(outerRoot(prefix)) }
+        if !prefix.isEmpty, path == "/" { return RouteMatch(redirectToPrefix(prefix)) }
         let known = Self.patterns.first { matches($0, path) } ?? filePattern(path)
         guard let known, known.methods.contains(request.method) else {
             let route = unmatched(path, known)
@@ -95,7 +95,7 @@ struct PageRouter {
         return Pattern(path: "/" + name, kind: .exact, label: "/assets/*path", methods: ["GET", "HEAD"])
     }
 
-    private func outerRoot(_ prefix: String) -> WebRoute {
+    private func redirectToPrefix(_ prefix: String) -> WebRoute {
         let methods = ["GET", "HEAD"]
         guard methods.contains(request.method) else { return notAllowed(methods) }
         return WebRoute(.answer(Responses.redirect(302, to: prefix, request.method)))

@@ -26,7 +26,10 @@ struct ConfigDifference {
     let count: Int
     let origin: Origin
 
-    init(_ old: LoadedSide, _ new: LoadedSide, _ labels: [LabelSet], from origin: Origin, at now: Timestamp) {
+    init(
+        _ old: ComparedConfiguration, _ new: ComparedConfiguration, _ labels: [LabelSet], from origin: Origin,
+        at now: Timestamp
+    ) {
         self.old = old.path
         self.new = new.path
         self.origin = origin

@@ -17,7 +17,7 @@ struct StructureDiff {
 
     private(set) var entries: [Entry] = []
 
-    init(_ old: LoadedSide, _ new: LoadedSide) {
+    init(_ old: ComparedConfiguration, _ new: ComparedConfiguration) {
         addRoutes(old.settings.route, new.settings.route)
         addRules(old.settings.inhibitRules, new.settings.inhibitRules)
         let (before, after) = (old.sections, new.sections)
@@ -219,7 +219,7 @@ private struct RemainingRules {
     }
 }
 
-struct LoadedSide {
+struct ComparedConfiguration {
     let path: String
     let settings: Settings
     /// The configuration with its defaults, by top-level key. Secrets are hidden.

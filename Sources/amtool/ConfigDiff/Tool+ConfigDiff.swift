@@ -36,7 +36,8 @@ extension Tool {
         if !difference.isSame { throw ToolError("", hasBlankLine: false, code: 1) }
     }
 
-    private func side(_ path: String, _ additions: ConfigAdditions) throws(ToolError) -> LoadedSide {
+    private func side(_ path: String, _ additions: ConfigAdditions) throws(ToolError) -> ComparedConfiguration
+    {
         let loader = ConfigurationLoader<any Integration>(catalogue: .known, environment: decoding)
         let configuration: Configuration<any Integration>
         do throws(ConfigError) {
@@ -47,7 +48,7 @@ extension Tool {
         }
         for line in configuration.warnings { log(line) }
         do throws(FileAccess.Failure) {
-            return try LoadedSide(path, addedFolder: additions.folder, configuration, system.files)
+            return try ComparedConfiguration(path, addedFolder: additions.folder, configuration, system.files)
         } catch {
             throw ToolError("\(path): \(error.text)", hasBlankLine: false, code: 2)
         }

@@ -101,7 +101,7 @@ struct Simulation {
             environment.now.withLock { $0 = next }
             // Alerts go first, because an acknowledgement at the same time needs them.
             var inputs = dueAlerts()
-            inputs += madeSilences()
+            inputs += dueSilences()
             inputs += beats.take(until: next).map { .beat($0, request(for: test.place)) }
             inputs += endedCalls()
             inputs.append(.wake)
@@ -146,7 +146,7 @@ struct Simulation {
 
 // Input.
 extension Simulation {
-    private mutating func madeSilences() -> [Input] {
+    private mutating func dueSilences() -> [Input] {
         var inputs: [Input] = []
         while let silence = silences.last, silence.window.from <= now.wall {
             silences.removeLast()
@@ -278,7 +278,7 @@ extension Simulation {
             // Another attempt would fail in the same way.
             result = .failed(text: text, retry: false, reason: reason)
         }
-        if ending.question != nil { telephones.ring(message) }
+        if ending.statusRequest != nil { telephones.ring(message) }
         outcome.notified.append(message)
         return DeliveryOutcome(id: notification.id, result: result, seconds: 0)
     }

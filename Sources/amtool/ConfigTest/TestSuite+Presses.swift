@@ -45,7 +45,8 @@ extension TestSuite.Press {
     func draft(after messages: [SimulatedMessage], in view: AlertmanagerView) throws(SourceError)
         -> SilenceDraft
     {
-        guard let message = messages.last(where: isMeant), let press = press(of: message, view.settings)
+        guard let message = messages.last(where: matchesMessage),
+            let press = press(of: message, view.settings)
         else {
             throw SourceError(place, "\(receiver.text) has got no such message with a button by then")
         }
@@ -56,7 +57,7 @@ extension TestSuite.Press {
         }
     }
 
-    private func isMeant(_ message: SimulatedMessage) -> Bool {
+    private func matchesMessage(_ message: SimulatedMessage) -> Bool {
         let notification = message.notification
         return message.failure == nil && notification.hasButton
             && notification.receiver.sameBytes(as: receiver.text)

@@ -11,7 +11,7 @@ extension TestSuite.Test {
         "expect",
     ]
     /// How long a test without `until` continues after the latest time that it mentions.
-    private static let defaultRest = GoDuration.hours(1)
+    private static let defaultTrailingTime = GoDuration.hours(1)
 
     static func read(
         _ node: SourceNode, _ clock: SuiteClock, _ reader: inout SuiteReader
@@ -65,7 +65,7 @@ extension TestSuite.Test {
         for node in reader.list(keys["expect"]) {
             test.expected += TestSuite.Expectation.read(node, clock, &reader)
         }
-        if end == nil { test.end = test.lastMoment + defaultRest }
+        if end == nil { test.end = test.lastMoment + defaultTrailingTime }
         for expected in test.expected where expected.window.from > test.end {
             reader.addError(expected.place, "expected after the test's end, \(clock.offset(test.end))")
         }

@@ -27,7 +27,7 @@ struct ShadowVerdict {
         // Fail if a time interval muted the notification. That cannot be an accident of timing, unlike an
         // inhibiting alert or a silence, which can reach a node late.
         case .muted where listed.contains(where: { $0.reason.contains("muted by ") }): true
-        case .muted: cause.count > listed.count || !Self.areOneMistake(listed)
+        case .muted: cause.count > listed.count || !Self.comeFromOneFlush(listed)
         case .otherState, .notDue, .notSent, .newIncident, .afterStart: false
         case .unknown, nil: !cause.standsApart
         }
@@ -43,12 +43,12 @@ struct ShadowVerdict {
         // Require both the gap between the totals and the number of unpaired notifications to exceed 5%. The
         // cluster's duplicates raise only the first, and late retries raise only the second.
         guard min(abs(lost), unpaired.count) * 20 > receiver.theirs else { return false }
-        return min(receiver.theirs, receiver.ours) == 0 || !Self.areOneMistake(unpaired)
+        return min(receiver.theirs, receiver.ours) == 0 || !Self.comeFromOneFlush(unpaired)
     }
 
     /// Whether the differences look like one wrong flush. Such a flush causes a difference at each
     /// integration, and again when a later flush corrects it.
-    private static func areOneMistake(_ differences: [APIShadow.Difference]) -> Bool {
+    private static func comeFromOneFlush(_ differences: [APIShadow.Difference]) -> Bool {
         guard let first = differences.first else { return true }
         return differences.allSatisfy {
             $0.fingerprint == first.fingerprint && $0.time.moment - first.time.moment < .minutes(15)

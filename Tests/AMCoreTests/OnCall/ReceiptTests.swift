@@ -5,10 +5,10 @@ import Testing
 /// An engine, the rounds of its first node, and a service whose receipts are `r1`, `r2`, … by attempt.
 private struct Sirens {
     var scene: EngineScene
-    var rounds = ReceiptRounds()
+    var rounds = ReceiptPollSchedule()
     var pressed: Set<String> = []
     /// Replaces what the service answers.
-    var outcome: (ReceiptRequest) -> ReceiptRounds.Outcome? = { _ in nil }
+    var outcome: (ReceiptRequest) -> ReceiptPollSchedule.Outcome? = { _ in nil }
     private(set) var requests: [String] = []
 
     /// A fires from the beginning, and is notified at second 10.
@@ -44,7 +44,7 @@ private struct Sirens {
         return requests
     }
 
-    private mutating func answer(_ request: ReceiptRequest) -> ReceiptRounds.Outcome {
+    private mutating func answer(_ request: ReceiptRequest) -> ReceiptPollSchedule.Outcome {
         guard case .read(let receipt) = request, pressed.contains(receipt.id) else { return .answered }
         switch receipt.press(in: scene.value.view(), at: scene.now.wall) {
         case .answer(let result): return result.kind == .unavailable ? .pressWaits : .over
@@ -154,7 +154,7 @@ struct ReceiptTests {
         if isTakenBack { sirens.scene.expire(try #require(sirens.scene.disk.silences.keys.first), at: 50) }
         sirens.run(to: 220)
         sirens.scene.restart()
-        sirens.rounds = ReceiptRounds()
+        sirens.rounds = ReceiptPollSchedule()
         #expect(sirens.run(to: 300) == ["222 read r1"])
         #expect(sirens.presses == ["team 10 \(isTakenBack ? 50 : 210) 1"])
     }

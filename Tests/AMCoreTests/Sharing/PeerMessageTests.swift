@@ -36,7 +36,7 @@ import Testing
                     PeerMessage.Register(
                         origin: random.below(message.names.count),
                         stamp: HybridStamp(wall: Int64(random.below(1 << 60)), counter: 3),
-                        details: random.next(), times: times, followsEnd: random.below(2) == 0))
+                        details: random.next(), times: times, followsResolution: random.below(2) == 0))
             }
             message.records.append(
                 PeerMessage.Record(

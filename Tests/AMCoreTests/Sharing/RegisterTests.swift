@@ -18,7 +18,7 @@ import Testing
         return AlertRegister(
             origin: UInt16(random.below(origins)),
             stamp: HybridStamp(wall: wall, counter: UInt32(random.below(2))),
-            details: UInt64(random.below(3)), times: times, followsEnd: random.below(4) == 0)
+            details: UInt64(random.below(3)), times: times, followsResolution: random.below(4) == 0)
     }
 
     private func table(_ count: Int) -> OriginTable {

@@ -176,7 +176,7 @@ import Testing
     @Test func `the deadline heap returns the nearest deadline after removals`() throws {
         var heap = DeadlineHeap()
         var random = SystemRandomNumberGenerator()
-        let place = QueuedRequest.Place(try TargetURL(parsing: "http://a/"))
+        let place = QueuedRequest.ParsedURL(try TargetURL(parsing: "http://a/"))
         let jobs = (1...500).map { number in
             let request = OutgoingRequest(
                 method: "GET", url: "http://a/",

@@ -24,7 +24,7 @@ import Testing
             case .ping(let socket): "ping \(socket)"
             case .close(let socket): "close \(socket)"
             case .acknowledge(let one): "acknowledge \(one.press.token) by \(one.press.author)"
-            case .works: "works"
+            case .reportHealthy: "works"
             case .failed(let cause): "failed: \(cause)"
             }
         }

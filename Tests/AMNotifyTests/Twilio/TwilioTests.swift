@@ -74,7 +74,8 @@ struct TwilioTests {
                 == .basic(username: .inline("SK1"), password: .inline("HUSH-token")))
         #expect(sent["Body"] == "[FIRING:1] DiskFull Disk is full. http://am/ack/TOKEN")
         #expect(sent["ValidityPeriod"] == "600")
-        #expect(sent.ending.question?.request.url == "http://far/2010-04-01/Accounts/AC1/Messages/CA1.json")
+        #expect(
+            sent.ending.statusRequest?.request.url == "http://far/2010-04-01/Accounts/AC1/Messages/CA1.json")
     }
 
     @Test(
@@ -302,7 +303,7 @@ struct TwilioTests {
     }
 
     @Test func `each status is under way, over or a failure`() async throws {
-        let question = try #require(try await Sent().ending.question)
+        let statusRequest = try #require(try await Sent().ending.statusRequest)
         var table: [(Int, String, MessageStatus)] = [
             (
                 200, #"{"status":"undelivered","error_code":30003,"error_message":"HUSH-token"}"#,
@@ -325,7 +326,7 @@ struct TwilioTests {
         add("failed undelivered canceled", MessageStatus.failed)
         add("busy no-answer", MessageStatus.unanswered)
         for (code, body, status) in table {
-            #expect(await question.ask(over: Sent.context((code, body))) == status)
+            #expect(await statusRequest.ask(over: Sent.context((code, body))) == status)
         }
     }
 

@@ -253,7 +253,9 @@ private struct EscalatingGroup {
                 \.stepSentAt
             )
             .filter { sentAt in
-                alerts.contains { $0.times.beganAt <= sentAt && view.wasNotFreed($0, after: sentAt, at: now) }
+                alerts.contains {
+                    $0.times.beganAt <= sentAt && view.hasNoSilenceEnded($0, after: sentAt, at: now)
+                }
             }.min()
         }
     }

@@ -35,7 +35,7 @@ extension OnCall {
     }
 
     /// Copies the advances of the running escalation into the watch.
-    func followAdvances(_ watch: inout GroupWatch, of group: GroupIndex, _ tables: Tables) {
+    func copyAdvancesFromLog(_ watch: inout GroupWatch, of group: GroupIndex, _ tables: Tables) {
         guard let since = watch.escalation.unacknowledgedSince else { return }
         let logged = tables.notificationLog.advances(
             of: tables.key(of: group), route: tables.route(of: group).escalationNumber, since: since)

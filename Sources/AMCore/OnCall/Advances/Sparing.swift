@@ -49,7 +49,7 @@ struct Sparing: Sendable {
             else { continue }
             let pagesNobody =
                 paged.allSatisfy(\.integrations.isEmpty) && request + delay <= flush.startedAt.wall
-            reliefs[position] = Relief(until: marks.sparesUntil, allowsRepeats: pagesNobody)
+            reliefs[position] = Relief(until: marks.escalatedAckEndsAt, allowsRepeats: pagesNobody)
             latestRequest = max(latestRequest ?? request, request)
         }
     }

@@ -30,13 +30,14 @@ extension Settings {
         _ step: Escalation.RunningStep, after earlier: ArraySlice<Escalation.RunningStep>, of route: Route
     ) -> Bool {
         let notified = [(route.receiver, step.since)] + earlier.map { ($0.step.receiver, $0.dueAt) }
-        func isSpent(_ schedule: (String) -> Schedule) -> Bool {
+        func reachesNobodyNew(_ schedule: (String) -> Schedule) -> Bool {
             let participant = schedule(step.step.receiver).participant(at: step.dueAt)
             return notified.contains { name, since in
                 schedule(name).gives(participant, shiftFrom: since, to: step.dueAt)
             }
         }
-        return isSpent(asSchedule) && !isSpent { Schedule(name: $0, rotations: asSchedule($0).rotations) }
+        return reachesNobodyNew(asSchedule)
+            && !reachesNobodyNew { Schedule(name: $0, rotations: asSchedule($0).rotations) }
     }
 }
 

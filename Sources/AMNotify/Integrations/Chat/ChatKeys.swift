@@ -20,13 +20,13 @@ struct ChatKeys: Sendable, Hashable {
 }
 
 /// The webhook URL of a bot that posts to a group chat. DingTalk and WeCom call such a bot a robot.
-struct RobotKeys: Sendable, Hashable {
+struct BotWebhookKeys: Sendable, Hashable {
     /// The bot's webhook URL, as the service shows it. Required, unless `webhook_url_file` is set.
     var webhookURL: WebURL?
     /// A file that contains the URL. It is read at each attempt.
     var webhookURLFile = ""
 
-    static let fields: [Field<RobotKeys>] = [
+    static let fields: [Field<BotWebhookKeys>] = [
         Field("webhook_url", \.webhookURL, .secretURL),
         Field("webhook_url_file", \.webhookURLFile, .string),
     ]

@@ -14,7 +14,7 @@ struct VerdictRule: Sendable {
     }
 
     /// The retry delay after a rate limit error if the service specifies none.
-    private static let usualWait = GoDuration.seconds(30)
+    private static let defaultRetryDelay = GoDuration.seconds(30)
     /// The maximum length of the error message, in Unicode scalars.
     private static let maxTextLength = 500
 
@@ -34,7 +34,7 @@ struct VerdictRule: Sendable {
     /// - Throws: The service's error. Rate limits, `busy` codes, 5xx, and a 2xx without `successMarker` are
     ///   retryable.
     func check(_ answer: IncomingResponse) throws(DeliveryFailure) {
-        let json = answer.verdictJSON
+        let json = answer.boundedJSON
         // Google nests its errors in an `error` object.
         let refusal = json["error"]?.object == nil ? json : json["error"] ?? .null
         let (code, status) = (refusal[keys.code]?.code, answer.status)
@@ -74,10 +74,12 @@ struct VerdictRule: Sendable {
         }
     }
 
-    /// Returns the delay after a rate limit error: `retry_after_ms` in the body, or else `usualWait`. Older
+    /// Returns the delay after a rate limit error: `retry_after_ms` in the body, or else `defaultRetryDelay`. Older
     /// Matrix servers send that field but no `Retry-After` header.
     private static func wait(_ json: JSONValue) -> GoDuration {
-        guard let milliseconds = json["retry_after_ms"]?.integer, milliseconds > 0 else { return usualWait }
+        guard let milliseconds = json["retry_after_ms"]?.integer, milliseconds > 0 else {
+            return defaultRetryDelay
+        }
         let limit = DeliveryAttempt.maxPause.nanoseconds / 1_000_000
         return GoDuration(nanoseconds: min(Int64(milliseconds), limit) * 1_000_000)
     }
@@ -86,7 +88,7 @@ struct VerdictRule: Sendable {
 extension IncomingResponse {
     /// The body as JSON, or `.null` if it is invalid or exceeds 64 KiB or 32 levels. No service needs more to
     /// report whether it accepted a message.
-    var verdictJSON: JSONValue {
+    var boundedJSON: JSONValue {
         guard !body.isEmpty, body.count <= 64 << 10 else { return .null }
         return (try? JSONValue(parsing: body, maximumDepth: 32)) ?? .null
     }

@@ -3,7 +3,7 @@ import AMConfig
 /// An entry of `dingtalk_configs`: alerts are posted by a custom bot of DingTalk.
 struct DingTalkSection: ChatSection {
     var chat = ChatKeys()
-    var robot = RobotKeys()
+    var robot = BotWebhookKeys()
     /// The secret with which each attempt is signed, if the bot requires signatures.
     var secret = Secret()
     /// A file that contains the secret. It is read at each attempt.
@@ -23,7 +23,7 @@ struct DingTalkSection: ChatSection {
     static let section = Section<DingTalkSection>(
         "dingtalk.plain", zero: DingTalkSection(), defaults: .standard,
         fields: ChatKeys.fields.map { Field<DingTalkSection>($0, in: \.chat) }
-            + RobotKeys.fields.map { Field<DingTalkSection>($0, in: \.robot) }
+            + BotWebhookKeys.fields.map { Field<DingTalkSection>($0, in: \.robot) }
             + ownFields
     ) { (entry, _) throws(ConfigError) in
         try entry.robot.check()

@@ -64,7 +64,7 @@ struct MailAddressList {
         skipBlanks()
         if mayBeGroup, consume(":") { return try group() }
         guard consume("<") else {
-            let isOneAtom = name.unicodeScalars.allSatisfy { Self.standsInAtom($0) }
+            let isOneAtom = name.unicodeScalars.allSatisfy { Self.isAtomCharacter($0) }
             throw Corruption(isOneAtom ? "missing '@' or angle-addr" : "no angle-addr")
         }
         let bare = try bareAddress()
@@ -170,7 +170,7 @@ extension MailAddressList {
 
     private mutating func atom(isStrict: Bool) throws(Corruption) -> String {
         // Atoms allow all non-ASCII characters, so the check can work on bytes.
-        let bytes = rest.prefix { Self.standsInAtom(Unicode.Scalar($0)) }
+        let bytes = rest.prefix { Self.isAtomCharacter(Unicode.Scalar($0)) }
         guard !bytes.isEmpty else { throw Corruption("invalid string") }
         rest = rest[bytes.endIndex...]
         let atom = String(decoding: bytes, as: UTF8.self)
@@ -232,7 +232,7 @@ extension MailAddressList {
         scalar.value > 0x20 && scalar.value != 0x7F
     }
 
-    private static func standsInAtom(_ scalar: Unicode.Scalar) -> Bool {
+    private static func isAtomCharacter(_ scalar: Unicode.Scalar) -> Bool {
         switch scalar {
         case "(", ")", "<", ">", "[", "]", ":", ";", "@", "\\", ",", "\"": false
         default: isVisible(scalar)

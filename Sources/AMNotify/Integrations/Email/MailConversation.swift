@@ -41,10 +41,10 @@ struct MailConversation {
         var reply: String
         /// Whether this was the first recipient of a transaction in which all were rejected. Code 552 can
         /// mean "too many recipients", but not for the first one, so it is then a permanent rejection.
-        var wasAlone = false
+        var wasFirstOfAllRejected = false
 
         /// Whether a later attempt may succeed. Source: RFC 5321 §4.2.1, §4.5.3.1.10.
-        var isDeferred: Bool { code / 100 == 4 || (code == 552 && !wasAlone) }
+        var isDeferred: Bool { code / 100 == 4 || (code == 552 && !wasFirstOfAllRejected) }
         /// Whether the reason may be the number of recipients. Source: RFC 5321 §4.5.3.1.10.
         var mayExceedRecipientLimit: Bool { code / 100 == 4 || code == 552 }
     }
@@ -172,7 +172,7 @@ struct MailConversation {
                     RejectedRecipient(address: recipient, code: reply.code, reply: Self.shown(reply)))
             }
         }
-        if taken.isEmpty, !refusals.isEmpty { refusals[0].wasAlone = true }
+        if taken.isEmpty, !refusals.isEmpty { refusals[0].wasFirstOfAllRejected = true }
         // This transaction has retried these recipients, so their earlier rejections are obsolete.
         refused.removeAll(where: \.mayExceedRecipientLimit)
         refused += refusals

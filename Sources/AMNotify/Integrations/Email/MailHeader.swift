@@ -9,7 +9,7 @@ enum MailHeader {
         "From", "Sender", "Reply-To", "To", "Cc", "Bcc", "Disposition-Notification-To",
     ]
     /// The preferred line length, in bytes. Longer lines are folded at whitespace.
-    private static let usualLength = 78
+    private static let preferredLineLength = 78
     /// The maximum length, in bytes, of a run without whitespace, which cannot be folded.
     private static let maxPieceBytes = 900
 
@@ -45,7 +45,7 @@ enum MailHeader {
 
     /// Folds the line before spaces, so that its pieces have the usual length where that is possible.
     private static func folded(_ line: [UInt8]) -> [UInt8] {
-        guard line.count > usualLength else { return line }
+        guard line.count > preferredLineLength else { return line }
         var out: [UInt8] = []
         /// The length of the last line of `out`.
         var length = 0
@@ -58,7 +58,7 @@ enum MailHeader {
             let end = line[word...].firstIndex(where: isBlank) ?? line.endIndex
             let isLast = line[end...].allSatisfy(isBlank)
             let piece = isLast ? line[start...] : line[start..<end]
-            if hasText, length + piece.count > usualLength {
+            if hasText, length + piece.count > preferredLineLength {
                 out += [0x0D, 0x0A]
                 length = 0
             }

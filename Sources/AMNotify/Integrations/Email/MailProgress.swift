@@ -26,7 +26,7 @@ struct MailProgress: Sendable {
     private var facts: Set<Fact>
     /// The reason of the notification if it is a special one, such as an escalation, and otherwise nil. If it
     /// changes, the email counts as new even if its alerts are the same.
-    private var occasion: NotifyReason?
+    private var specialReason: NotifyReason?
     /// When sending to all recipients last started. `repeat_interval` is measured from this time.
     private var begun: Timestamp
 
@@ -40,16 +40,16 @@ struct MailProgress: Sendable {
             .firstNotification, .newAlertsAdded, .someAlertsResolved, .allAlertsResolved,
             .repeatIntervalElapsed,
         ]
-        occasion = usual.contains(notification.reason) ? nil : notification.reason
+        specialReason = usual.contains(notification.reason) ? nil : notification.reason
     }
 
     /// Begins another attempt. If the email is new or `repeat_interval` has elapsed, it goes to all
     /// recipients.
     mutating func resume(_ notification: Notification, at now: Timestamp) {
         let next = MailProgress(notification, at: now)
-        let isNews = !next.facts.isSubset(of: facts) || next.occasion != occasion
+        let isNews = !next.facts.isSubset(of: facts) || next.specialReason != specialReason
         if isNews || now - begun >= notification.repeatInterval { (reached, refused, begun) = ([], [:], now) }
-        (facts, occasion, lastAttempt) = (next.facts, next.occasion, now)
+        (facts, specialReason, lastAttempt) = (next.facts, next.specialReason, now)
     }
 
     /// The number of alerts and addresses that it holds.

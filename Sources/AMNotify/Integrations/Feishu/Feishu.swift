@@ -36,7 +36,7 @@ struct Feishu: Integration {
         let body = { Self.body(envelope, message, text: $0) }
         let text = message.text(before: line) { body($0).count <= Self.maxRequestBytes }
         let answer = try await message.send(body(text), to: url)
-        guard !line.isEmpty, answer.verdictJSON["msg"]?.string?.contains(Self.unknownUser) == true else {
+        guard !line.isEmpty, answer.boundedJSON["msg"]?.string?.contains(Self.unknownUser) == true else {
             try Self.verdict.check(answer)
             return Receipt()
         }

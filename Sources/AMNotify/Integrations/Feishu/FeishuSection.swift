@@ -3,7 +3,7 @@ import AMConfig
 /// An entry of `feishu_configs`: alerts are posted as cards by a custom bot of Feishu or Lark.
 struct FeishuSection: ChatSection {
     var chat = ChatKeys()
-    var robot = RobotKeys()
+    var robot = BotWebhookKeys()
     /// The secret with which each attempt is signed, if the bot requires signatures.
     var secret = Secret()
     /// A file that contains the secret. It is read at each attempt.
@@ -23,7 +23,7 @@ struct FeishuSection: ChatSection {
     static let section = Section<FeishuSection>(
         "feishu.plain", zero: FeishuSection(), defaults: .standard,
         fields: ChatKeys.fields.map { Field<FeishuSection>($0, in: \.chat) }
-            + RobotKeys.fields.map { Field<FeishuSection>($0, in: \.robot) }
+            + BotWebhookKeys.fields.map { Field<FeishuSection>($0, in: \.robot) }
             + ownFields
     ) { (entry, _) throws(ConfigError) in
         try entry.robot.check()

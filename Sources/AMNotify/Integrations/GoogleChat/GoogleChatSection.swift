@@ -3,7 +3,7 @@ import AMConfig
 /// An entry of `googlechat_configs`: alerts are posted to a webhook of a space in Google Chat.
 struct GoogleChatSection: ChatSection {
     var chat = ChatKeys()
-    var robot = RobotKeys()
+    var robot = BotWebhookKeys()
     /// Whether the messages of a group form one thread.
     var threading = false
     /// Whom to [mention](#mentions), separated by commas: user IDs or `all`.
@@ -21,7 +21,7 @@ struct GoogleChatSection: ChatSection {
     static let section = Section<GoogleChatSection>(
         "googlechat.plain", zero: GoogleChatSection(), defaults: .standard,
         fields: ChatKeys.fields.map { Field<GoogleChatSection>($0, in: \.chat) }
-            + RobotKeys.fields.map { Field<GoogleChatSection>($0, in: \.robot) }
+            + BotWebhookKeys.fields.map { Field<GoogleChatSection>($0, in: \.robot) }
             + ownFields
     ) { (entry, _) throws(ConfigError) in
         try entry.robot.check()

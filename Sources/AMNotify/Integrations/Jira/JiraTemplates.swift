@@ -127,7 +127,7 @@ extension JiraTemplates {
         _ rendering: Rendering, atMost limit: Int = 4_000, isVersion3: Bool
     ) -> JSONValue {
         let rendering = isVersion3 ? rendering.plain : rendering
-        let text = Truncate.utf16(rendering.plainFacts(for: description, error: nil), limit).text
+        let text = Truncate.utf16(rendering.fallbackText(for: description, error: nil), limit).text
         guard isVersion3 else { return .string(text) }
         return JiraDocument.paragraphs(
             of: Self.fitsAsDocument(text) ? text : Rendering.cut(text, before: "", fits: Self.fitsAsDocument))

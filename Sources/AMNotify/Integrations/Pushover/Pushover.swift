@@ -36,8 +36,8 @@ package struct Pushover: Integration {
         device = resources.text(section.device)
         sound = resources.text(section.sound)
         priority = resources.text(section.priority)
-        retry = section.possibleRetry
-        expire = section.possibleExpire
+        retry = section.clampedRetry
+        expire = section.clampedExpire
         ttl = section.ttl
         isHTML = section.isHTML
         isMonospace = section.isMonospace
@@ -70,7 +70,7 @@ package struct Pushover: Integration {
     private static func values(
         keeping answer: IncomingResponse, of notification: Notification, _ context: IntegrationContext
     ) -> [LogEntry.ReceiverPair]? {
-        guard let id = answer.verdictJSON["receipt"]?.string, ButtonReceipt.isValid(id) else {
+        guard let id = answer.boundedJSON["receipt"]?.string, ButtonReceipt.isValid(id) else {
             context.log(
                 .warn, "Pushover gave no receipt, so the button of this message acknowledges nothing here",
                 notification, [LogField("group_key", notification.groupKey)])

@@ -62,7 +62,7 @@ package struct PushoverReceipts: Sendable {
 
     /// Parses a response. Returns nil if it is an error or does not come from Pushover.
     private static func answer(in response: IncomingResponse) -> Answer? {
-        let json = response.verdictJSON
+        let json = response.boundedJSON
         // The receipt is unknown only if Pushover itself says so, with `"status": 0`, because a plain 404 may
         // come from a proxy. The JSON has a key for the rejected parameter: `token` or `receipt`.
         if response.status / 100 == 4, json["status"]?.code == "0", json["token"] == nil,

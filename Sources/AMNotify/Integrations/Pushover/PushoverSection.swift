@@ -127,9 +127,9 @@ extension PushoverSection {
     private static let maxExpire = GoDuration.seconds(10_800)
 
     /// `retry` within the limits.
-    var possibleRetry: GoDuration { max(retry, Self.minRetry) }
+    var clampedRetry: GoDuration { max(retry, Self.minRetry) }
     /// `expire` within the limits.
-    var possibleExpire: GoDuration { min(expire, Self.maxExpire) }
+    var clampedExpire: GoDuration { min(expire, Self.maxExpire) }
 
     /// Warns of values outside the limits.
     package func review() -> [ReviewFinding] {
@@ -143,8 +143,8 @@ extension PushoverSection {
                     "Pushover refuses a \(key) of \(given.prometheusText): \(sent) is sent",
                     suggestion: "Give it \(bound) \(sent)."))
         }
-        add("retry", retry, possibleRetry, "at least")
-        add("expire", expire, possibleExpire, "at most")
+        add("retry", retry, clampedRetry, "at least")
+        add("expire", expire, clampedExpire, "at most")
         return findings
     }
 }

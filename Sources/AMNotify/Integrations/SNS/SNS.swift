@@ -21,7 +21,7 @@ package struct SNS: Integration {
     private static let maxTextLength = 1600
     private static let maxMessageLength = 256 * 1024
     /// The message attribute that is added if the message was truncated.
-    private static let cutMark = (name: "truncated", value: "true")
+    private static let truncatedAttribute = (name: "truncated", value: "true")
 
     init(_ section: SNSSection, _ resources: IntegrationResources) throws(ConfigError) {
         http = try HTTPClientOptions(section.http ?? .standard, resources.files)
@@ -125,8 +125,8 @@ package struct SNS: Integration {
         let message = Array(rendering.mainText(message, "message").utf8)
         let limit = phoneNumber.isEmpty ? Self.maxMessageLength - Self.size(attributes) : Self.maxTextLength
         if message.count > limit {
-            attributes.removeAll { $0.name == Self.cutMark.name }
-            attributes.append(Self.cutMark)
+            attributes.removeAll { $0.name == Self.truncatedAttribute.name }
+            attributes.append(Self.truncatedAttribute)
             let limit = phoneNumber.isEmpty ? Self.maxMessageLength - Self.size(attributes) : limit
             form.add("Message", Self.wholeCharacters(message, atMost: limit))
         } else {

@@ -11,7 +11,7 @@ struct SlackFirstMessage {
     var outdated: [SlackResponse.Message] = []
     /// Updates overwrite the first message, so a copy of it is posted in its thread. If that failed, this is
     /// the message's text, which the next reply quotes.
-    var unsavedWords: String?
+    var uncopiedText: String?
 
     /// Alertmanager uses the first two keys for `update_message`.
     private static let channelKey = "channelId"
@@ -26,12 +26,14 @@ struct SlackFirstMessage {
 
     /// Returns nil if the group has no stored first message.
     init?(_ notification: Notification) {
-        guard let timestamp = notification.keptText(Self.timestampKey), !timestamp.isEmpty else { return nil }
+        guard let timestamp = notification.storedString(Self.timestampKey), !timestamp.isEmpty else {
+            return nil
+        }
         id = SlackResponse.Message(
-            timestamp: timestamp, channel: notification.keptText(Self.channelKey) ?? "")
-        destination = notification.keptText(Self.destinationKey)
-        unsavedWords = notification.keptText(Self.wordsKey)
-        outdated = (notification.keptText(Self.outdatedKey) ?? "").split(separator: " ").compactMap {
+            timestamp: timestamp, channel: notification.storedString(Self.channelKey) ?? "")
+        destination = notification.storedString(Self.destinationKey)
+        uncopiedText = notification.storedString(Self.wordsKey)
+        outdated = (notification.storedString(Self.outdatedKey) ?? "").split(separator: " ").compactMap {
             let parts = $0.split(separator: "/").map(String.init)
             return parts.count == 2 ? SlackResponse.Message(timestamp: parts[1], channel: parts[0]) : nil
         }
@@ -42,7 +44,7 @@ struct SlackFirstMessage {
         let list = outdated.map { $0.channel + "/" + $0.timestamp }.joined(separator: " ")
         return [
             (Self.destinationKey, destination), (Self.outdatedKey, list.isEmpty ? nil : list),
-            (Self.wordsKey, unsavedWords), (Self.channelKey, id.channel),
+            (Self.wordsKey, uncopiedText), (Self.channelKey, id.channel),
             (Self.timestampKey, id.timestamp),
         ]
         .compactMap { key, text in text.map { LogEntry.ReceiverPair(key: key, value: .text($0)) } }

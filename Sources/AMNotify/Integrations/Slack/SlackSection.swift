@@ -112,7 +112,7 @@ extension SlackSection: IntegrationSection {
         for (key, isOn) in [
             ("update_message", slack.updatesMessage), ("post_updates_to_thread", slack.postsToThread),
         ] {
-            decoding.settleOwnKey(key, refusal: isOn && isElsewhere ? refusal(of: key) : nil)
+            decoding.recordCompatibility(key, refusal: isOn && isElsewhere ? refusal(of: key) : nil)
         }
     }
 

@@ -24,7 +24,7 @@ package struct SlackSocketMode: Sendable {
         case ping(socket: Int)
         case close(socket: Int)
         case acknowledge(SlackPress)
-        case works
+        case reportHealthy
         case failed(String)
     }
 
@@ -41,7 +41,7 @@ package struct SlackSocketMode: Sendable {
     package static let idleTimeout = GoDuration.seconds(30)
     /// How long a socket must stay open after `hello` to count as working. This keeps the backoff growing if
     /// Slack closes each socket right after `hello`.
-    package static let trial = GoDuration.seconds(2)
+    package static let stabilityPeriod = GoDuration.seconds(2)
     /// The maximum number of presses that wait for the engine.
     package static let maxPresses = 100
     /// The maximum size of an `envelope_id`, in bytes. Slack wraps each event in an envelope, whose ID must
@@ -49,7 +49,7 @@ package struct SlackSocketMode: Sendable {
     private static let maxIDBytes = 256
     /// The reasons in a `disconnect` message that mean a routine replacement of the socket, and not a
     /// failure.
-    private static let routine = ["warning", "refresh_requested"]
+    private static let routineDisconnectReasons = ["warning", "refresh_requested"]
 
     private var current: Socket?
     private var retiring: Socket?
@@ -84,10 +84,10 @@ package struct SlackSocketMode: Sendable {
         }
         guard var socket = current else { return actions + (now >= retryAt ?? now ? open(at: now) : []) }
         guard let greetedAt = socket.greetedAt else { return actions }
-        if !socket.isStable, now - greetedAt >= Self.trial {
+        if !socket.isStable, now - greetedAt >= Self.stabilityPeriod {
             socket.isStable = true
             pause = ExponentialBackoff()
-            actions.append(.works)
+            actions.append(.reportHealthy)
         }
         if now - socket.pingedAt >= Self.pingInterval {
             socket.pingedAt = now
@@ -119,7 +119,7 @@ package struct SlackSocketMode: Sendable {
             return retiring.map { [.close(socket: $0.number)] } ?? []
         case "disconnect":
             let reason = message["reason"]?.string ?? "no reason"
-            guard socket.isStable, Self.routine.contains(reason) else {
+            guard socket.isStable, Self.routineDisconnectReasons.contains(reason) else {
                 return end(number, AckChannelFailure("Slack has closed the socket: \(reason)"), at: now)
             }
             retiring = socket

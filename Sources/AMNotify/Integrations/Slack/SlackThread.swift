@@ -21,10 +21,10 @@ struct SlackThread {
     /// The timeout of each request that `adopt` sends after a new first message. It is short because peers
     /// learn of the message only when the attempt ends, and the next peer would send a duplicate after 15
     /// seconds.
-    private static let followUpTime = GoDuration.seconds(3)
+    private static let followUpTimeout = GoDuration.seconds(3)
     /// The limit on `SlackFirstMessage.outdated`.
     private static let maxOutdated = 10
-    /// The maximum size of `SlackFirstMessage.unsavedWords`, in bytes.
+    /// The maximum size of `SlackFirstMessage.uncopiedText`, in bytes.
     private static let maxUnsavedBytes = 2_000
 
     func deliver() async throws(DeliveryFailure) -> Receipt {
@@ -71,7 +71,7 @@ struct SlackThread {
         do throws(DeliveryFailure) {
             let place = SlackMessage.Place.replying(
                 first.id, showsInChannel: !notification.reason.staysInThread)
-            let posted = try await sender.send(message.quoting(first.unsavedWords), place)
+            let posted = try await sender.send(message.quoting(first.uncopiedText), place)
             // If the first message is gone, Slack posts the reply in the channel.
             if let posted, !posted.isReply { return await adopt(posted, after: first) }
         } catch {
@@ -80,11 +80,11 @@ struct SlackThread {
             return try await begin(after: first)
         }
         var saved = first
-        return Receipt(keep: saved.unsavedWords.take() == nil ? nil : saved.values)
+        return Receipt(keep: saved.uncopiedText.take() == nil ? nil : saved.values)
     }
 
     private func begin(after previous: SlackFirstMessage?) async throws(DeliveryFailure) -> Receipt {
-        let words = notification.endsThread ? previous?.unsavedWords : nil
+        let words = notification.endsThread ? previous?.uncopiedText : nil
         guard let posted = try await sender.send(message.quoting(words), .inChannel) else { return Receipt() }
         return await adopt(posted, after: previous)
     }
@@ -98,10 +98,10 @@ struct SlackThread {
         guard updatesMessage, notification.reason != .handover else { return Receipt(keep: first.values) }
         var copy = message
         copy.attachments = Array(message.attachments.prefix(1))
-        if let failure = await followUp(copy.quoting(previous?.unsavedWords), .replying(posted)) {
+        if let failure = await followUp(copy.quoting(previous?.uncopiedText), .replying(posted)) {
             warn("The first message in Slack was not copied to its thread, the next reply quotes it", failure)
-            let words = [previous?.unsavedWords, message.words].compactMap(\.self).joined(separator: "\n\n")
-            first.unsavedWords = Truncate.bytes(words, Self.maxUnsavedBytes).text
+            let words = [previous?.uncopiedText, message.words].compactMap(\.self).joined(separator: "\n\n")
+            first.uncopiedText = Truncate.bytes(words, Self.maxUnsavedBytes).text
         }
         first.outdated = previous?.outdated ?? []
         if let previous, let failure = await followUp(pointer, .replacing(previous.id)) {
@@ -129,7 +129,7 @@ struct SlackThread {
     /// - Returns: The error, or nil if Slack accepted the message.
     private func followUp(_ message: SlackMessage, _ place: SlackMessage.Place) async -> DeliveryFailure? {
         let share = GoDuration.milliseconds(Int64(max(1, context.millisecondsLeft(notification) / 4)))
-        let client = sender.client.limited(to: min(share, Self.followUpTime), of: "slack")
+        let client = sender.client.limited(to: min(share, Self.followUpTimeout), of: "slack")
         do throws(DeliveryFailure) {
             _ = try await SlackSender(url: sender.url, client: client).send(message, place)
             return nil

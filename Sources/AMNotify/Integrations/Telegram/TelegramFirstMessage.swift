@@ -17,7 +17,8 @@ struct TelegramFirstMessage {
 extension TelegramFirstMessage {
     /// Returns nil if the group has no stored first message.
     init?(_ notification: Notification) {
-        let numbers = notification.keptText(Self.key)?.split(separator: " ").compactMap { Int64($0) } ?? []
+        let numbers =
+            notification.storedString(Self.key)?.split(separator: " ").compactMap { Int64($0) } ?? []
         guard numbers.count == 3 else { return nil }
         self.init(id: numbers[2], chat: numbers[0], topic: numbers[1])
     }

@@ -57,7 +57,7 @@ struct Twilio: Integration {
             headers: HTTPFields([.init("User-Agent", context.userAgent)]), options: client,
             timeoutMilliseconds: Int(StatusInquiry.interval.nanoseconds / 1_000_000))
         var receipt = Receipt()
-        receipt.question = StatusRequest(request: request) { TwilioResponse($0).status }
+        receipt.statusRequest = StatusRequest(request: request) { TwilioResponse($0).status }
         return receipt
     }
 

@@ -16,7 +16,7 @@ struct TwilioResponse {
         var answer = answer
         answer.body = Array(TelephoneNumber.masked(in: String(decoding: answer.body, as: UTF8.self)).utf8)
         self.answer = answer
-        json = answer.verdictJSON
+        json = answer.boundedJSON
     }
 
     private var isAccepted: Bool { answer.status / 100 == 2 }

@@ -4,7 +4,7 @@ import AMText
 /// An entry of `wecom_configs`: alerts are posted by a bot in a group chat of WeCom.
 struct WeComSection: ChatSection {
     var chat = ChatKeys()
-    var robot = RobotKeys()
+    var robot = BotWebhookKeys()
     /// `markdown` or `text`. With `text`, the default message is `wecom.default.text`.
     var messageType = "markdown"
     /// Whom to [mention](#mentions), separated by commas: user IDs; with `text` also phone numbers or `all`.
@@ -22,7 +22,7 @@ struct WeComSection: ChatSection {
     static let section = Section<WeComSection>(
         "wecom.plain", zero: WeComSection(), defaults: .standard,
         fields: ChatKeys.fields.map { Field<WeComSection>($0, in: \.chat) }
-            + RobotKeys.fields.map { Field<WeComSection>($0, in: \.robot) }
+            + BotWebhookKeys.fields.map { Field<WeComSection>($0, in: \.robot) }
             + ownFields
     ) { (entry, _) throws(ConfigError) in
         try entry.robot.check()

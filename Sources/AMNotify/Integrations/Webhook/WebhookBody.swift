@@ -72,7 +72,7 @@ enum WebhookBody: Sendable {
                 }
             } catch {
                 rendering.note(error.text, in: "body", isReplaced: true)
-                let facts = rendering.plainFacts(for: template, error: error.text)
+                let facts = rendering.fallbackText(for: template, error: error.text)
                 guard type.lowercased().contains("json") else { return Array(facts.utf8) }
                 JSONValue.string(facts).append(to: &bytes)
             }

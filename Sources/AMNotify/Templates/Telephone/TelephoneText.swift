@@ -43,7 +43,7 @@ struct TelephoneText {
         age: AlertAge? = nil, isOverview: Bool = false
     ) {
         let summary = PageSummary(alerts)
-        let kinds = summary.kindsByNews
+        let kinds = summary.kindsSplitIntoNewAndKnown
         (self.kinds, hasOneTitle, lead) = (
             kinds, summary.hasOneTitle && !isOverview, isOverview ? nil : kinds.first
         )
@@ -99,11 +99,11 @@ struct TelephoneText {
     }
 
     /// Whether some alerts are new and others are not.
-    private var marksNews: Bool { kinds.contains(where: \.isNew) && !kinds.allSatisfy(\.isNew) }
+    private var hasNewAndKnownAlerts: Bool { kinds.contains(where: \.isNew) && !kinds.allSatisfy(\.isNew) }
 
     /// Whether the text says "new" about `lead`. After its acknowledgement expires, an old alert also counts
     /// as new to the receiver. The text then gives the alert's age instead.
-    private var marksLeadAsNew: Bool { marksNews && lead?.isNew == true && age == nil }
+    private var marksLeadAsNew: Bool { hasNewAndKnownAlerts && lead?.isNew == true && age == nil }
 
     private mutating func choosePlaces(pageLabels: LabelSet) {
         places = kinds.map { _ in nil }
@@ -237,8 +237,8 @@ struct TelephoneText {
     }
 
     private func word(for kind: Kind) -> String {
-        if marksNews, kind.isNew { return marksLeadAsNew ? "Also new" : "New" }
-        if marksNews, kind.state == .firing { return "Still firing" }
+        if hasNewAndKnownAlerts, kind.isNew { return marksLeadAsNew ? "Also new" : "New" }
+        if hasNewAndKnownAlerts, kind.state == .firing { return "Still firing" }
         return kind.state == lead?.state ? "Also \(kind.state.word.lowercased())" : kind.state.word
     }
 

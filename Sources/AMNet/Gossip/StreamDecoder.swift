@@ -9,7 +9,7 @@ import Synchronization
 /// A compressed message is decoded on a *coder* thread (`GossipShared.coders`), because decompressing a
 /// node's full state takes time. An uncompressed one is decoded directly, because switching threads would
 /// cost more.
-final class StreamIntake {
+final class StreamDecoder {
     /// The result of decoding the bytes so far.
     enum Outcome {
         /// More bytes are needed.
@@ -93,10 +93,10 @@ final class StreamIntake {
         }
         isBusy = true
         let lockedReader = lockedReader
-        let bound = NIOLoopBound((intake: self, then: then), eventLoop: eventLoop)
+        let bound = NIOLoopBound((decoder: self, then: then), eventLoop: eventLoop)
         shared.coders.submit { _ in
             let result = lockedReader.add([], decompresses: true)
-            bound.eventLoop.execute { bound.value.intake.decoded(result, bound.value.then) }
+            bound.eventLoop.execute { bound.value.decoder.decoded(result, bound.value.then) }
         }
     }
 

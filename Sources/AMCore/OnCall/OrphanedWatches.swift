@@ -3,7 +3,7 @@ internal import AMText
 /// Keeps the watches of groups whose route was removed, until their alerts are in new groups that take the
 /// watches over. A route also counts as removed when only its receiver was renamed, and its escalations must
 /// then continue.
-struct WatchHandover: Sendable {
+struct OrphanedWatches: Sendable {
     /// By the labels of the group, with the identity of its route.
     private var watches: [ByteKey: [(route: String, watch: GroupWatch)]] = [:]
 

@@ -1,6 +1,6 @@
 /// A simulated chat bot with the rate limit of a DingTalk robot: more than 20 requests in a minute block it
 /// for 10 minutes.
-struct Robot: Sendable {
+struct RateLimitedChatBot: Sendable {
     /// The receivers that post to it.
     let receivers: [String]
     /// When it was blocked, in seconds of the run.

@@ -3,7 +3,7 @@
 /// estimates how much space that would save.
 ///
 /// A rolled-back commit stays counted, which at worst causes an unnecessary fold.
-struct FoldLedger {
+struct FoldPlanner {
     private struct Account {
         var alerts = 0
         /// The bytes that a fold would keep (the alerts) and free (everything else).
@@ -32,7 +32,7 @@ struct FoldLedger {
     var hasOverdue: Bool { !overdue.isEmpty }
 
     /// Counts a record that was written, or found at startup.
-    mutating func note(_ record: RecordFiler.Filed) {
+    mutating func note(_ record: RecordTableWriter.WrittenRecord) {
         let tally = record.tally
         var account = accounts[record.partition] ?? Account()
         // Estimate how much of the compressed size belongs to complete alerts. They compress far better than

@@ -24,7 +24,7 @@ package struct Gap: Sendable, Hashable {
 ///
 /// An alert that nobody has posted since a gap is *unheard*: the node may have missed an update. After a gap
 /// the senders have a *grace period*, in which each of them repeats all its alerts once.
-struct Hearing: Sendable {
+struct GapTracker: Sendable {
     /// In chronological order. Never empty, because every startup ends a gap.
     private(set) var gaps: [Gap]
     /// Whether the journal has the latest gap.
@@ -32,10 +32,10 @@ struct Hearing: Sendable {
     /// When this process began to accept alerts.
     private(set) var startedAt: Timestamp
     /// From when the current grace period is counted.
-    private(set) var listensSince: Timestamp
+    private(set) var gracePeriodStart: Timestamp
     /// When the current grace period began, before any further standstill extended it. Those can at most
     /// double its length, not counting standstills that are longer than the grace period.
-    private var firstAwaited: Timestamp
+    private var gracePeriodFirstBeganAt: Timestamp
     /// The length of the grace period.
     let senderGrace: GoDuration
     /// The maximum time for which an alert is unconfirmed, unless another gap follows. An unconfirmed alert
@@ -50,7 +50,7 @@ struct Hearing: Sendable {
         let limits = options.limits
         resolveGrace = options.resolveGrace
         gaps = [Gap(begin: .zero, end: now, resolveTimeout: settings.resolveTimeout)]
-        (startedAt, listensSince, firstAwaited) = (now, now, now)
+        (startedAt, gracePeriodStart, gracePeriodFirstBeganAt) = (now, now, now)
         (senderGrace, maxUnconfirmedTime, keptGaps) = (
             limits.senderGrace, limits.maxUnconfirmedTime, limits.gaps
         )
@@ -70,7 +70,7 @@ struct Hearing: Sendable {
 
     /// Whether the grace period is running, so that there may be firing alerts that this node has not
     /// received yet.
-    func awaitsSenders(at now: Timestamp) -> Bool { now < listensSince + senderGrace }
+    func awaitsSenders(at now: Timestamp) -> Bool { now < gracePeriodStart + senderGrace }
 
     /// Whether the node started without a journal less than `resolveGrace` ago. Its peers may then have
     /// expired alerts that are still in their resolve grace, and that this node never received.
@@ -131,11 +131,11 @@ struct Hearing: Sendable {
         // If the standstill began within a grace period, it only extends that period. If each standstill
         // began a new one, a machine that stalls every minute would wait for its senders forever.
         // Scene: `standstills at most double the grace period`
-        if !awaitsSenders(at: gap.begin) { firstAwaited = gap.end }
+        if !awaitsSenders(at: gap.begin) { gracePeriodFirstBeganAt = gap.end }
         gaps = gaps.suffix(keptGaps - 1) + [gap]
         isWritten = false
-        let first = gaps.firstIndex { firstAwaited <= $0.end } ?? gaps.count - 1
-        listensSince = deadline(of: senderGrace, afterGap: first) - senderGrace
+        let first = gaps.firstIndex { gracePeriodFirstBeganAt <= $0.end } ?? gaps.count - 1
+        gracePeriodStart = deadline(of: senderGrace, afterGap: first) - senderGrace
     }
 
     /// Sets the beginning of the startup gap to the last time at which the journal shows the node alive.
@@ -159,6 +159,8 @@ struct Hearing: Sendable {
             (gaps[i].begin, gaps[i].end) = (min(gaps[i].begin, now), min(gaps[i].end, now))
         }
         startedAt = min(startedAt, now)
-        (listensSince, firstAwaited) = (min(listensSince, now), min(firstAwaited, now))
+        (gracePeriodStart, gracePeriodFirstBeganAt) = (
+            min(gracePeriodStart, now), min(gracePeriodFirstBeganAt, now)
+        )
     }
 }

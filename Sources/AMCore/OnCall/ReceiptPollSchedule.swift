@@ -6,7 +6,7 @@ package import AMText
 /// A receipt is polled until its message is acknowledged or has expired. If the alarm is no longer needed,
 /// the receipt is cancelled, so that alarms do not pile up. It is then polled once more, so that a late
 /// button press is not lost.
-package struct ReceiptRounds: Sendable {
+package struct ReceiptPollSchedule: Sendable {
     /// How a request has ended.
     package enum Outcome: Sendable, Equatable {
         /// The service responded, and nobody has pressed the button.
@@ -31,7 +31,7 @@ package struct ReceiptRounds: Sendable {
 
     private struct Followed: Sendable {
         var nextRead: SteadyTime
-        var pause = ReceiptRounds.interval
+        var pause = ReceiptPollSchedule.interval
         /// The remaining attempts to cancel the receipt, or nil while it is wanted.
         var cancellationsLeft: Int?
         /// When to cancel it, or nil if not before the next poll.

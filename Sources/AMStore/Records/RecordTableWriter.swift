@@ -4,9 +4,9 @@ import CSQLite
 /// Writes changes to the journal's main tables, within one transaction. Changes of alerts are grouped by
 /// `Partition` and appended to the table `record`. Changes of groups and log entries update their rows. After
 /// a failure it ignores all further changes, and `finish` throws.
-struct RecordFiler {
+struct RecordTableWriter {
     /// A record that was written.
-    struct Filed {
+    struct WrittenRecord {
         var partition: UInt32
         var tally: AlertRecord.Tally
         /// In bytes.
@@ -20,7 +20,7 @@ struct RecordFiler {
     private var packer = RecordPacker()
     private var row = RowWriter()
     private var groups = RowWriter()
-    private var filed: [Filed] = []
+    private var written: [WrittenRecord] = []
     private(set) var failure: SQLiteFailure?
 
     /// The maximum size of all open records, in bytes.
@@ -82,10 +82,10 @@ struct RecordFiler {
 
     /// Writes the records that are still being filled.
     /// - Returns: All records that this value has written.
-    mutating func finish() throws(SQLiteFailure) -> [Filed] {
+    mutating func finish() throws(SQLiteFailure) -> [WrittenRecord] {
         writeAll()
         if let failure { throw failure }
-        return filed
+        return written
     }
 
     private mutating func writeAll() { for partition in open.keys.sorted() { write(partition) } }
@@ -106,7 +106,7 @@ struct RecordFiler {
             row.seal(RowSum(UInt64(bitPattern: key)))
             statements.putRecord.bind(1, key)
             try statements.putRecord.run(borrowing: row, at: 2)
-            filed.append(Filed(partition: partition, tally: tally, size: row.count))
+            written.append(WrittenRecord(partition: partition, tally: tally, size: row.count))
         } catch {
             failure = error
         }
