@@ -1,7 +1,7 @@
 /// Metrics of the cluster.
 extension MetricCatalogue {
     static let clusterEnabled = gauge("alertmanager_cluster_enabled", "Whether clustering is on.")
-    static let clusterMembers = gauge("alertmanager_cluster_members", "Live nodes, this one too.")
+    static let clusterMembers = gauge("alertmanager_cluster_members", "Live nodes, including this one.")
     static let clusterFailed = gauge(
         "alertmanager_cluster_failed_peers", "Peers that failed and are tried again.")
     static let clusterHealth = gauge(
@@ -10,7 +10,7 @@ extension MetricCatalogue {
         "alertmanager_peer_position", "Nodes that notify before this one.")
     static let peerInfo = gauge("alertmanager_cluster_peer_info", "Always 1; labelled with this node's name.")
     static let peersJoined = counter(
-        "alertmanager_cluster_peers_joined_total", "Nodes that came, this one too.")
+        "alertmanager_cluster_peers_joined_total", "Nodes that joined, including this one.")
     static let peersLeft = counter(
         "alertmanager_cluster_peers_left_total", "Nodes that left or failed.")
     static let peersUpdated = counter(
@@ -28,7 +28,7 @@ extension MetricCatalogue {
         "alertmanager_cluster_refresh_join_failed_total",
         "Peers that could not be joined after their names were looked up again.")
     static let aliveMessages = counter(
-        "alertmanager_cluster_alive_messages_total", "Messages that a node lives, by the node.")
+        "alertmanager_cluster_alive_messages_total", "Alive messages received, by node.")
     static let pings = histogram(
         "alertmanager_cluster_pings_seconds", "Time until a direct ping was answered, by peer.")
     static let messagesReceived = counter(
@@ -48,7 +48,7 @@ extension MetricCatalogue {
         "Messages too long for a packet, sent on a stream to one node each.")
     static let oversizedFailed = counter(
         "alertmanager_oversized_gossip_message_failure_total",
-        "Messages too long for a packet that a node did not take.")
+        "Messages too long for a packet that could not be sent to a node.")
     static let oversizedDropped = counter(
         "alertmanager_oversized_gossip_message_dropped_total",
         "Messages too long for a packet that were dropped because too many waited.")
@@ -68,9 +68,10 @@ extension MetricCatalogue {
         "Streams that others opened over TLS.")
     static let tlsReadErrors = counter(
         "alertmanager_tls_transport_read_errors_total",
-        "Connections over TLS that ended while packets were awaited, in order or not.")
+        "TLS connections that were closed or failed while waiting for packets.")
     static let tlsWriteErrors = counter(
-        "alertmanager_tls_transport_write_errors_total", "Packets and streams that TLS did not take.")
+        "alertmanager_tls_transport_write_errors_total",
+        "Packets and streams that could not be written over TLS.")
 
     // Metrics that Alertmanager does not have.
     static let clusterWarnings = gauge(

@@ -5,7 +5,8 @@ enum MetricCatalogue {
     /// `state` is `active`, `suppressed` or `unprocessed`.
     static let alerts = gauge("alertmanager_alerts", "Alerts in groups.")
     /// By `status` and `version`.
-    static let received = counter("alertmanager_alerts_received_total", "Alerts received, invalid ones too.")
+    static let received = counter(
+        "alertmanager_alerts_received_total", "Alerts received, including invalid ones.")
     static let invalid = counter("alertmanager_alerts_invalid_total", "Alerts received that were not valid.")
     /// By `code`.
     static let refusedPosts = counter(
@@ -24,7 +25,7 @@ enum MetricCatalogue {
     static let processing = summary(
         "alertmanager_dispatcher_alert_processing_duration_seconds", "Time to put one alert into its groups.")
     static let groupLimit = counter(
-        "alertmanager_dispatcher_aggregation_group_limit_reached_total", "Groups refused by a limit.")
+        "alertmanager_dispatcher_aggregation_group_limit_reached_total", "Groups rejected by a limit.")
     static let groupRetries = counter(
         "alertmanager_dispatcher_aggregation_group_creation_retries_total",
         "Attempts to make a group that had to be repeated.")
@@ -45,10 +46,10 @@ enum MetricCatalogue {
         "alertmanager_notifications_failed_total", "Notifications that failed.")
     /// By `integration`.
     static let requests = counter(
-        "alertmanager_notification_requests_total", "Requests that send notifications, repeated ones too.")
+        "alertmanager_notification_requests_total", "Notification requests, including retries.")
     /// By `integration`.
     static let requestsFailed = counter(
-        "alertmanager_notification_requests_failed_total", "Requests that send notifications and failed.")
+        "alertmanager_notification_requests_failed_total", "Notification requests that failed.")
     /// By `integration`.
     static let templateFallbacks = counter(
         "alertmanager_notification_template_fallbacks_total",
@@ -86,10 +87,11 @@ enum MetricCatalogue {
         "alertmanager_silences_query_silences_scanned_total", "Silences examined by queries.")
     static let silencesSkipped = counter(
         "alertmanager_silences_query_silences_skipped_total",
-        "Silences that an index made needless to look at.")
-    static let silenceGC = summary("alertmanager_silences_gc_duration_seconds", "Duration of collections.")
+        "Silences that queries skipped by using an index.")
+    static let silenceGC = summary(
+        "alertmanager_silences_gc_duration_seconds", "Duration of garbage collection.")
     static let silenceGCErrors = counter(
-        "alertmanager_silences_gc_errors_total", "Faults met by collections.")
+        "alertmanager_silences_gc_errors_total", "Errors during garbage collection.")
     static let silenceSnapshot = summary(
         "alertmanager_silences_snapshot_duration_seconds",
         "Duration of writing the snapshot file.")
@@ -110,7 +112,7 @@ enum MetricCatalogue {
         "alertmanager_nflog_query_errors_total", "Queries to the notification log without a result.")
     static let logQueryDuration = histogram(
         "alertmanager_nflog_query_duration_seconds", "Duration of queries to the notification log.")
-    static let logGC = summary("alertmanager_nflog_gc_duration_seconds", "Duration of collections.")
+    static let logGC = summary("alertmanager_nflog_gc_duration_seconds", "Duration of garbage collection.")
     static let logSnapshot = summary(
         "alertmanager_nflog_snapshot_duration_seconds", "Duration of writing the snapshot file."
     )
@@ -140,15 +142,15 @@ enum MetricCatalogue {
     // HTTP.
     static let httpDuration = histogram(
         "alertmanager_http_request_duration_seconds", "Duration of HTTP requests.")
-    static let httpSize = histogram("alertmanager_http_response_size_bytes", "Size of HTTP answers.")
+    static let httpSize = histogram("alertmanager_http_response_size_bytes", "Size of HTTP responses.")
     static let httpInFlight = gauge(
-        "alertmanager_http_requests_in_flight", "HTTP requests that are being answered.")
+        "alertmanager_http_requests_in_flight", "HTTP requests in flight.")
     static let httpLimited = counter(
         "alertmanager_http_concurrency_limit_exceeded_total",
-        "HTTP requests refused because too many were being answered.")
+        "HTTP requests rejected because too many were in flight.")
     static let scrapes = counter("promhttp_metric_handler_requests_total", "Scrapes by status.")
     static let scrapesInFlight = gauge(
-        "promhttp_metric_handler_requests_in_flight", "Scrapes that are being answered.")
+        "promhttp_metric_handler_requests_in_flight", "Scrapes in flight.")
 
     // The process.
     static let cpu = counter("process_cpu_seconds_total", "CPU time of the process in seconds.")
@@ -156,9 +158,9 @@ enum MetricCatalogue {
     static let residentMemory = gauge("process_resident_memory_bytes", "Memory that the process holds.")
     static let virtualMemory = gauge("process_virtual_memory_bytes", "Address space of the process.")
     static let virtualMemoryMax = gauge(
-        "process_virtual_memory_max_bytes", "The most address space the process may have.")
+        "process_virtual_memory_max_bytes", "Maximum address space of the process.")
     static let openFiles = gauge("process_open_fds", "Open file descriptors.")
-    static let maxFiles = gauge("process_max_fds", "The most file descriptors the process may open.")
+    static let maxFiles = gauge("process_max_fds", "Maximum number of open file descriptors.")
     static let networkIn = counter(
         "process_network_receive_bytes_total", "Bytes received over the network.")
     static let networkOut = counter(
