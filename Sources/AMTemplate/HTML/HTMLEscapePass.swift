@@ -257,7 +257,7 @@ struct HTMLEscapePass {
     }
 }
 
-// MARK: - Walks that other texts have made
+// MARK: - Cached walks
 
 extension HTMLEscapePass {
     /// The counters and log lengths at the start of a walk, to find out afterwards what the walk added.

@@ -4,7 +4,7 @@ import Glibc
 import Synchronization
 import Testing
 
-/// What earlier requests leave behind must not affect later ones. `https_client.py` has the cases over TLS.
+/// What earlier requests leave behind must not affect later ones. `test_caches.py` has the cases over TLS.
 @Suite(.timeLimit(.minutes(1))) final class ClientReuseTests {
     /// More than libcurl tries before it gives up.
     private static let burstSize = 12
