@@ -58,6 +58,15 @@ import Testing
         #expect(wrong == [])
     }
 
+    @Test(arguments: ["", "-"], [2, 3, 4])
+    func `a sum of the largest terms is rejected`(sign: String, count: Int) {
+        for term in ["9223372036854775808ns", "9223372036854775807ns", "9223372036854775.808us"] {
+            let text = sign + String(repeating: term, count: count)
+            #expect(throws: TimeError.self) { try GoDuration.parse(text) }
+            #expect(throws: TimeError.self) { try GoDuration.parseFlag(text) }
+        }
+    }
+
     @Test func `flags also accept days and weeks`() {
         let cases: [(String, String)] = [
             ("1d12h", "129600000000000"), ("2w", "1209600000000000"), ("-1h", "-3600000000000"),

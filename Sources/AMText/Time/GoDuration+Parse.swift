@@ -43,9 +43,10 @@ private struct DurationReader {
         if at == text.count { throw invalid }
         var total: UInt64 = 0
         while at < text.count {
-            total += try readTerm()
-            // Both summands are at most 2^63, so the sum fits.
-            if total > limit { throw invalid }
+            let term = try readTerm()
+            // Checked before the addition, because two terms of 2^63 would overflow.
+            if term > limit - total { throw invalid }
+            total += term
         }
         if negative { return GoDuration(nanoseconds: Int64(truncatingIfNeeded: 0 &- total)) }
         if total > 1 << 63 - 1 { throw invalid }
