@@ -9,8 +9,8 @@ from itertools import product
 from pathlib import Path
 from statistics import median
 
-from https_site import PROTOCOLS, Site
-from real_programs import PATIENCE
+from scenarios.delivery.tls.site import PROTOCOLS, Site
+from scenarios.support.machine import PATIENCE
 
 START, END = "<!-- written by https_load.py from here on -->", "<!-- written by https_load.py up to here -->"
 

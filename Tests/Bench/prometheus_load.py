@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from real_programs import Machine
+from scenarios.support.machine import Machine
 
 START, END = "<!-- written by make bench from here on -->", "<!-- written by make bench up to here -->"
 # The first scrape, the first evaluation and the first notifications. Unit: seconds.

@@ -48,6 +48,14 @@ use_python_packages() {
     PATH=$1/bin:$PATH
 }
 
+# Puts pytest and the packages of all Python tests on the PATH. Suites that start at the same time share them.
+use_test_packages() {
+    {
+        flock 9
+        use_python_packages "$root/.build-pytest" "$root/Tests/requirements.txt" 9<&-
+    } 9<"$root/Tests/requirements.txt"
+}
+
 # Puts programs from conda-forge on the PATH. $1: their folder. The rest: their packages.
 use_conda_programs() {
     local folder=$1

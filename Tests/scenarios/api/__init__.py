@@ -1,0 +1,1 @@
+"""The HTTP API: its OpenAPI description, inbound webhooks, calendars and traces."""

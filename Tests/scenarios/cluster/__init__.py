@@ -1,0 +1,1 @@
+"""Clusters of AMServer, also mixed with Alertmanager."""

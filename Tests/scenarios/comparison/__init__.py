@@ -1,0 +1,1 @@
+"""AMServer and Alertmanager get the same input, and their output is compared."""

@@ -1,0 +1,1 @@
+"""Generates, plays and scores an operator's day."""

@@ -1,0 +1,85 @@
+"""Prints the scores side by side, and decides whether AMServer was worse."""
+
+from __future__ import annotations
+
+import math
+import statistics
+
+from scenarios.comparison.day.judge import LONE_RESTART, LONG_FOR, OTHER_CAUSE, Score, score_days
+from scenarios.comparison.day.posts import Posts
+from scenarios.comparison.day.record import Day
+from scenarios.comparison.day.script import PATIENCE
+
+# In these AMServer promises to be ahead.
+GAINS = (OTHER_CAUSE, "duplicates")
+
+
+def is_worse(figure: str, ours: float, original: float, control: float) -> bool:
+    """Chance is the distance between the originals, and at least a tenth of a time or the root of a count."""
+    if figure in GAINS:
+        return ours > min(original, control)
+    worse = max(original, control)
+    chance = max(abs(original - control), worse / 10 if figure.endswith(" s") else math.sqrt(worse or 1))
+    return not figure.startswith("(") and ours > worse + chance
+
+
+def worse_figures(table: dict[str, dict[str, float]], name: str) -> list[str]:
+    """With the grace, only a lost volume excuses a false "resolved", and chance no untold incident."""
+    ours, original, control = table[name], table["original"], table["control"]
+    limits: dict[str, float] = {}
+    if name == "grace":
+        limits = {LONE_RESTART: 0, LONG_FOR: 0, OTHER_CAUSE: 0}
+        limits["never told"] = max(original["never told"], control["never told"])
+    return [
+        figure.strip("()")
+        for figure, value in ours.items()
+        if value > limits.get(figure, math.inf) or is_worse(figure, value, original[figure], control[figure])
+    ]
+
+
+def beside(score: Score, original: Score) -> dict[str, float]:
+    """Incident by incident. Mere phase makes each pair of figures about equal."""
+    pairs = [(page, original.pages[key]) for key, page in score.pages.items() if key in original.pages]
+    later = [mine.delay - theirs.delay for mine, theirs in pairs if mine.is_told and theirs.is_told]
+    return {
+        "(told by the original only)": sum(theirs.is_told and not mine.is_told for mine, theirs in pairs),
+        "(told by this one only)": sum(mine.is_told and not theirs.is_told for mine, theirs in pairs),
+        "(a minute after the original)": sum(seconds > 60 for seconds in later),
+        "(a minute before the original)": sum(seconds < -60 for seconds in later),
+    }
+
+
+def report(days: list[Day], is_verbose: bool) -> int:
+    scores = score_days(days)
+    if is_verbose:
+        for number, day in enumerate(days):
+            operations = (
+                f"{one.name} at {one.at:.0f}" + (" without volumes" if one.empties_prometheus else "")
+                for one in day.operations
+            )
+            print(f"day {number}:", ", ".join(operations))
+        for name, score in scores.items():
+            for kind, cases in sorted(score.faults.items()):
+                for case in cases:
+                    print(f"{name}: {kind}: {case}")
+    table = {name: score.figures() | beside(score, scores["original"]) for name, score in scores.items()}
+    print(f"{'(in brackets: not judged)':32}" + "".join(f"{name:>10}" for name in table))
+    for figure in table["ours"]:
+        print(f"{figure:32}" + "".join(f"{column[figure]:10.0f}" for column in table.values()))
+    incidents = [
+        posts.as_posted(one)
+        for day, posts in zip(days, map(Posts, days), strict=True)
+        for one in day.incidents
+        if one.fires < day.length - PATIENCE
+    ]
+    print(f"{incidents.count(None)} of {len(incidents)} incidents owe no page: Prometheus never posted them.")
+    load = statistics.mean(load for day in days for load in day.loads)
+    stall = max(day.longest_stall for day in days)
+    print(f"The mean load was {load:.1f}, and the script's timers were at most {stall:.1f} s late.")
+    if any(3 * table[name]["never told"] >= table[name]["(pages owed)"] for name in ("original", "control")):
+        print("NOT RUN: an original missed a third of the incidents; the machine may be too busy")
+        return 2
+    verdicts = {name: worse_figures(table, name) for name in ("ours", "grace")}
+    for name, worse in verdicts.items():
+        print(f"{name}: WORSE in {', '.join(worse)}" if worse else f"{name}: no worse")
+    return 1 if any(verdicts.values()) else 0

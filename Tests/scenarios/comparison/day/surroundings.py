@@ -1,0 +1,140 @@
+"""What all programs of a day share: Prometheus, the exporter that it scrapes, and the receivers."""
+
+from __future__ import annotations
+
+import json
+import sys
+import threading
+import time
+from datetime import datetime
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from typing import Any
+
+from scenarios.comparison.day.installation import Installation
+from scenarios.comparison.day.processes import Clock, Process, World
+from scenarios.comparison.day.record import Message, Post
+from scenarios.comparison.day.script import (
+    ALL_RULES,
+    EVALUATION,
+    LONG_RULE,
+    OPERATIONS,
+    Alert,
+)
+
+LOOK_BACK = 300  # A restart leaves 150 seconds between scrapes, in which no rule may lose its series.
+
+
+def write_rules(process: Process, clock: Clock, waits: dict[tuple[str, str], int]) -> None:
+    """Writes the rules for the next start of a Prometheus. `waits` has the `for` of each."""
+    rules: list[dict[str, Any]] = [{"alert": "Watchdog", "expr": "vector(1)"}]
+    expression = '(last_over_time(trouble{{rule="{}",severity="{}"}}[{}]) == 1) * time()'
+    rules += [
+        {
+            "alert": name,
+            "expr": expression.format(name, severity, clock.span(LOOK_BACK)),
+            "for": clock.span(wait),
+            "annotations": {"description": "The value is {{ $value }}."},
+        }
+        for (name, severity), wait in waits.items()
+    ]
+    # A group's name decides when it is evaluated, so each rule of each replica has its own moment.
+    groups = [{"name": f"{process.folder.name}{n}", "rules": [rule]} for n, rule in enumerate(rules)]
+    process.write({"groups": groups}, "rules.yml")
+
+
+def alert_of(posted: dict[str, Any]) -> Alert:
+    return Alert(*(posted["labels"].get(label, "") for label in Alert._fields))
+
+
+def prometheus(world: World, replica: str, installations: list[Installation]) -> Process:
+    span = world.clock.span
+    process = Process(
+        world,
+        f"prometheus-{replica}",
+        [
+            "prometheus",
+            "--storage.tsdb.path=data",
+            f"--rules.alert.resend-delay={span(60)}",
+            f"--rules.alert.for-grace-period={span(600)}",
+            f"--rules.alert.for-outage-tolerance={span(3600)}",
+        ],
+    )
+    # The incidents of the long rule are older than the day, so their `for` has passed already.
+    write_rules(process, world.clock, ALL_RULES | {LONG_RULE: 0})
+    # The script is a target too, so it knows what the programs were sent.
+    addresses = [world.address, *(node.address for one in installations for node in one.nodes)]
+    targets: list[dict[str, Any]] = [{"static_configs": [{"targets": addresses}]}]
+    process.write(
+        {
+            "global": {
+                "scrape_interval": span(EVALUATION),
+                "evaluation_interval": span(EVALUATION),
+                "external_labels": {"replica": replica},
+            },
+            "rule_files": ["rules.yml"],
+            "scrape_configs": [{"job_name": "day", "static_configs": [{"targets": [world.address]}]}],
+            "alerting": {
+                "alert_relabel_configs": [{"action": "labeldrop", "regex": "replica"}],
+                "alertmanagers": targets,
+            },
+        }
+    )
+    return process
+
+
+def serve(world: World) -> None:
+    """Starts the exporter, the receivers and the recorder of Prometheus's posts."""
+    outages = [one.at for one in world.day.operations if one.name == "outage"]
+
+    class Handler(BaseHTTPRequestHandler):
+        protocol_version, wbufsize = "HTTP/1.1", -1
+
+        def do_GET(self) -> None:
+            now = world.clock.now()
+            values = {
+                one.alert: now < one.end
+                for one in world.day.incidents
+                if max(one.begin, 0) <= now < one.end + 900
+            }
+            line = 'trouble{{rule="{}",severity="{}",namespace="{}",pod="{}"}} {:d}\n'
+            self.answer(200, "".join(line.format(*alert, value) for alert, value in values.items()))
+
+        def do_POST(self) -> None:
+            now, (_, name, destination, _) = world.clock.now(), self.path.split("/")
+            body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+            if self.path == "/api/v2/alerts":
+                for one in body:
+                    left = datetime.fromisoformat(one["endsAt"]).timestamp() - time.time()
+                    world.day.posts.append(Post(now, alert_of(one), now + left * world.clock.speed))
+                return self.answer(200, "")
+            if destination == "pager" and any(0 <= now - at < OPERATIONS["outage"] for at in outages):
+                return self.answer(503, "down")
+            firing, resolved = (
+                [alert_of(one) for one in body["alerts"] if one["status"] == status]
+                for status in ("firing", "resolved")
+            )
+            world.day.diaries[name].messages.append(
+                Message(now, destination, body["groupKey"], body["externalURL"], firing, resolved)
+            )
+            self.answer(200, "ok")
+
+        def answer(self, status: int, text: str) -> None:
+            self.send_response(status)
+            self.send_header("Content-Type", "text/plain; version=0.0.4")
+            self.send_header("Content-Length", str(len(text)))
+            self.end_headers()
+            self.wfile.write(text.encode())
+
+        def log_message(self, format: str, *args: Any) -> None:
+            pass
+
+    class Server(ThreadingHTTPServer):
+        request_queue_size = 1024
+
+        def handle_error(self, request: Any, client_address: Any) -> None:
+            # These two mean that the sender was stopped in the middle of a request.
+            if not isinstance(sys.exc_info()[1], (ConnectionError, json.JSONDecodeError)):
+                super().handle_error(request, client_address)
+
+    host, port = world.address.split(":")
+    threading.Thread(target=Server((host, int(port)), Handler).serve_forever, daemon=True).start()

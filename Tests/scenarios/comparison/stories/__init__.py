@@ -1,0 +1,1 @@
+"""Generates, plays and scores random stories."""

@@ -1,0 +1,202 @@
+"""One program with a receiver of its own, and what that receiver got."""
+
+import bisect
+import json
+import math
+import os
+import time
+from collections import defaultdict
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import urlsplit
+
+from fake_receiver import FakeReceiver
+from mesh_nodes import gossip_port, stamp
+from server_process import Server, TestError
+from scenarios.comparison.stories.facts import Span
+from scenarios.comparison.stories.script import LIFETIME, WEBHOOKS, Action, Batch, Settings
+
+TICK = 0.5
+# A little less than the delay from which AMServer assumes that it has missed posts.
+STANDSTILL = 1.5
+ANSWERS: dict[Action, dict[str, Any]] = {
+    Action.FAIL: {"status": 500},
+    Action.REFUSE: {"status": 400},
+    Action.HANG: {"delay": 4, "drop": True},
+    Action.RECOVER: {},
+}
+EPOCH = time.time() - time.monotonic()
+
+
+def now() -> float:
+    return EPOCH + time.monotonic()
+
+
+@dataclass(frozen=True)
+class Channel:
+    """A group at one webhook. The notification log has an entry for each."""
+
+    receiver: str
+    webhook: str
+    group_key: str
+
+    @staticmethod
+    def of(alert: str, settings: Settings, webhook: str) -> "Channel":
+        return Channel(settings.receiver, webhook, settings.group_key(alert))
+
+
+@dataclass(frozen=True)
+class Notification:
+    time: float
+    # When the process that sent it was started.
+    started: float
+    channel: Channel
+    group: dict[str, str]
+    # The status that the receiver answered with; None if it gave no answer.
+    answer: int | None
+    is_repeat: bool
+    # The description of each alert.
+    firing: dict[str, str]
+    resolved: dict[str, str]
+
+    @property
+    def is_delivered(self) -> bool:
+        return self.answer == 200
+
+    @property
+    def is_retried(self) -> bool:
+        return self.answer in (None, 500)
+
+
+class Clock:
+    """The time in which a program was seen to work.
+
+    Each program has a group that is notified at every flush. These notifications are the ticks. If the
+    program or its receiver gets no processor, or the program is down, its clock stands still.
+    """
+
+    def __init__(self) -> None:
+        self.ticks: list[float] = []
+        self.standstills: list[Span] = []
+        self.process = 0
+
+    def tick(self, moment: float, process: int) -> None:
+        if process == self.process and moment - self.ticks[-1] > STANDSTILL:
+            self.standstills.append(Span(self.ticks[-1], moment))
+        self.process = process
+        bisect.insort(self.ticks, moment)
+
+    def elapsed(self, span: Span) -> float:
+        return TICK * (bisect.bisect(self.ticks, span.end) - bisect.bisect(self.ticks, span.begin))
+
+    def before(self, moment: float, seconds: float) -> float:
+        index = bisect.bisect(self.ticks, moment) - 1 - math.ceil(seconds / TICK)
+        return self.ticks[index] if index >= 0 else -math.inf
+
+    def after(self, moment: float, seconds: float) -> float:
+        index = bisect.bisect(self.ticks, moment) + math.ceil(seconds / TICK)
+        return self.ticks[index] if index < len(self.ticks) else math.inf
+
+
+class Receiver(FakeReceiver):
+    def __init__(self, answers: dict[str, dict[str, Any]]) -> None:
+        self.answers = answers
+        super().__init__()
+
+    def answer(self, method: str, url: str) -> dict[str, Any]:
+        return self.answers.get(urlsplit(url).path, {})
+
+
+class Program:
+    def __init__(
+        self, name: str, path: str, folder: str, batch: Batch, answers: dict[str, dict[str, Any]]
+    ) -> None:
+        """`answers` has the answers of the webhooks that fail, by their paths."""
+        self.name = name
+        self.receiver = Receiver(answers)
+        self.clock = Clock()
+        self.notifications: dict[int, list[Notification]] = defaultdict(list)
+        self.starts: list[float] = []
+        self.collected = 0
+        self.flags = ["--cluster.listen-address="]
+        if batch.has_gossip:
+            self.flags = [f"--cluster.listen-address=127.0.0.1:{gossip_port()}"]
+            self.flags += ["--cluster.settle-timeout=0s"]
+        self.collects_often = batch.collects_often
+        if batch.collects_often:
+            self.flags += ["--alerts.gc-interval=3s", "--data.maintenance-interval=3s"]
+        os.mkdir(os.path.join(folder, name))
+        self.server = Server(path, folder=os.path.join(folder, name), port=gossip_port())
+
+    def configure(self, stories: list[Settings]) -> None:
+        url = f"http://127.0.0.1:{self.receiver.ports['http']}"
+        receivers: list[dict[str, Any]] = [{"name": "clock", "webhook_configs": [{"url": f"{url}/clock"}]}]
+        for story in stories:
+            webhooks = [
+                {"url": f"{url}/{story.seed}/{name}", "send_resolved": send_resolved}
+                for name, send_resolved in WEBHOOKS.items()
+            ]
+            receivers.append({"name": story.receiver, "webhook_configs": webhooks})
+        self.server.write("alertmanager.yml", json.dumps({
+            "global": {"resolve_timeout": f"{LIFETIME:.0f}s"},
+            "route": {
+                "receiver": "clock", "group_wait": "0s", "group_interval": f"{TICK * 1000:.0f}ms",
+                "repeat_interval": "1ms", "routes": [story.route() for story in stories],
+            },
+            "inhibit_rules": [story.inhibit_rule() for story in stories if story.inhibits],
+            "receivers": receivers,
+        }, indent=1))
+
+    def start(self) -> None:
+        # The external URL tells which process a notification is from.
+        self.server.flags = [*self.flags, f"--web.external-url=http://127.0.0.1:{len(self.starts) + 1}"]
+        self.starts.append(now())
+        self.server.start()
+        tick = {"labels": {"alertname": "Clock"}, "endsAt": stamp(now() + 3600)}
+        self.request("POST", "/api/v2/alerts", [tick])
+
+    def request(self, method: str, target: str, body: object = None, tolerates: tuple[int, ...] = ()) -> str:
+        try:
+            status, text = self.server.json(method, target, None if body is None else json.dumps(body))
+        except OSError as error:
+            log = self.server.log_text()[-1500:]
+            raise TestError(f"{self.name} does not answer {method} {target}: {error}\n{log}") from error
+        if status not in (200, *tolerates):
+            raise TestError(f"{self.name} answers {method} {target} with {status}: {text}")
+        return str(text)
+
+    def collect(self) -> None:
+        """Reads the requests that the receiver got since the last call."""
+        for request in self.receiver.requests()[self.collected:]:
+            self.collected += 1
+            headers = {name.lower(): value for name, value in request["headers"]}
+            if len(request["body"]) < int(headers.get("content-length", 1)):
+                # The program was stopped, or gave up, in the middle of the request.
+                continue
+            body = json.loads(request["body"])
+            process = int(body["externalURL"].rpartition(":")[2])
+            if body["receiver"] == "clock":
+                self.clock.tick(EPOCH + request["time"], process)
+                continue
+            seed, webhook = request["url"].split("/")[-2:]
+            firing, resolved = (
+                {
+                    alert["labels"]["instance"]: alert["annotations"].get("description", "")
+                    for alert in body["alerts"] if alert["status"] == status
+                }
+                for status in ("firing", "resolved")
+            )
+            self.notifications[int(seed)].append(Notification(
+                time=EPOCH + request["time"],
+                started=self.starts[process - 1],
+                channel=Channel(body["receiver"], webhook, body["groupKey"]),
+                group=body["groupLabels"],
+                answer=request["answer"].get("status"),
+                is_repeat=body["notification_reason"] == "repeat interval elapsed",
+                firing=firing,
+                resolved=resolved,
+            ))
+
+    def close(self) -> None:
+        self.server.stop()
+        self.receiver.stop()

@@ -1,0 +1,1 @@
+"""Notifications and connections over TLS."""

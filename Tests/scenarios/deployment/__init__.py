@@ -1,0 +1,1 @@
+"""The examples and guides of the manual, run with real programs."""

@@ -1,0 +1,223 @@
+"""A cluster at work, on which procedures.py plays the manual, and the count of what a procedure has cost."""
+
+import itertools
+import json
+import threading
+import time
+from collections import Counter
+from contextlib import suppress
+from dataclasses import dataclass, field
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+import requests
+
+from scenarios.support.machine import PATIENCE, Machine, Webhooks, eventually
+
+# In seconds. The step is due after a quick rollout, so its timer must pass from node to node.
+GROUP_INTERVAL, PEER_TIMEOUT, STEP_AFTER = 5, 4, 12
+
+
+@dataclass(frozen=True)
+class Programs:
+    amserver: str
+    amtool: str
+    alertmanager: str
+    previous: str | None
+
+
+@dataclass
+class Node:
+    name: str
+    program: str
+    web_port: int
+    address: str
+    flags: list[str] = field(default_factory=list)
+
+    @property
+    def url(self) -> str:
+        return f"http://127.0.0.1:{self.web_port}"
+
+    @property
+    def folder(self) -> str:
+        """A pod that gets a new address has an empty folder too."""
+        return f"data-{self.address}"
+
+
+def from_now(seconds: float) -> str:
+    return (datetime.now(UTC) + timedelta(seconds=seconds)).isoformat()
+
+
+class Site:
+    """Each alert is a group of its own. Two senders post all but the inbound one to every node."""
+
+    def __init__(self, machine: Machine, programs: Programs, size: int, network: int) -> None:
+        self.machine, self.programs, self.size = machine, programs, size
+        self.http, self.webhooks = machine.client(), Webhooks()
+        self.gossip_port = machine.port()
+        self.addresses = (f"127.0.{network}.{host}" for host in itertools.count(2))
+        self.nodes: list[Node] = []
+        self.peers: list[str] = []
+        self.starts: dict[str, str] = {}
+        # The receiver and the alert of each page that must come once.
+        self.owed: set[tuple[str, str]] = set()
+        self.escalates = self.has_on_call = False
+        self.began_at = ""
+        self.is_over = threading.Event()
+        machine.callback(self.is_over.set)
+
+    def configure(self, on_call: bool, comment: str = "") -> None:
+        route: dict[str, Any] = {"receiver": "pager", "group_by": ["alertname"], "group_wait": "1s"}
+        route["group_interval"] = f"{GROUP_INTERVAL}s"
+        receivers = [
+            {"name": name, "webhook_configs": [{"url": f"{self.webhooks.url}/{name}"}]}
+            for name in ("pager", "backup")[: 1 + on_call]
+        ]
+        file: dict[str, Any] = {"route": route, "receivers": receivers}
+        if on_call:
+            route["escalate"] = [{"receiver": "backup", "after": f"{STEP_AFTER}s"}]
+            file["inbound_webhooks"] = [
+                {"name": "jobs", "labels": {"alertname": "{{ .name }}"}, "lasts": "1d"}
+            ]
+        self.escalates = on_call
+        self.machine.write("alertmanager.yml", f"# {comment}\n{json.dumps(file)}\n")
+
+    def use_name_server(self) -> None:
+        source = Path(__file__).resolve().with_name("procedures_dns.c")
+        self.machine.run("clang", "-shared", "-fPIC", "-o", "dns.so", source)
+        self.machine.environment["LD_PRELOAD"] = "./dns.so"
+
+    def add(self, name: str, program: str, *flags: str) -> Node:
+        self.nodes.append(Node(name, program, self.machine.port(), next(self.addresses), list(flags)))
+        return self.nodes[-1]
+
+    def start(self, node: Node) -> None:
+        """Returns when the node is ready, which is all that Kubernetes waits for."""
+        self.machine.write(f"dns/{node.name}", node.address)
+        self.machine.start(
+            *(node.name, node.web_port, node.program, "--config.file=alertmanager.yml", *node.flags),
+            *(f"--storage.path={node.folder}", f"--web.listen-address=127.0.0.1:{node.web_port}"),
+            f"--cluster.listen-address={node.address}:{self.gossip_port}",
+            *(f"--cluster.peer={peer}:{self.gossip_port}" for peer in self.peers),
+            *(f"--cluster.peer-timeout={PEER_TIMEOUT}s", "--cluster.gossip-interval=80ms"),
+        )
+        eventually(f"{node.name} is ready", lambda: self.http.get(node.url + "/-/ready").ok)
+
+    def stop(self, *nodes: Node) -> None:
+        """A new incident begins while they are down."""
+        for node in nodes:
+            self.machine.processes[node.name].terminate()
+        for node in nodes:
+            assert self.machine.processes[node.name].wait(PATIENCE) == 0
+        self.fire(f"Incident{len(self.starts)}")
+
+    def get(self, node: Node, path: str) -> Any:
+        answer = self.http.get(node.url + path)
+        answer.raise_for_status()
+        return answer.json()
+
+    def await_settled(self, *nodes: Node) -> None:
+        eventually(
+            "the nodes have settled",
+            lambda: all(self.get(node, "/api/v2/status")["cluster"]["status"] == "ready" for node in nodes),
+        )
+
+    def amtool(self, *arguments: str) -> str:
+        url = f"--alertmanager.url={self.nodes[0].url}"
+        return self.machine.run(self.programs.amtool, url, *arguments)
+
+    def fire(self, name: str) -> None:
+        self.starts[name] = from_now(0)
+        self.owed |= {("pager", name), ("backup", name)} if self.escalates else {("pager", name)}
+
+    def send(self, http: requests.Session, interval: float) -> None:
+        while not self.is_over.wait(interval):
+            alerts = [
+                {"labels": {"alertname": name}, "startsAt": start, "endsAt": from_now(240)}
+                for name, start in self.starts.copy().items()
+            ]
+            for node in self.nodes.copy():
+                # Prometheus too drops what a node does not take.
+                with suppress(requests.RequestException):
+                    http.post(node.url + "/api/v2/alerts", json=alerts, timeout=2)
+
+    def messages(self, status: str) -> Counter[tuple[str, str]]:
+        return Counter(
+            (path[1:], message["groupLabels"]["alertname"])
+            for path, message in self.webhooks.received.copy()
+            if message["status"] == status
+        )
+
+    def begin(self, program: str, as_pods: bool = False) -> None:
+        """Pods find each other by DNS, and have a new name at each start. Machines keep name and address."""
+        self.has_on_call = program != self.programs.alertmanager
+        self.configure(self.has_on_call)
+        if as_pods:
+            self.use_name_server()
+        for name in (f"node-{number}" for number in range(self.size)):
+            node = self.add(name, program, *([] if as_pods else [f"--cluster.peer-name={name}"]))
+            self.peers.append(name if as_pods else node.address)
+            self.machine.write(f"dns/{name}", node.address)
+        for node in self.nodes:
+            self.start(node)
+        self.amtool("silence", "add", "Silenced", "--author=on-call", "--comment=silence")
+        self.await_settled(*self.nodes)
+        self.create_incidents()
+        self.began_at = from_now(0)
+
+    def create_incidents(self) -> None:
+        self.starts["Silenced"] = from_now(0)
+        self.fire("Firing")
+        for interval in (1.1, 1.7):
+            threading.Thread(target=self.send, args=(self.machine.client(), interval), daemon=True).start()
+        if self.has_on_call:
+            self.starts["Acknowledged"] = from_now(0)
+            self.owed |= {("pager", "Acknowledged"), ("pager", "Inbound"), ("backup", "Inbound")}
+            url = self.nodes[0].url + "/api/amserver/v1/inbound/jobs"
+            self.http.post(url, json={"name": "Inbound"}).raise_for_status()
+        first_pages = {page for page in self.owed if page[0] == "pager"}
+        eventually("the first pages", lambda: first_pages <= set(self.messages("firing")))
+        if self.has_on_call:
+            self.amtool("ack", "alertname=Acknowledged", "--author=on-call", "--comment=acknowledgement")
+        eventually("all nodes have the state", lambda: not any(map(self.lacks, self.nodes)))
+
+    def lacks(self, node: Node) -> set[str]:
+        silences = self.get(node, "/api/v2/silences")
+        active = {one["comment"] for one in silences if one["status"]["state"] == "active"}
+        alerts = {alert["labels"]["alertname"] for alert in self.get(node, "/api/v2/alerts")}
+        has = {"silences": "silence" in active}
+        if self.has_on_call:
+            has |= {"acknowledgements": "acknowledgement" in active, "inbound alerts": "Inbound" in alerts}
+        return {name for name, is_there in has.items() if not is_there}
+
+    def has_history(self, node: Node) -> bool:
+        if node.program == self.programs.alertmanager:
+            return False
+        query = {"end": self.began_at, "kind": "alert", "filter": "alertname=Firing"}
+        return bool(self.http.get(node.url + "/api/amserver/v1/history", params=query).json()["records"])
+
+    def cost(self) -> set[str]:
+        """What was lost or sent needlessly, by the words of the manual."""
+        self.await_settled(*self.nodes)
+        # When a last incident has been through all its steps, the earlier ones have had their time.
+        self.fire("Last")
+        last_page = ("backup" if self.escalates else "pager", "Last")
+        eventually("the last incident pages", lambda: last_page in self.messages("firing"))
+        # Nothing shows that the nodes at later positions have decided to send nothing.
+        time.sleep(GROUP_INTERVAL + PEER_TIMEOUT * (self.size - 1))
+        sent = self.messages("firing")
+        cost = {word for node in self.nodes for word in self.lacks(node)}
+        if self.has_on_call and not all(map(self.has_history, self.nodes)):
+            cost.add("history")
+        for receiver, name in self.owed - set(sent):
+            if name != "Inbound" or "inbound alerts" not in cost:
+                cost.add("first pages" if receiver == "pager" else "escalations")
+        # A silence that lets a page through counts as lost, even if the API lists it.
+        mutes = {"Silenced": "silences", "Acknowledged": "acknowledgements"}
+        cost |= {mutes.get(name, "notify again") for _, name in sent - Counter(self.owed)}
+        if max(sent.values()) > 2:
+            cost.add("pages sent three times")
+        if self.messages("resolved"):
+            cost.add("false resolved notifications")
+        return cost

@@ -1,0 +1,256 @@
+"""Runs the commands and files that the guides show. prometheus-alertmanager must be on the PATH.
+
+    recipe_guides.py AMSERVER AMTOOL
+
+Only addresses, paths and waiting times are replaced.
+"""
+
+import re
+import shlex
+import sys
+import textwrap
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+from urllib.parse import urlsplit
+from xml.etree import ElementTree
+
+from scenarios.support.mocks.calls import AUTH_TOKEN, Twilio
+from scenarios.support.machine import ROOT, Machine, Webhooks, eventually, localized
+
+ALONE = "--cluster.listen-address="
+
+
+def block(page: str, heading: str, language: str = "sh", number: int = 0) -> str:
+    """A block of code below a heading of a guide."""
+    section = (ROOT / f"docs/guides/{page}.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    blocks = re.findall(r"^ *```(\w*)\n(.*?)^ *```$", section, re.MULTILINE | re.DOTALL)
+    return textwrap.dedent([text for kind, text in blocks if kind == language][number])
+
+
+class Reader:
+    """Somebody who types the commands of a guide on a machine with the example configuration."""
+
+    def __init__(self, machine: Machine, amserver: Path, amtool: Path) -> None:
+        self.machine, self.webhooks, self.port = machine, Webhooks(), machine.port()
+        self.url = f"http://127.0.0.1:{self.port}"
+        self.replacements = {
+            "http://localhost:9093": self.url,
+            "http://127.0.0.1:5001": self.webhooks.url,
+            "/etc/amserver/": "",
+            "/var/lib/amserver": "data",
+            "/backups/": "",
+            "group_wait: 10s": "group_wait: 0s",
+        }
+        programs = machine.folder / "bin"
+        programs.mkdir()
+        (programs / "amserver").symlink_to(amserver)
+        (programs / "amtool").symlink_to(amtool)
+        machine.environment["PATH"] = f"{programs}:{machine.environment['PATH']}"
+        machine.environment["ALERTMANAGER_URL"] = self.url
+        self.configure((ROOT / "examples/alertmanager.yml").read_text())
+
+    def configure(self, text: str) -> None:
+        self.machine.write("alertmanager.yml", localized(text, self.replacements))
+
+    def type(self, commands: str) -> str:
+        return self.machine.run("bash", "-e", "-o", "pipefail", "-c", localized(commands, self.replacements))
+
+    def start(self, command: str, *flags: str, name: str = "server", port: int = 0) -> None:
+        words = shlex.split(localized(command, self.replacements).replace("\\\n", ""))
+        port = port or self.port
+        self.machine.start(name, port, *words, f"--web.listen-address=127.0.0.1:{port}", *flags)
+        eventually("ready", lambda: self.machine.client().get(f"http://127.0.0.1:{port}/-/ready").ok)
+
+    def stop(self) -> None:
+        self.machine.processes["server"].terminate()
+        assert self.machine.processes["server"].wait() == 0
+
+    def awaits(self, commands: str, *texts: str) -> None:
+        eventually(f"{texts} from {commands}", lambda: all(map(self.type(commands).__contains__, texts)))
+
+    def sends_an_alert(self) -> None:
+        self.type(block("getting-started", "Get a notification", number=1))
+
+
+def getting_started(reader: Reader) -> None:
+    shown, machine, port = partial(block, "getting-started"), reader.machine, reader.machine.port()
+    reader.replacements |= {
+        "http://127.0.0.1:5001": f"http://127.0.0.1:{port}",
+        "$(mktemp -d)": "empty",
+        "group_wait: 5s": "group_wait: 0s",
+        "group_interval: 10s": "group_interval: 1s",
+        "after: 20s": "after: 1s",
+    }
+    for name in ("examples/alertmanager.yml", "examples/first-rotation.yml", "examples/demo/receiver.py"):
+        machine.write(name, localized((ROOT / name).read_text(), reader.replacements))
+
+    def awaits_printed(text: str) -> None:
+        for notification in re.split(r"\d\d:\d\d:\d\d", text):
+            eventually(notification, lambda wanted=notification: wanted in machine.log("receiver"))
+
+    reader.start(shown("Start the server"), ALONE)
+    machine.start("receiver", port, *shown("Get a notification").replace("5001", str(port)).split())
+    reader.sends_an_alert()
+    awaits_printed(shown("Get a notification", ""))
+    reader.type(shown("Use amtool"))
+    reader.awaits("amtool alert explain instance=db2", "silenced by", "cleaning up")
+    reader.stop()
+
+    reader.start(shown("Put two people on call"), ALONE)
+    reader.type(shown("Put two people on call", number=1) + shown("Let a page escalate"))
+    awaits_printed(shown("Let a page escalate", ""))
+    assert "acknowledged by engineer-2" in reader.type(shown("Acknowledge it"))
+    reader.type(shown("Acknowledge it", number=1))
+    for person in ("engineer-2", "team-lead"):
+        awaits_printed(f"resolved  CheckoutDown  to {person}")
+    assert "engineer-1" not in machine.log("receiver") and "db2" not in machine.log("receiver")
+
+
+def migrating(reader: Reader) -> None:
+    assert "webhook[0]: accepted" in reader.type(block("migrating", "Check before you switch"))
+    assert reader.webhooks.paths_of("AMServerTest") == {"/team"}
+    alertmanager = "prometheus-alertmanager --config.file=alertmanager.yml --storage.path=data"
+    reader.start(alertmanager, ALONE)
+    silence = reader.type("amtool silence add job=db --author=db --comment=upgrade")
+    reader.stop()
+    reader.start("amserver", ALONE)
+    assert "Taking over the state that another Alertmanager left" in reader.machine.log("server")
+    going_back = block("migrating", "Back to Alertmanager")
+    reader.type(going_back)  # Without any acknowledgement.
+    reader.sends_an_alert()
+    reader.type("amtool ack DiskFull --author=db\n" + going_back)
+    reader.stop()
+    reader.start(alertmanager, ALONE)
+    assert reader.type("amtool silence query -q") == silence
+
+
+def operations(reader: Reader) -> None:
+    reader.start(block("operations", "Start"), ALONE)
+    reader.type(block("operations", "Reload the configuration"))
+    assert "webhook[0]: accepted" in reader.type(block("operations", "Test a receiver"))
+    assert [path for path, _ in reader.webhooks.received] == ["/team"]
+    silence = reader.type("amtool silence add job=db --author=db --comment=upgrade")
+    reader.type(block("operations", "Back up and restore"))
+    reader.stop()
+    reader.type("rm data/* && cp monday/* data")
+    reader.start(block("operations", "Start"), ALONE)
+    assert reader.type("amtool silence query -q") == silence
+
+
+def clustering(reader: Reader) -> None:
+    gossip = {f"am-{number}": f"127.0.0.1:{reader.machine.port()}" for number in (1, 2, 3)}
+    reader.replacements |= {f"{name}.example.org:9094": address for name, address in gossip.items()}
+    for name, address in gossip.items():
+        reader.start(
+            block("clustering", "Start a cluster").replace("name=am-1", f"name={name}"),
+            *(f"--cluster.listen-address={address}", f"--storage.path={name}"),
+            "--cluster.gossip-interval=20ms",
+            name=name,
+            port=reader.port if name == "am-3" else reader.machine.port(),
+        )
+    reader.awaits(block("clustering", "Start a cluster", number=1), "ready", *gossip)
+    reader.sends_an_alert()
+    eventually("the notification", lambda: reader.webhooks.paths_of("DiskFull") == {"/pager"})
+
+
+def on_call(reader: Reader) -> None:
+    twilio = Twilio("completed")
+    reader.machine.write("twilio-token", AUTH_TOKEN)
+    reader.machine.write("slack-url", reader.webhooks.url + "/slack")
+    reader.replacements |= {
+        "on-call.yml": "alertmanager.yml",
+        "https://status.example.org": reader.url,
+        "https://ack.example.org": reader.url,
+        "global:\n": f"global:\n  twilio_api_url: {twilio.url}\n",
+    }
+    configuration = block("on-call", "Set up a rotation", "yaml")
+    reader.configure(configuration)
+    reader.type("amserver check-config --strict --web.ack-url=https://ack.example alertmanager.yml")
+    reader.replacements |= {"after: 5m": "after: 1s", "route:\n": "route:\n  group_wait: 0s\n"}
+    reader.configure(configuration + block("on-call", "Notice a dead Prometheus", "yaml"))
+    key, server = block("on-call", "Set up a rotation").splitlines()
+    reader.type(key)
+    reader.start(server, ALONE)
+    assert "engineer-2" in reader.type(block("on-call", "Take over a shift"))
+    reader.sends_an_alert()
+    message, call = twilio.awaited("POST", "Messages"), twilio.awaited("POST", "Calls")
+    assert message.fields["To"] == call.fields["To"] == "+12125550102"
+    assert f"{reader.url}/ack/" in message.fields["Body"]
+    action = next(ElementTree.fromstring(call.fields["Twiml"]).iter("Gather")).attrib["action"]
+    assert reader.machine.client().post(reader.url + urlsplit(action).path, data={"Digits": "1"}).ok
+    reader.awaits("amtool alert explain DiskFull", "acknowledged by engineer-2")
+    assert "replacing the disk" in reader.type(block("on-call", "Acknowledge"))
+    reader.type("amtool heartbeat backup")
+    assert "engineer-1" in reader.type(block("on-call", "See your shifts"))
+    assert "Notifies engineer-2 (text message)" in reader.type(block("on-call", "Page a team"))
+
+
+def the_drill(reader: Reader) -> None:
+    twilio = Twilio("completed")
+    reader.machine.write("twilio-token", AUTH_TOKEN)
+    reader.machine.write("slack-url", reader.webhooks.url + "/slack")
+    # As with the real timers, an ordinary alert without an end would be over before the call is due.
+    reader.replacements |= {
+        "on-call.yml": "alertmanager.yml",
+        "https://ack.example.org": reader.url,
+        "global:\n": f"global:\n  twilio_api_url: {twilio.url}\n  resolve_timeout: 1s\n",
+        "route:\n": "route:\n  group_wait: 0s\n",
+        "after: 5m": "after: 2s",
+        "after: 15m": "after: 3s",
+    }
+    reader.configure(block("on-call", "Set up a rotation", "yaml"))
+    key, server = block("on-call", "Set up a rotation").splitlines()
+    reader.type(key)
+    reader.start(server, ALONE)
+    printed = reader.type(block("on-call", "Run a drill"))
+    assert "This is a drill" in twilio.awaited("POST", "Messages").fields["Body"]
+    assert "This is a drill" in twilio.awaited("POST", "Calls").fields["Twiml"]
+    eventually("the last step", lambda: "This is a drill" in str(reader.webhooks.received))
+    end, history = block("on-call", "Run a drill", number=1).splitlines()
+    reader.type(end.replace("ID", re.findall(r"[0-9a-f]{16}-[0-9a-f]{16}", printed)[0]))
+    reader.awaits(history, "twilio[1]", "team/slack[0]")
+    assert "ManualPage" not in reader.type("amtool alert query")
+
+
+def teams_and_the_silence_policy(reader: Reader) -> None:
+    team = block("teams", "Give each team its own file", "yaml")
+    reader.machine.write("teams/db.yml", team + block("access", "Set rules for all silences", "yaml"))
+    reader.machine.write("teams/db-pager.url", reader.webhooks.url + "/db")
+    reader.type(block("teams", "Give each team its own file"))
+    reader.start("amserver --config.dir=teams", ALONE)
+    assert reader.type("amtool config routes test team=db severity=critical") == "db\n"
+    refusal = reader.machine.attempt("amtool", "silence", "add", "team=db", "--author=db", "--comment=OPS-1")
+    assert "require_one_of" in refusal.stderr
+
+
+def troubleshooting(reader: Reader) -> None:
+    reader.start("amserver", ALONE)
+    reader.sends_an_alert()
+    reader.type("amtool alert add DiskFull instance=db1 severity=warning")
+    shown = block("troubleshooting", "Why was I not paged?", "").splitlines()
+    without_times = [line for line in shown if "UTC" not in line]
+    reader.awaits(block("troubleshooting", "Why was I not paged?"), *without_times, "pager/webhook[0]")
+
+
+GUIDES: list[Callable[[Reader], None]] = [
+    getting_started,
+    migrating,
+    operations,
+    clustering,
+    on_call,
+    the_drill,
+    teams_and_the_silence_policy,
+    troubleshooting,
+]
+
+
+def main(amserver: str, amtool: str) -> None:
+    for guide in GUIDES:
+        with Machine() as machine:
+            guide(Reader(machine, Path(amserver).absolute(), Path(amtool).absolute()))
+        print("ok:", guide.__name__.replace("_", " "), flush=True)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

@@ -1,0 +1,1 @@
+"""Mocks of third-party services."""

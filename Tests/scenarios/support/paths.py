@@ -1,0 +1,6 @@
+"""Directories of the repository."""
+
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[3]
+CONFORMANCE = ROOT / "Tests/Conformance"
