@@ -14,7 +14,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
-from scenarios.support.waiting import eventually
+from scenarios.support.waiting import TIMEOUT, eventually
 
 
 @dataclass
@@ -63,6 +63,8 @@ class Receiver(ThreadingHTTPServer):
     """
 
     request_queue_size = 4096
+    # In seconds, for `awaited`.
+    await_timeout: float = TIMEOUT
 
     def __init__(
         self,
@@ -91,7 +93,7 @@ class Receiver(ThreadingHTTPServer):
     def awaited(self, method: str, pattern: str = "", count: int = 1) -> Request:
         """Waits for the matching request with this number, counting from 1."""
         what = f"request {count} of {method} {pattern}"
-        return eventually(what, lambda: self.matching(method, pattern)[count - 1 :])[0]
+        return eventually(what, lambda: self.matching(method, pattern)[count - 1 :], self.await_timeout)[0]
 
     def finish_request(self, request: Any, client_address: Any) -> None:
         # The client may reject the certificate, or give up before the response.

@@ -1,4 +1,4 @@
-"""Slack, Telegram and a proxy on loopback. buttons.py proves the first two with their usual libraries."""
+"""Mocks of Slack, Telegram and a proxy. delivery/test_buttons.py verifies the first two with their SDKs."""
 
 import contextlib
 import itertools
@@ -8,121 +8,92 @@ import socket
 import socketserver
 import ssl
 import threading
-import time
-from collections.abc import Callable
-from dataclasses import dataclass
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import parse_qsl
 
 from websockets.exceptions import ConnectionClosed
 from websockets.sync.server import ServerConnection, serve
 
+from scenarios.support.receiver import Receiver, Request, Response
+from scenarios.support.waiting import eventually
+
 Json = dict[str, Any]
-T = TypeVar("T")
 
 
-def eventually(what: str, found: Callable[[], T | None], seconds: float = 30) -> T:
-    end = time.monotonic() + seconds
-    while not (value := found()):
-        assert time.monotonic() < end, f"not within {seconds} s: {what}"
-        time.sleep(0.05)
-    return value
+def content(request: Request) -> Json:
+    """The decoded body, which is JSON or a form."""
+    if "json" in request.headers.get("Content-Type", ""):
+        return json.loads(request.body or "{}")
+    return dict(parse_qsl(request.body.decode()))
 
 
-def in_background(work: Callable[[], object]) -> None:
-    threading.Thread(target=work, daemon=True).start()
+class Service(Receiver):
+    """An API that only accepts posts, and responds with JSON."""
 
+    await_timeout = 30
 
-@dataclass
-class Request:
-    path: str
-    authorization: str | None
-    body: Json
-
-
-class Service:
-    """An HTTP server that records posts of JSON or forms, and answers them with JSON."""
-
-    def __init__(self, tls: ssl.SSLContext | None = None) -> None:
-        self.requests: list[Request] = []
-        service = self
-
-        class Handler(BaseHTTPRequestHandler):
-            def do_POST(self) -> None:
-                text = self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
-                is_json = "json" in (self.headers["Content-Type"] or "")
-                body = json.loads(text or "{}") if is_json else dict(parse_qsl(text))
-                request = Request(self.path, self.headers["Authorization"], body)
-                service.requests.append(request)
-                status, answer = service.answer(request)
-                content = json.dumps(answer).encode()
-                # The client may have given up a long poll.
-                with contextlib.suppress(OSError):
-                    self.send_response(status)
-                    self.send_header("Content-Type", "application/json")
-                    self.send_header("Content-Length", str(len(content)))
-                    self.end_headers()
-                    self.wfile.write(content)
-
-            def log_message(self, *_: object) -> None:
-                pass
-
-        server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-        if tls:
-            server.socket = tls.wrap_socket(server.socket, server_side=True)
-        self.url = f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}"
-        in_background(server.serve_forever)
+    def respond(self, request: Request) -> Response:
+        status, body = self.answer(request) if request.method == "POST" else (501, {})
+        return Response.of_json(body, status)
 
     def answer(self, request: Request) -> tuple[int, Json]:
         raise NotImplementedError
 
     def calls(self, method: str) -> list[Request]:
-        return [request for request in self.requests if request.path.endswith("/" + method)]
+        """The calls so far of this method of the API."""
+        return [one for one in self.requests if one.method == "POST" and one.target.endswith("/" + method)]
 
     def message(self, method: str, text: str) -> Json:
         """Waits for a message with this text."""
         return eventually(
             f"{method} with {text}",
-            lambda: next((call.body for call in self.calls(method) if text in json.dumps(call.body)), None),
+            lambda: next(
+                (body for body in map(content, self.calls(method)) if text in json.dumps(body)), None
+            ),
+            self.await_timeout,
         )
 
 
 class Hanging(Service):
     def answer(self, request: Request) -> tuple[int, Json]:
-        time.sleep(600)
+        self.closing.wait()
         return 504, {}
 
 
 class Slack(Service):
-    """An app in Socket Mode. An address works once, and the app-level token alone gets one."""
+    """An app in Socket Mode. A socket URL works once, and the app-level token alone gets one."""
 
     BOT_TOKEN = "xoxb-hush-bot"
 
     def __init__(self, tls: ssl.SSLContext | None = None) -> None:
-        super().__init__(tls)
+        super().__init__(tls=tls)
         self.sockets: list[ServerConnection] = []
         # "open 1", "close 1", …
         self.events: list[str] = []
         self.confirmed: list[str] = []
-        self.refusal = ""
+        self.rejection = ""
         self.tickets: set[str] = set()
         self.numbers = itertools.count(1)
         self.socket_numbers = itertools.count(1)
-        server = serve(self.hold, "127.0.0.1", 0, ssl=tls, ping_interval=None)
-        self.socket_url = f"{'wss' if tls else 'ws'}://127.0.0.1:{server.socket.getsockname()[1]}"
-        in_background(server.serve_forever)
+        self.socket_server = serve(self.hold, "127.0.0.1", 0, ssl=tls, ping_interval=None)
+        self.socket_url = f"{'wss' if tls else 'ws'}://127.0.0.1:{self.socket_server.socket.getsockname()[1]}"
+        threading.Thread(target=self.socket_server.serve_forever, daemon=True).start()
+
+    def server_close(self) -> None:
+        self.socket_server.shutdown()
+        super().server_close()
 
     def answer(self, request: Request) -> tuple[int, Json]:
+        authorization = request.headers.get("Authorization", "")
         if request.path == "/api/apps.connections.open":
-            if self.refusal or not (request.authorization or "").startswith("Bearer xapp-"):
+            if self.rejection or not authorization.startswith("Bearer xapp-"):
                 # A service may repeat what it was sent.
-                error = f"{self.refusal or 'not_allowed_token_type'} {request.authorization}"
+                error = f"{self.rejection or 'not_allowed_token_type'} {authorization}"
                 return 200, {"ok": False, "error": error}
             path = f"/link/?ticket=hush-{next(self.numbers)}"
             self.tickets.add(path)
             return 200, {"ok": True, "url": self.socket_url + path}
-        if request.path == "/api/chat.postMessage" and request.authorization != "Bearer " + self.BOT_TOKEN:
+        if request.path == "/api/chat.postMessage" and authorization != "Bearer " + self.BOT_TOKEN:
             return 200, {"ok": False, "error": "invalid_auth"}
         return 200, {"ok": True}
 
@@ -151,11 +122,11 @@ class Slack(Service):
         }
         text = json.dumps({"type": "interactive", "envelope_id": name, "payload": payload})
         self.sockets[at].send(text)
-        eventually("the confirmation", lambda: name in self.confirmed, seconds=3)
+        eventually("the confirmation", lambda: name in self.confirmed, timeout=3)
         return name
 
     def response(self, envelope: str) -> Request:
-        return eventually("a post to response_url", lambda: self.calls(envelope))[0]
+        return eventually("a post to response_url", lambda: self.calls(envelope), self.await_timeout)[0]
 
 
 class Telegram(Service):
@@ -181,19 +152,20 @@ class Telegram(Service):
         return 200, {"ok": True, "result": results.get(method, True)}
 
     def poll(self, request: Request) -> tuple[int, Json]:
+        body = content(request)
         with self.changed:
             self.latest_poll = request
-            self.updates = [u for u in self.updates if u["update_id"] >= int(request.body.get("offset", 0))]
+            self.updates = [u for u in self.updates if u["update_id"] >= int(body.get("offset", 0))]
             self.changed.notify_all()
             self.changed.wait_for(
                 lambda: self.updates or self.has_webhook or self.latest_poll is not request,
-                timeout=min(float(request.body.get("timeout", 0)), 50),
+                timeout=min(float(body.get("timeout", 0)), 50),
             )
             if self.has_webhook or self.latest_poll is not request:
                 why = "can't use getUpdates method while webhook is active"
                 why = why if self.has_webhook else "terminated by other getUpdates request"
                 return 409, {"ok": False, "error_code": 409, "description": "Conflict: " + why}
-            return 200, {"ok": True, "result": self.updates[: int(request.body.get("limit", 100))]}
+            return 200, {"ok": True, "result": self.updates[: int(body.get("limit", 100))]}
 
     def set_webhook(self, is_set: bool) -> None:
         with self.changed:
@@ -211,43 +183,49 @@ class Telegram(Service):
         return f"query-{number}"
 
 
-class Proxy:
+class Proxy(socketserver.ThreadingTCPServer):
     """Tunnels to ports of loopback for the user `u` with the password `hush-proxy`: CONNECT or SOCKS 5."""
 
+    daemon_threads = True
+
     def __init__(self, scheme: str, tls: ssl.SSLContext) -> None:
+        super().__init__(("127.0.0.1", 0), Tunnel)
+        self.scheme = scheme
         self.ports: set[int] = set()
-        proxy = self
-
-        class Handler(socketserver.StreamRequestHandler):
-            rbufsize = 0
-
-            def handle(self) -> None:
-                port = self.socks() if scheme == "socks5" else self.connect()
-                proxy.ports.add(port)
-                with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)) as far:
-                    other = {self.request: far, far: self.request}
-                    while data := (ready := select.select(list(other), [], [])[0][0]).recv(65536):
-                        other[ready].sendall(data)
-
-            def connect(self) -> int:
-                lines = list(iter(lambda: self.rfile.readline().decode().strip(), ""))
-                assert "Proxy-Authorization: Basic dTpodXNoLXByb3h5" in lines, lines
-                self.wfile.write(b"HTTP/1.1 200 OK\r\n\r\n")
-                return int(lines[0].split()[1].rsplit(":", 1)[1])
-
-            def socks(self) -> int:
-                assert 2 in self.rfile.read(self.rfile.read(2)[1])
-                self.wfile.write(b"\x05\x02")
-                assert self.rfile.read(14) == b"\x01\x01u\x0ahush-proxy"
-                self.wfile.write(b"\x01\x00")
-                self.rfile.read(self.rfile.read(1)[0] if self.rfile.read(4)[3] == 3 else 4)
-                port = int.from_bytes(self.rfile.read(2))
-                self.wfile.write(b"\x05\x00\x00\x01" + bytes(6))
-                return port
-
-        server = socketserver.ThreadingTCPServer(("127.0.0.1", 0), Handler)
-        server.daemon_threads = True
         if scheme == "https":
-            server.socket = tls.wrap_socket(server.socket, server_side=True)
-        self.url = f"{scheme}://u:hush-proxy@127.0.0.1:{server.server_address[1]}"
-        in_background(server.serve_forever)
+            self.socket = tls.wrap_socket(self.socket, server_side=True)
+        self.url = f"{scheme}://u:hush-proxy@127.0.0.1:{self.server_address[1]}"
+        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    def server_close(self) -> None:
+        self.shutdown()
+        super().server_close()
+
+
+class Tunnel(socketserver.StreamRequestHandler):
+    server: Proxy
+    rbufsize = 0
+
+    def handle(self) -> None:
+        port = self.socks() if self.server.scheme == "socks5" else self.connect()
+        self.server.ports.add(port)
+        with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)) as far:
+            other = {self.request: far, far: self.request}
+            while data := (ready := select.select(list(other), [], [])[0][0]).recv(65536):
+                other[ready].sendall(data)
+
+    def connect(self) -> int:
+        lines = list(iter(lambda: self.rfile.readline().decode().strip(), ""))
+        assert "Proxy-Authorization: Basic dTpodXNoLXByb3h5" in lines, lines
+        self.wfile.write(b"HTTP/1.1 200 OK\r\n\r\n")
+        return int(lines[0].split()[1].rsplit(":", 1)[1])
+
+    def socks(self) -> int:
+        assert 2 in self.rfile.read(self.rfile.read(2)[1])
+        self.wfile.write(b"\x05\x02")
+        assert self.rfile.read(14) == b"\x01\x01u\x0ahush-proxy"
+        self.wfile.write(b"\x01\x00")
+        self.rfile.read(self.rfile.read(1)[0] if self.rfile.read(4)[3] == 3 else 4)
+        port = int.from_bytes(self.rfile.read(2))
+        self.wfile.write(b"\x05\x00\x00\x01" + bytes(6))
+        return port
