@@ -3,13 +3,13 @@
 import json
 import re
 import shlex
-from pathlib import Path
 from typing import Any
 
 import requests
 
+from scenarios.deployment.webhooks import Webhooks
+from scenarios.support import ROOT, Machine, free_port, localized
 from scenarios.support.mocks.identity_provider import SECRET, IdentityProvider
-from scenarios.support.machine import ROOT, Machine, Webhooks, localized
 
 NTFY_TOKEN = "tk_" + "a" * 29
 # The password is "board". Nobody uses it, but ntfy has no token without a user.
@@ -22,11 +22,12 @@ RULE = """
 
 
 class Site:
-    def __init__(self, machine: Machine, amserver: Path, amtool: Path) -> None:
+    def __init__(self, machine: Machine, amserver: str, amtool: str) -> None:
         self.machine, self.amserver, self.amtool = machine, amserver, amtool
-        self.provider, self.outside = IdentityProvider(), Webhooks()
+        self.provider = machine.enter_context(IdentityProvider())
+        self.outside = machine.enter_context(Webhooks())
         listeners = "https", "server", "second", "proxy", "ntfy", "smtp", "mailpit"
-        self.ports = {name: machine.port() for name in listeners}
+        self.ports = {name: free_port() for name in listeners}
         # Two names for one port, as in the example.
         self.url = f"https://localhost:{self.ports['https']}"
         self.link_url = f"https://127.0.0.1:{self.ports['https']}"
@@ -127,12 +128,12 @@ class Site:
         return browser
 
     def pushed(self, text: str) -> list[Any]:
-        """The messages with this text that the telephones of the rotation have got."""
+        """The messages with this text that the phones of the rotation have received."""
         url = f"http://127.0.0.1:{self.ports['ntfy']}/engineer-1,engineer-2/json?poll=1"
-        with self.machine.client(NTFY_TOKEN) as telephone:
-            answer = telephone.get(url)
-        answer.raise_for_status()
-        return [message for message in map(json.loads, answer.iter_lines()) if text in message["message"]]
+        with self.machine.client(NTFY_TOKEN) as phone:
+            response = phone.get(url)
+        response.raise_for_status()
+        return [message for message in map(json.loads, response.iter_lines()) if text in message["message"]]
 
     def mails(self, subject: str) -> list[Any]:
         api = f"http://127.0.0.1:{self.ports['mailpit']}/api/v1/"

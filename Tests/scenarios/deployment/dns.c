@@ -1,4 +1,4 @@
-// The name server of procedures.py. The file dns/NAME holds the address of a name, and while the file dns/silent
+// The name server of the procedures. The file dns/NAME holds the address of a name, and while the file dns/silent
 // exists, each lookup times out. No query leaves the process.
 #define _GNU_SOURCE
 #include <dlfcn.h>

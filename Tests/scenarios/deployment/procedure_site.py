@@ -7,13 +7,13 @@ import time
 from collections import Counter
 from contextlib import suppress
 from dataclasses import dataclass, field
-from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
 import requests
 
-from scenarios.support.machine import PATIENCE, Machine, Webhooks, eventually
+from scenarios.deployment.webhooks import Webhooks
+from scenarios.support import TIMEOUT, Machine, eventually, free_port, stamp
 
 # In seconds. The step is due after a quick rollout, so its timer must pass from node to node.
 GROUP_INTERVAL, PEER_TIMEOUT, STEP_AFTER = 5, 4, 12
@@ -23,8 +23,9 @@ GROUP_INTERVAL, PEER_TIMEOUT, STEP_AFTER = 5, 4, 12
 class Programs:
     amserver: str
     amtool: str
-    alertmanager: str
-    previous: str | None
+    # These are empty if a test does not need them.
+    alertmanager: str = ""
+    previous: str = ""
 
 
 @dataclass
@@ -40,13 +41,9 @@ class Node:
         return f"http://127.0.0.1:{self.web_port}"
 
     @property
-    def folder(self) -> str:
-        """A pod that gets a new address has an empty folder too."""
+    def directory(self) -> str:
+        """A pod that gets a new address has an empty directory too."""
         return f"data-{self.address}"
-
-
-def from_now(seconds: float) -> str:
-    return (datetime.now(UTC) + timedelta(seconds=seconds)).isoformat()
 
 
 class Site:
@@ -54,8 +51,8 @@ class Site:
 
     def __init__(self, machine: Machine, programs: Programs, size: int, network: int) -> None:
         self.machine, self.programs, self.size = machine, programs, size
-        self.http, self.webhooks = machine.client(), Webhooks()
-        self.gossip_port = machine.port()
+        self.http, self.webhooks = machine.client(), machine.enter_context(Webhooks())
+        self.gossip_port = free_port()
         self.addresses = (f"127.0.{network}.{host}" for host in itertools.count(2))
         self.nodes: list[Node] = []
         self.peers: list[str] = []
@@ -84,12 +81,12 @@ class Site:
         self.machine.write("alertmanager.yml", f"# {comment}\n{json.dumps(file)}\n")
 
     def use_name_server(self) -> None:
-        source = Path(__file__).resolve().with_name("procedures_dns.c")
+        source = Path(__file__).with_name("dns.c")
         self.machine.run("clang", "-shared", "-fPIC", "-o", "dns.so", source)
         self.machine.environment["LD_PRELOAD"] = "./dns.so"
 
     def add(self, name: str, program: str, *flags: str) -> Node:
-        self.nodes.append(Node(name, program, self.machine.port(), next(self.addresses), list(flags)))
+        self.nodes.append(Node(name, program, free_port(), next(self.addresses), list(flags)))
         return self.nodes[-1]
 
     def start(self, node: Node) -> None:
@@ -97,7 +94,7 @@ class Site:
         self.machine.write(f"dns/{node.name}", node.address)
         self.machine.start(
             *(node.name, node.web_port, node.program, "--config.file=alertmanager.yml", *node.flags),
-            *(f"--storage.path={node.folder}", f"--web.listen-address=127.0.0.1:{node.web_port}"),
+            *(f"--storage.path={node.directory}", f"--web.listen-address=127.0.0.1:{node.web_port}"),
             f"--cluster.listen-address={node.address}:{self.gossip_port}",
             *(f"--cluster.peer={peer}:{self.gossip_port}" for peer in self.peers),
             *(f"--cluster.peer-timeout={PEER_TIMEOUT}s", "--cluster.gossip-interval=80ms"),
@@ -109,13 +106,13 @@ class Site:
         for node in nodes:
             self.machine.processes[node.name].terminate()
         for node in nodes:
-            assert self.machine.processes[node.name].wait(PATIENCE) == 0
+            assert self.machine.processes[node.name].wait(TIMEOUT) == 0
         self.fire(f"Incident{len(self.starts)}")
 
     def get(self, node: Node, path: str) -> Any:
-        answer = self.http.get(node.url + path)
-        answer.raise_for_status()
-        return answer.json()
+        response = self.http.get(node.url + path)
+        response.raise_for_status()
+        return response.json()
 
     def await_settled(self, *nodes: Node) -> None:
         eventually(
@@ -128,13 +125,13 @@ class Site:
         return self.machine.run(self.programs.amtool, url, *arguments)
 
     def fire(self, name: str) -> None:
-        self.starts[name] = from_now(0)
+        self.starts[name] = stamp(time.time())
         self.owed |= {("pager", name), ("backup", name)} if self.escalates else {("pager", name)}
 
     def send(self, http: requests.Session, interval: float) -> None:
         while not self.is_over.wait(interval):
             alerts = [
-                {"labels": {"alertname": name}, "startsAt": start, "endsAt": from_now(240)}
+                {"labels": {"alertname": name}, "startsAt": start, "endsAt": stamp(time.time() + 240)}
                 for name, start in self.starts.copy().items()
             ]
             for node in self.nodes.copy():
@@ -145,7 +142,7 @@ class Site:
     def messages(self, status: str) -> Counter[tuple[str, str]]:
         return Counter(
             (path[1:], message["groupLabels"]["alertname"])
-            for path, message in self.webhooks.received.copy()
+            for path, message in self.webhooks.received
             if message["status"] == status
         )
 
@@ -164,15 +161,15 @@ class Site:
         self.amtool("silence", "add", "Silenced", "--author=on-call", "--comment=silence")
         self.await_settled(*self.nodes)
         self.create_incidents()
-        self.began_at = from_now(0)
+        self.began_at = stamp(time.time())
 
     def create_incidents(self) -> None:
-        self.starts["Silenced"] = from_now(0)
+        self.starts["Silenced"] = stamp(time.time())
         self.fire("Firing")
         for interval in (1.1, 1.7):
             threading.Thread(target=self.send, args=(self.machine.client(), interval), daemon=True).start()
         if self.has_on_call:
-            self.starts["Acknowledged"] = from_now(0)
+            self.starts["Acknowledged"] = stamp(time.time())
             self.owed |= {("pager", "Acknowledged"), ("pager", "Inbound"), ("backup", "Inbound")}
             url = self.nodes[0].url + "/api/amserver/v1/inbound/jobs"
             self.http.post(url, json={"name": "Inbound"}).raise_for_status()

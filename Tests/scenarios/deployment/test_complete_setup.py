@@ -1,47 +1,59 @@
-"""Runs examples/complete with nginx, oauth2-proxy, Prometheus, ntfy and Mailpit, which must be on the PATH.
-
-recipe_complete.py AMSERVER AMTOOL
-"""
+"""Runs examples/complete with nginx, oauth2-proxy, Prometheus, ntfy and Mailpit."""
 
 import secrets
-import sys
-from datetime import UTC, datetime, timedelta
-from pathlib import Path
-from typing import Any
+import time
 
-from scenarios.support.machine import Machine, eventually, play
+import pytest
+
 from scenarios.deployment.complete_site import Site
+from scenarios.support import eventually, stamp
+
+pytestmark = [pytest.mark.ci, pytest.mark.part("recipes")]
 
 V2, OWN = "/api/v2/", "/api/amserver/v1/"
 FORGED = {"X-Forwarded-Email": "lead@example.org", "X-Forwarded-Groups": "platform"}
 
 
-def silence(team: str) -> dict[str, Any]:
-    now = datetime.now(UTC)
+@pytest.fixture(scope="module")
+def site(shared_machine, recipe_programs, amserver, amtool):
+    return Site(shared_machine, amserver, amtool)
+
+
+def silence(team):
+    now = time.time()
     return {
         "matchers": [{"name": "team", "value": team, "isRegex": False}],
-        **{"startsAt": now.isoformat(), "endsAt": (now + timedelta(hours=1)).isoformat()},
-        **{"createdBy": "posted", "comment": "Maintenance"},
+        "startsAt": stamp(now),
+        "endsAt": stamp(now + 3600),
+        "createdBy": "posted",
+        "comment": "Maintenance",
     }
 
 
-def alert(name: str, severity: str, summary: str, pod: int = 0) -> dict[str, Any]:
+def alert(name, severity, summary, pod):
     labels = {"alertname": name, "severity": severity, "team": "web", "pod": f"web-{pod}"}
     return {"labels": labels, "annotations": {"summary": summary}}
 
 
-def people_sign_in_and_get_the_rights_of_their_groups(site: Site) -> None:
+def await_watchdog(site):
+    eventually("the Watchdog", lambda: site.outside.paths_of("Watchdog"))
+
+
+def test_the_files_have_no_finding(site):
+    access = f"--web.access-file={site.access_file}"
+    site.machine.run(site.amserver, "check-config", "--strict", access, site.configuration)
+
+
+def test_people_sign_in_and_get_the_rights_of_their_groups(site):
     others = [secrets.token_hex(18) for _ in range(200)]
     browser = site.sign_in("dba@example.org", *others, "db")
     assert browser.get(site.url + OWN + "bootstrap").json()["user"] == "dba@example.org"
     same_origin = {"Origin": site.url}
-    refused = browser.post(site.url + V2 + "silences", json=silence("web"), headers=same_origin)
-    assert refused.status_code == 403, refused.text
+    rejected = browser.post(site.url + V2 + "silences", json=silence("web"), headers=same_origin)
+    assert rejected.status_code == 403, rejected.text
     created = browser.post(site.url + V2 + "silences", json=silence("cache"), headers=same_origin).json()
-    assert (
-        browser.get(site.url + V2 + "silence/" + created["silenceID"]).json()["createdBy"]
-        == "dba@example.org"
-    )
+    stored = browser.get(site.url + V2 + "silence/" + created["silenceID"]).json()
+    assert stored["createdBy"] == "dba@example.org"
     with browser.get(site.url + OWN + "stream", stream=True) as stream:
         assert any(line.startswith(b"event: ") for line in stream.iter_lines(chunk_size=1))
     assert site.sign_in("guest@example.org", "sales").get(site.url + V2 + "alerts").status_code == 403
@@ -50,17 +62,21 @@ def people_sign_in_and_get_the_rights_of_their_groups(site: Site) -> None:
     assert browser.get(site.url + OWN + "bootstrap", allow_redirects=False).status_code == 401
 
 
-def no_client_can_name_a_user(site: Site) -> None:
-    for token, status in {"": 401, "wrong": 401, site.tokens["jobs"]: 403}.items():
-        answer = site.machine.client(token).post(
-            site.url + V2 + "silences", json=silence("web"), headers=FORGED
-        )
-        assert answer.status_code == status, (answer.status_code, answer.text)
+@pytest.mark.parametrize(
+    ("token", "status"), [("", 401), ("wrong", 401), ("jobs", 403)], ids=["no_token", "wrong_token", "job"]
+)
+def test_a_client_cannot_name_a_user(site, token, status):
+    client = site.machine.client(site.tokens.get(token, token))
+    response = client.post(site.url + V2 + "silences", json=silence("web"), headers=FORGED)
+    assert response.status_code == status, response.text
+
+
+def test_a_person_cannot_name_another_user(site):
     member = site.sign_in("dba@example.org", "db")
     assert member.post(site.url + V2 + "silences", json=silence("web"), headers=FORGED).status_code == 403
 
 
-def the_name_for_links_serves_calendars_and_no_api(site: Site) -> None:
+def test_the_name_for_links_serves_calendars_and_no_api(site):
     reader, nobody = site.machine.client(site.tokens["prometheus"]), site.machine.client()
     calendar = reader.get(site.url + OWN + "oncall/calendar-url?member=engineer-1").json()["url"]
     assert calendar.startswith(site.link_url) and "BEGIN:VEVENT" in nobody.get(calendar).text
@@ -68,17 +84,15 @@ def the_name_for_links_serves_calendars_and_no_api(site: Site) -> None:
         assert reader.get(site.link_url + path).status_code == 404, path
 
 
-def prometheus_pages_and_the_button_acknowledges(site: Site) -> None:
+def test_prometheus_pages_and_the_button_acknowledges(site):
     page = eventually("the page", lambda: site.pushed("The replica is 12 minutes behind."))[0]
     [button] = page["actions"]
     assert button["url"].startswith(site.link_url + "/ack/"), button
     # As the web app of ntfy presses it.
-    headers = (
-        button.get("headers", {}) | FORGED | {"Origin": "https://ntfy.test", "Sec-Fetch-Site": "cross-site"}
-    )
-    pressed = site.machine.client().request(
-        button["method"], button["url"], data=button["body"], headers=headers
-    )
+    origin = {"Origin": "https://ntfy.test", "Sec-Fetch-Site": "cross-site"}
+    headers = button.get("headers", {}) | FORGED | origin
+    phone = site.machine.client()
+    pressed = phone.request(button["method"], button["url"], data=button["body"], headers=headers)
     assert pressed.status_code == 200 and not pressed.history, pressed.text
     assert pressed.headers["Access-Control-Allow-Origin"] == "*"
     reader = site.machine.client(site.tokens["prometheus"])
@@ -91,7 +105,7 @@ def prometheus_pages_and_the_button_acknowledges(site: Site) -> None:
     assert "/ack/" not in site.machine.log("nginx")
 
 
-def one_team_pages_and_the_other_acknowledges(site: Site) -> None:
+def test_one_team_pages_and_the_other_acknowledges(site):
     lead, origin = site.sign_in("lead@example.org", "platform"), {"Origin": site.url}
     body = {
         "requestID": "1",
@@ -111,11 +125,11 @@ def one_team_pages_and_the_other_acknowledges(site: Site) -> None:
     assert lead.get(site.url + OWN + "pages/" + sent["id"]).json()["acknowledgedBy"] == own["user"]
 
 
-def prometheus_evaluates_the_rules_and_its_watchdog_gets_outside(site: Site) -> None:
-    eventually("the Watchdog", lambda: site.outside.paths_of("Watchdog"))
+def test_prometheus_evaluates_the_rules_and_its_watchdog_gets_outside(site):
+    await_watchdog(site)
     client = site.machine.client()
 
-    def health() -> set[str]:
+    def health():
         groups = client.get(site.prometheus + "/api/v1/rules").json()["data"]["groups"]
         return {rule["health"] for group in groups for rule in group["rules"]}
 
@@ -123,10 +137,10 @@ def prometheus_evaluates_the_rules_and_its_watchdog_gets_outside(site: Site) -> 
     assert health() == {"ok"}
 
 
-def a_sender_with_a_wrong_token_shows_in_the_status(site: Site) -> None:
+def test_a_sender_with_a_wrong_token_shows_in_the_status(site):
     reader = site.machine.client(site.tokens["prometheus"])
 
-    def warns() -> bool:
+    def warns():
         return "refused" in str(reader.get(site.url + V2 + "status").json().get("warnings"))
 
     assert not warns()
@@ -134,7 +148,8 @@ def a_sender_with_a_wrong_token_shows_in_the_status(site: Site) -> None:
     eventually("the warning", warns)
 
 
-def a_job_beats_with_its_token(site: Site) -> None:
+def test_a_job_beats_with_its_token(site):
+    await_watchdog(site)
     token = site.machine.write("jobs.token", site.tokens["jobs"])
     site.machine.run(
         site.amtool, f"--alertmanager.url={site.url}", f"--token-file={token}", "heartbeat", "backup"
@@ -143,8 +158,9 @@ def a_job_beats_with_its_token(site: Site) -> None:
     assert {one["name"] for one in beats if one["lastSeen"]} == {"backup", "prometheus"}, beats
 
 
-def a_large_post_becomes_a_mail_while_nobody_can_sign_in(site: Site) -> None:
+def test_a_large_post_becomes_a_mail_while_nobody_can_sign_in(site, exit_stack):
     site.machine.kill("oauth2-proxy")
+    exit_stack.callback(site.start_proxy)
     alerts = [alert("DiskFills", "warning", "Für 3 Tage ist noch Platz.", pod) for pod in range(20)]
     # More than the megabyte that nginx takes by default.
     body = [one | {"padding": " " * 60_000} for one in alerts]
@@ -154,9 +170,13 @@ def a_large_post_becomes_a_mail_while_nobody_can_sign_in(site: Site) -> None:
     assert "Für 3 Tage ist noch Platz." in mail["HTML"] and site.url in mail["HTML"]
 
 
-def anyone_reads_once_the_two_lines_are_switched_on(site: Site) -> None:
+# The remaining tests change the site permanently, so they must be the last.
+
+
+def test_anyone_reads_once_the_two_lines_are_switched_on(site):
     site.replacements |= {"# skip_auth_routes": "skip_auth_routes", "# - {to: [anyone]": "- {to: [anyone]"}
     site.access_file.write_text(site.example("access.yml"))
+    site.machine.kill("oauth2-proxy")
     site.start_proxy()
     lead = site.sign_in("lead@example.org", "platform", path="/sign-in")
     assert lead.get(site.url + OWN + "bootstrap").json()["user"] == "lead@example.org"
@@ -164,42 +184,14 @@ def anyone_reads_once_the_two_lines_are_switched_on(site: Site) -> None:
     reader = site.machine.client()
     seen = reader.get(site.url + OWN + "bootstrap", headers=FORGED).json()
     assert seen["anonymous"] and seen["can"] == ["read"], seen
-    refused = reader.post(site.url + V2 + "silences", json=silence("web"), headers=FORGED)
-    assert refused.status_code == 401 and "WWW-Authenticate" not in refused.headers
+    rejected = reader.post(site.url + V2 + "silences", json=silence("web"), headers=FORGED)
+    assert rejected.status_code == 401 and "WWW-Authenticate" not in rejected.headers
 
 
-def a_dead_prometheus_pages(site: Site) -> None:
+def test_a_dead_prometheus_pages(site):
+    await_watchdog(site)
     site.machine.kill("prometheus")
     site.configuration.write_text(site.configuration.read_text().replace("timeout: 5m", "timeout: 10s"))
     assert site.sign_in("lead@example.org", "platform", path="/sign-in").post(site.url + "/-/reload").ok
-    eventually("the page of the heartbeat", lambda: site.pushed("Prometheus has stopped sending alerts."))
-
-
-def the_files_have_no_finding(site: Site) -> None:
-    access = f"--web.access-file={site.access_file}"
-    site.machine.run(site.amserver, "check-config", "--strict", access, site.configuration)
-
-
-STEPS = [
-    the_files_have_no_finding,
-    people_sign_in_and_get_the_rights_of_their_groups,
-    no_client_can_name_a_user,
-    the_name_for_links_serves_calendars_and_no_api,
-    prometheus_pages_and_the_button_acknowledges,
-    one_team_pages_and_the_other_acknowledges,
-    prometheus_evaluates_the_rules_and_its_watchdog_gets_outside,
-    a_sender_with_a_wrong_token_shows_in_the_status,
-    a_job_beats_with_its_token,
-    a_large_post_becomes_a_mail_while_nobody_can_sign_in,
-    anyone_reads_once_the_two_lines_are_switched_on,
-    a_dead_prometheus_pages,
-]
-
-
-def main(amserver: str, amtool: str) -> None:
-    with Machine() as machine:
-        play(STEPS, Site(machine, Path(amserver).absolute(), Path(amtool).absolute()))
-
-
-if __name__ == "__main__":
-    main(*sys.argv[1:])
+    text = "Prometheus has stopped sending alerts."
+    eventually("the page of the heartbeat", lambda: site.pushed(text), interval=0.1)

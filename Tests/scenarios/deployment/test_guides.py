@@ -1,80 +1,43 @@
-"""Runs the commands and files that the guides show. prometheus-alertmanager must be on the PATH.
-
-    recipe_guides.py AMSERVER AMTOOL
-
-Only addresses, paths and waiting times are replaced.
-"""
+"""Runs the commands and files that the guides show."""
 
 import re
-import shlex
+import subprocess
 import sys
-import textwrap
-from collections.abc import Callable
 from functools import partial
-from pathlib import Path
 from urllib.parse import urlsplit
 from xml.etree import ElementTree
 
+import pytest
+
+from scenarios.deployment.reader import Reader, block
+from scenarios.support import ROOT, eventually, free_port, localized
 from scenarios.support.mocks.calls import AUTH_TOKEN, Twilio
-from scenarios.support.machine import ROOT, Machine, Webhooks, eventually, localized
+
+pytestmark = [pytest.mark.ci, pytest.mark.part("recipes")]
 
 ALONE = "--cluster.listen-address="
 
 
-def block(page: str, heading: str, language: str = "sh", number: int = 0) -> str:
-    """A block of code below a heading of a guide."""
-    section = (ROOT / f"docs/guides/{page}.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
-    blocks = re.findall(r"^ *```(\w*)\n(.*?)^ *```$", section, re.MULTILINE | re.DOTALL)
-    return textwrap.dedent([text for kind, text in blocks if kind == language][number])
+@pytest.fixture
+def reader(machine, amserver, amtool):
+    return Reader(machine, amserver, amtool)
 
 
-class Reader:
-    """Somebody who types the commands of a guide on a machine with the example configuration."""
-
-    def __init__(self, machine: Machine, amserver: Path, amtool: Path) -> None:
-        self.machine, self.webhooks, self.port = machine, Webhooks(), machine.port()
-        self.url = f"http://127.0.0.1:{self.port}"
-        self.replacements = {
-            "http://localhost:9093": self.url,
-            "http://127.0.0.1:5001": self.webhooks.url,
-            "/etc/amserver/": "",
-            "/var/lib/amserver": "data",
-            "/backups/": "",
-            "group_wait: 10s": "group_wait: 0s",
-        }
-        programs = machine.folder / "bin"
-        programs.mkdir()
-        (programs / "amserver").symlink_to(amserver)
-        (programs / "amtool").symlink_to(amtool)
-        machine.environment["PATH"] = f"{programs}:{machine.environment['PATH']}"
-        machine.environment["ALERTMANAGER_URL"] = self.url
-        self.configure((ROOT / "examples/alertmanager.yml").read_text())
-
-    def configure(self, text: str) -> None:
-        self.machine.write("alertmanager.yml", localized(text, self.replacements))
-
-    def type(self, commands: str) -> str:
-        return self.machine.run("bash", "-e", "-o", "pipefail", "-c", localized(commands, self.replacements))
-
-    def start(self, command: str, *flags: str, name: str = "server", port: int = 0) -> None:
-        words = shlex.split(localized(command, self.replacements).replace("\\\n", ""))
-        port = port or self.port
-        self.machine.start(name, port, *words, f"--web.listen-address=127.0.0.1:{port}", *flags)
-        eventually("ready", lambda: self.machine.client().get(f"http://127.0.0.1:{port}/-/ready").ok)
-
-    def stop(self) -> None:
-        self.machine.processes["server"].terminate()
-        assert self.machine.processes["server"].wait() == 0
-
-    def awaits(self, commands: str, *texts: str) -> None:
-        eventually(f"{texts} from {commands}", lambda: all(map(self.type(commands).__contains__, texts)))
-
-    def sends_an_alert(self) -> None:
-        self.type(block("getting-started", "Get a notification", number=1))
+@pytest.fixture
+def twilio(reader):
+    """Also writes the secret files of the guide to on-call."""
+    reader.machine.write("twilio-token", AUTH_TOKEN)
+    reader.machine.write("slack-url", reader.webhooks.url + "/slack")
+    with Twilio("completed") as mock:
+        yield mock
 
 
-def getting_started(reader: Reader) -> None:
-    shown, machine, port = partial(block, "getting-started"), reader.machine, reader.machine.port()
+def test_the_manual_shows_the_files_of_the_examples():
+    subprocess.run([sys.executable, ROOT / "scripts/include_examples.py", "--check"], check=True)
+
+
+def test_getting_started_leads_to_a_notification_and_an_acknowledged_page(reader):
+    shown, machine, port = partial(block, "getting-started"), reader.machine, free_port()
     reader.replacements |= {
         "http://127.0.0.1:5001": f"http://127.0.0.1:{port}",
         "$(mktemp -d)": "empty",
@@ -85,7 +48,7 @@ def getting_started(reader: Reader) -> None:
     for name in ("examples/alertmanager.yml", "examples/first-rotation.yml", "examples/demo/receiver.py"):
         machine.write(name, localized((ROOT / name).read_text(), reader.replacements))
 
-    def awaits_printed(text: str) -> None:
+    def awaits_printed(text):
         for notification in re.split(r"\d\d:\d\d:\d\d", text):
             eventually(notification, lambda wanted=notification: wanted in machine.log("receiver"))
 
@@ -107,7 +70,10 @@ def getting_started(reader: Reader) -> None:
     assert "engineer-1" not in machine.log("receiver") and "db2" not in machine.log("receiver")
 
 
-def migrating(reader: Reader) -> None:
+# This fixture also puts prometheus-alertmanager on the PATH.
+@pytest.mark.usefixtures("prometheus")
+@pytest.mark.alertmanager
+def test_migrating_keeps_a_silence_in_both_directions(reader):
     assert "webhook[0]: accepted" in reader.type(block("migrating", "Check before you switch"))
     assert reader.webhooks.paths_of("AMServerTest") == {"/team"}
     alertmanager = "prometheus-alertmanager --config.file=alertmanager.yml --storage.path=data"
@@ -125,7 +91,7 @@ def migrating(reader: Reader) -> None:
     assert reader.type("amtool silence query -q") == silence
 
 
-def operations(reader: Reader) -> None:
+def test_operations_reloads_tests_a_receiver_and_restores_a_backup(reader):
     reader.start(block("operations", "Start"), ALONE)
     reader.type(block("operations", "Reload the configuration"))
     assert "webhook[0]: accepted" in reader.type(block("operations", "Test a receiver"))
@@ -138,8 +104,8 @@ def operations(reader: Reader) -> None:
     assert reader.type("amtool silence query -q") == silence
 
 
-def clustering(reader: Reader) -> None:
-    gossip = {f"am-{number}": f"127.0.0.1:{reader.machine.port()}" for number in (1, 2, 3)}
+def test_clustering_starts_three_nodes_that_notify(reader):
+    gossip = {f"am-{number}": f"127.0.0.1:{free_port()}" for number in (1, 2, 3)}
     reader.replacements |= {f"{name}.example.org:9094": address for name, address in gossip.items()}
     for name, address in gossip.items():
         reader.start(
@@ -147,17 +113,14 @@ def clustering(reader: Reader) -> None:
             *(f"--cluster.listen-address={address}", f"--storage.path={name}"),
             "--cluster.gossip-interval=20ms",
             name=name,
-            port=reader.port if name == "am-3" else reader.machine.port(),
+            port=reader.port if name == "am-3" else free_port(),
         )
     reader.awaits(block("clustering", "Start a cluster", number=1), "ready", *gossip)
     reader.sends_an_alert()
     eventually("the notification", lambda: reader.webhooks.paths_of("DiskFull") == {"/pager"})
 
 
-def on_call(reader: Reader) -> None:
-    twilio = Twilio("completed")
-    reader.machine.write("twilio-token", AUTH_TOKEN)
-    reader.machine.write("slack-url", reader.webhooks.url + "/slack")
+def test_on_call_sets_up_a_rotation_that_texts_and_calls(reader, twilio):
     reader.replacements |= {
         "on-call.yml": "alertmanager.yml",
         "https://status.example.org": reader.url,
@@ -186,10 +149,7 @@ def on_call(reader: Reader) -> None:
     assert "Notifies engineer-2 (text message)" in reader.type(block("on-call", "Page a team"))
 
 
-def the_drill(reader: Reader) -> None:
-    twilio = Twilio("completed")
-    reader.machine.write("twilio-token", AUTH_TOKEN)
-    reader.machine.write("slack-url", reader.webhooks.url + "/slack")
+def test_the_drill_reaches_every_step(reader, twilio):
     # As with the real timers, an ordinary alert without an end would be over before the call is due.
     reader.replacements |= {
         "on-call.yml": "alertmanager.yml",
@@ -213,44 +173,21 @@ def the_drill(reader: Reader) -> None:
     assert "ManualPage" not in reader.type("amtool alert query")
 
 
-def teams_and_the_silence_policy(reader: Reader) -> None:
+def test_a_team_file_routes_and_enforces_the_silence_policy(reader):
     team = block("teams", "Give each team its own file", "yaml")
     reader.machine.write("teams/db.yml", team + block("access", "Set rules for all silences", "yaml"))
     reader.machine.write("teams/db-pager.url", reader.webhooks.url + "/db")
     reader.type(block("teams", "Give each team its own file"))
     reader.start("amserver --config.dir=teams", ALONE)
     assert reader.type("amtool config routes test team=db severity=critical") == "db\n"
-    refusal = reader.machine.attempt("amtool", "silence", "add", "team=db", "--author=db", "--comment=OPS-1")
-    assert "require_one_of" in refusal.stderr
+    rejected = reader.machine.attempt("amtool", "silence", "add", "team=db", "--author=db", "--comment=OPS-1")
+    assert "require_one_of" in rejected.stderr
 
 
-def troubleshooting(reader: Reader) -> None:
+def test_troubleshooting_shows_the_real_output(reader):
     reader.start("amserver", ALONE)
     reader.sends_an_alert()
     reader.type("amtool alert add DiskFull instance=db1 severity=warning")
     shown = block("troubleshooting", "Why was I not paged?", "").splitlines()
     without_times = [line for line in shown if "UTC" not in line]
     reader.awaits(block("troubleshooting", "Why was I not paged?"), *without_times, "pager/webhook[0]")
-
-
-GUIDES: list[Callable[[Reader], None]] = [
-    getting_started,
-    migrating,
-    operations,
-    clustering,
-    on_call,
-    the_drill,
-    teams_and_the_silence_policy,
-    troubleshooting,
-]
-
-
-def main(amserver: str, amtool: str) -> None:
-    for guide in GUIDES:
-        with Machine() as machine:
-            guide(Reader(machine, Path(amserver).absolute(), Path(amtool).absolute()))
-        print("ok:", guide.__name__.replace("_", " "), flush=True)
-
-
-if __name__ == "__main__":
-    main(*sys.argv[1:])

@@ -1,23 +1,20 @@
-"""Sets up examples/integrations/matrix.yml as the manual says, against Synapse.
-
-recipe_matrix.py AMSERVER
-"""
+"""Sets up examples/integrations/matrix.yml as the manual says, against Synapse."""
 
 import json
-import sys
 from pathlib import Path
-from typing import Any
 
-import requests
+import pytest
 
-from scenarios.support.machine import ROOT, Machine, eventually, localized, play
+from scenarios.support import ROOT, eventually, free_port, localized, tools
+
+pytestmark = [pytest.mark.weekly, pytest.mark.part("matrix")]
 
 
 class Chat:
-    """A reader has made a room, and has invited the bot."""
+    """A homeserver with two users: a reader, and the bot."""
 
-    def __init__(self, machine: Machine, amserver: Path) -> None:
-        self.machine, self.amserver, port = machine, amserver, machine.port()
+    def __init__(self, machine, amserver, programs):
+        self.machine, self.amserver, port = machine, amserver, free_port()
         self.url = f"http://127.0.0.1:{port}"
         self.api = self.url + "/_matrix/client/v3/"
         listener = {"port": port, "bind_addresses": ["127.0.0.1"], "type": "http"}
@@ -29,32 +26,44 @@ class Chat:
             **{"registration_shared_secret": "secret", "signing_key_path": "signing.key", "bcrypt_rounds": 4},
         }
         file = machine.write("synapse.yml", json.dumps(settings))
-        synapse = "python3", "-m", "synapse.app.homeserver", "-c", file
+        synapse = programs / "python3", "-m", "synapse.app.homeserver", "-c", file
         machine.run(*synapse, "--generate-keys")
         machine.start("synapse", port, *synapse)
+        register = programs / "register_new_matrix_user", "-c", file, "--no-admin"
         for user in ("reader", "alerts"):
-            machine.run(
-                "register_new_matrix_user", "-c", file, "-u", user, "-p", "password", "--no-admin", self.url
-            )
+            machine.run(*register, "-u", user, "-p", "password", self.url)
         self.reader, token = machine.client(self.log_in("reader")), self.log_in("alerts")
         self.bot = machine.client(token)
         machine.write("matrix-token", token + "\n")
+        self.room = ""
+
+    def create_room(self):
+        """The reader creates it, and invites the bot."""
         self.room = self.call(self.reader, "POST", "createRoom", {"invite": ["@alerts:localhost"]})["room_id"]
 
-    def call(self, user: requests.Session, method: str, path: str, body: object = None) -> Any:
-        answer = user.request(method, self.api + path, json=body)
-        assert answer.ok, answer.text
-        return answer.json()
+    def join(self):
+        self.call(self.bot, "POST", f"join/{self.room}", {})
 
-    def log_in(self, user: str) -> str:
+    def raise_power_level(self):
+        path = f"rooms/{self.room}/state/m.room.power_levels"
+        levels = self.call(self.reader, "GET", path)
+        levels["users"]["@alerts:localhost"] = 50
+        self.call(self.reader, "PUT", path, levels)
+
+    def call(self, user, method, path, body=None):
+        response = user.request(method, self.api + path, json=body)
+        assert response.ok, response.text
+        return response.json()
+
+    def log_in(self, user):
         body = {
             "type": "m.login.password",
             "identifier": {"type": "m.id.user", "user": user},
             "password": "password",
         }
-        return str(self.call(self.machine.client(), "POST", "login", body)["access_token"])
+        return self.call(self.machine.client(), "POST", "login", body)["access_token"]
 
-    def configuration(self, mentions: str = "") -> Path:
+    def configuration(self, mentions=""):
         replacements = {
             "https://matrix.example.org": self.url,
             "!OGEhHVWSdvArJzumhm:example.org": self.room,
@@ -64,69 +73,61 @@ class Chat:
         text = localized((ROOT / "examples/integrations/matrix.yml").read_text(), replacements)
         return self.machine.write("alertmanager.yml", text + f"        mentions: '{mentions}'\n")
 
-    def is_highlighted(self, summary: str, mentions: str) -> bool:
+    def is_highlighted(self, summary, mentions):
         """Whether the message about an alert rings at the reader."""
-        port, name = self.machine.port(), f"amserver-{len(self.machine.processes)}"
+        port, name = free_port(), f"amserver-{len(self.machine.processes)}"
         self.machine.start(
-            *(
-                name,
-                port,
-                self.amserver,
-                f"--config.file={self.configuration(mentions)}",
-                f"--storage.path={name}",
-            ),
+            *(name, port, self.amserver, f"--config.file={self.configuration(mentions)}"),
+            f"--storage.path={name}",
             *(f"--web.listen-address=127.0.0.1:{port}", "--cluster.listen-address="),
         )
         alert = {"labels": {"alertname": "DiskFull"}, "annotations": {"summary": summary}}
         self.machine.client().post(f"http://127.0.0.1:{port}/api/v2/alerts", json=[alert]).raise_for_status()
 
-        def notifications() -> list[Any]:
+        def notifications():
             every = self.call(self.reader, "GET", "notifications")["notifications"]
             return [one for one in every if summary in one["event"]["content"].get("body", "")]
 
-        [found] = eventually(f"the message {summary!r}", notifications)
+        [found] = eventually(f"the message {summary!r}", notifications, interval=0.1)
         self.machine.kill(name)
         tweaks = [action for action in found["actions"] if isinstance(action, dict)]
         return any(one["set_tweak"] == "highlight" and one.get("value", True) for one in tweaks)
 
 
-def the_bot_must_join_the_room(chat: Chat) -> None:
+@pytest.fixture(scope="module")
+def homeserver(shared_machine, amserver):
+    programs = tools.python_environment("conform-matrix", Path(__file__).with_name("requirements-matrix.txt"))
+    return Chat(shared_machine, amserver, programs)
+
+
+@pytest.fixture
+def chat(homeserver):
+    """Each test has its own room."""
+    homeserver.create_room()
+    return homeserver
+
+
+def test_the_bot_must_join_the_room(chat):
     command = chat.amserver, "test-receiver", f"--config.file={chat.configuration()}", "--receiver=matrix"
-    refused = chat.machine.attempt(*command)
-    assert refused.returncode != 0 and "M_FORBIDDEN" in refused.stdout + refused.stderr, refused
-    chat.call(chat.bot, "POST", f"join/{chat.room}", {})
+    rejected = chat.machine.attempt(*command)
+    assert rejected.returncode != 0 and "M_FORBIDDEN" in rejected.stdout + rejected.stderr, rejected
+    chat.join()
     chat.machine.run(*command)
 
 
-def a_mention_highlights(chat: Chat) -> None:
+def test_a_mention_highlights(chat):
+    chat.join()
     assert chat.is_highlighted("Für einen", "@reader:localhost")
 
 
-def all_highlights_only_from_power_level_50(chat: Chat) -> None:
+def test_all_highlights_only_from_power_level_50(chat):
+    chat.join()
     assert not chat.is_highlighted("Without power", "all")
-    path = f"rooms/{chat.room}/state/m.room.power_levels"
-    levels = chat.call(chat.reader, "GET", path)
-    levels["users"]["@alerts:localhost"] = 50
-    chat.call(chat.reader, "PUT", path, levels)
+    chat.raise_power_level()
     assert chat.is_highlighted("With power", "all")
 
 
-def the_text_of_an_alert_mentions_nobody(chat: Chat) -> None:
+def test_the_text_of_an_alert_mentions_nobody(chat):
+    chat.join()
+    chat.raise_power_level()
     assert not chat.is_highlighted("@room and reader", "")
-
-
-STEPS = [
-    the_bot_must_join_the_room,
-    a_mention_highlights,
-    all_highlights_only_from_power_level_50,
-    the_text_of_an_alert_mentions_nobody,
-]
-
-
-def main(amserver: str) -> None:
-    with Machine() as machine:
-        play(STEPS, Chat(machine, Path(amserver).absolute()))
-
-
-if __name__ == "__main__":
-    main(*sys.argv[1:])

@@ -50,9 +50,13 @@ class Machine(ExitStack):
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> bool | None:
-        for name in self.processes if error or "PYTEST_CURRENT_TEST" in os.environ else ():
-            print(f"---- {name}", *self.log(name).splitlines()[-15:], sep="\n")
+        if error or "PYTEST_CURRENT_TEST" in os.environ:
+            self.print_logs()
         return super().__exit__(kind, error, trace)
+
+    def print_logs(self) -> None:
+        for name in self.processes:
+            print(f"---- {name}", *self.log(name).splitlines()[-15:], sep="\n")
 
     def write(self, name: str, text: str) -> Path:
         path = self.folder / name

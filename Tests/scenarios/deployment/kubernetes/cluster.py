@@ -1,16 +1,16 @@
 """A real kube-apiserver on loopback, with kubectl and Helm pointed at it."""
 
 import json
-import os
 import secrets
 from pathlib import Path
 from typing import Any
 
 import yaml
 
-from scenarios.support.machine import ROOT, Machine, eventually
+from scenarios.support import ROOT, Machine, eventually, free_port
 
 EXAMPLES = ROOT / "examples/kubernetes"
+STACK = "kube-prometheus-stack"
 APPLY = ("apply", "--server-side", "--validate=strict", "--warnings-as-errors", "--filename=-")
 
 
@@ -32,9 +32,8 @@ class StaleObject(Exception):
 
 
 class Kubernetes:
-    def __init__(self, machine: Machine, controllers: tuple[str, ...] = ()) -> None:
-        self.machine = machine
-        self.charts = Path(os.environ["HELM_CHARTS"]).absolute()
+    def __init__(self, machine: Machine, charts: Path, controllers: tuple[str, ...] = ()) -> None:
+        self.machine, self.charts = machine, charts
         self.start(controllers)
         for name in ("alertmanagers", "podmonitors", "prometheuses", "prometheusrules", "servicemonitors"):
             [definition] = self.charts.rglob(f"crd-{name}.yaml")
@@ -45,7 +44,7 @@ class Kubernetes:
 
     def start(self, controllers: tuple[str, ...]) -> None:
         machine, token = self.machine, secrets.token_hex()
-        store, peer, port = machine.port(), f"http://127.0.0.1:{machine.port()}", machine.port()
+        store, peer, port = free_port(), f"http://127.0.0.1:{free_port()}", free_port()
         etcd = f"http://127.0.0.1:{store}"
         machine.start(
             *("etcd", store, "etcd", f"--listen-client-urls={etcd}", f"--advertise-client-urls={etcd}"),
@@ -78,7 +77,7 @@ class Kubernetes:
         self.url, self.http = f"https://127.0.0.1:{port}", machine.client(token)
         if not controllers:
             return
-        port = machine.port()
+        port = free_port()
         machine.start(
             *("controllers", port, "kube-controller-manager", f"--controllers={','.join(controllers)}"),
             *(f"--kubeconfig={settings}", "--leader-elect=false"),
@@ -100,7 +99,7 @@ class Kubernetes:
         assert response.ok, f"{method} {path}: {response.text}"
         return response.json()
 
-    def refusal(self, pod: Any, namespace: str) -> str:
+    def rejection(self, pod: Any, namespace: str) -> str:
         """Empty if such a pod is admitted."""
         text = json.dumps({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "trial"}, "spec": pod})
         options = "--dry-run=server", f"--namespace={namespace}", "--filename=-"
@@ -124,10 +123,10 @@ class Kubernetes:
             namespace = one["metadata"]["namespace"]
             assert spec["replicas"] == (1 if namespace == "shadow" else 3), one
             assert pod["containers"][0]["resources"]["limits"]["memory"], one
-            assert not (refusal := self.refusal(pod, namespace)), refusal
+            assert not (rejection := self.rejection(pod, namespace)), rejection
             # The proof that the level is enforced.
             del pod["securityContext"]["seccompProfile"]
-            assert "violates PodSecurity" in self.refusal(pod, namespace)
+            assert "violates PodSecurity" in self.rejection(pod, namespace)
             kinds.append(kind)
         return kinds
 

@@ -1,35 +1,25 @@
-"""Stands in for the kubelet: runs the first container of each pod as a process with its own loopback address.
+"""Stands in for the kubelet: runs the first container of each pod as a process on its own address."""
 
-Run as a program, it stands in for `kubectl exec`.
-"""
-
-import argparse
 import base64
 import json
-import os
 import random
-import re
 import shutil
 import sys
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from scenarios.support.machine import PATIENCE
+from scenarios.deployment.kubernetes import kubectl_exec
 from scenarios.deployment.kubernetes.cluster import Kubernetes
+from scenarios.support import TIMEOUT, free_port
 
 WEB_PORT, MESH_PORT = 9093, 9094
 
 
-def with_local_paths(argument: str, paths: dict[str, str]) -> str:
-    pattern = "|".join(map(re.escape, sorted(paths, key=len, reverse=True)))
-    return re.sub(rf"(?<![\w.-])({pattern})(?![\w.-])", lambda found: paths[found[0]], argument)
-
-
 class Kubelet:
-    def __init__(self, cluster: Kubernetes, amserver: Path, amtool: Path) -> None:
+    def __init__(self, cluster: Kubernetes, amserver: str, amtool: str) -> None:
         self.cluster, self.machine = cluster, cluster.machine
-        self.ports = {WEB_PORT: self.machine.port(), MESH_PORT: self.machine.port()}
+        self.ports = {WEB_PORT: free_port(), MESH_PORT: free_port()}
         self.network = f"127.{random.randrange(1, 255)}.{random.randrange(255)}"
         self.addresses: dict[str, str] = {}
         # The UID of each running pod, by its key.
@@ -45,9 +35,10 @@ class Kubelet:
             for name, path in programs.items():
                 (folder / name).symlink_to(path)
 
+        # With -I, operator.py and site.py do not hide the standard modules from the script.
         wrapper = self.machine.write(
             "bin/kubectl",
-            f'#!/bin/sh\n[ "$1" != exec ] || exec {sys.executable} {Path(__file__).resolve()} "$@"\n'
+            f'#!/bin/sh\n[ "$1" != exec ] || exec {sys.executable} -I {kubectl_exec.__file__} "$@"\n'
             f'exec {shutil.which("kubectl")} "$@"\n',
         )
         wrapper.chmod(0o755)
@@ -156,7 +147,7 @@ class Kubelet:
             # It only keeps the pod alive for `kubectl exec`.
             assert (programs / container["command"][0]).exists(), f"{container['image']} lacks its command"
         else:
-            flags = [with_local_paths(flag, paths) for flag in self.with_local_addresses(pod)]
+            flags = [kubectl_exec.with_local_paths(flag, paths) for flag in self.with_local_addresses(pod)]
             port = self.ports[WEB_PORT]
             self.machine.start(key, port, programs / "alertmanager", *flags, host=self.host(key))
         self.running[key] = pod["metadata"]["uid"]
@@ -181,23 +172,4 @@ class Kubelet:
         (self.machine.folder / f"pods/{key}.json").unlink()
         if process := self.machine.processes.get(key):
             process.terminate()
-            assert process.wait(PATIENCE) == 0, f"{key} did not stop cleanly"
-
-
-def execute() -> None:
-    separator = sys.argv.index("--")
-    parser = argparse.ArgumentParser()
-    parser.add_argument("pod")
-    parser.add_argument("--namespace", required=True)
-    parser.add_argument("--container", choices=["alertmanager"])
-    parser.add_argument("--stdin", action="store_true")
-    options = parser.parse_args(sys.argv[2:separator])
-    pod = json.loads((Path.home() / f"pods/{options.pod}.{options.namespace}.json").read_text())
-    if not options.stdin:
-        os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
-    command = [with_local_paths(word, pod["paths"]) for word in sys.argv[separator + 1 :]]
-    os.execvpe(command[0], command, {"PATH": pod["programs"]})
-
-
-if __name__ == "__main__":
-    execute()
+            assert process.wait(TIMEOUT) == 0, f"{key} did not stop cleanly"

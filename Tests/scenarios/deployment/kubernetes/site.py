@@ -12,12 +12,12 @@ from typing import Any
 
 import yaml
 
-from scenarios.support.machine import ROOT, Machine, eventually, localized
-from scenarios.deployment.kubernetes.cluster import EXAMPLES, Kubernetes, StaleObject
+from scenarios.deployment.kubernetes.cluster import EXAMPLES, STACK, Kubernetes, StaleObject
 from scenarios.deployment.kubernetes.kubelet import Kubelet
 from scenarios.deployment.kubernetes.operator import Operator
+from scenarios.support import ROOT, Machine, eventually, localized
 
-STACK = "kube-prometheus-stack"
+ACCESS = "Turn on the access file"
 CHECK = "examples/kubernetes/check-alerts.sh http://localhost:9090\n"
 
 
@@ -36,9 +36,10 @@ def merged(old: Any, new: Any) -> Any:
 
 
 class Site:
-    def __init__(self, machine: Machine, amserver: Path, amtool: Path) -> None:
+    def __init__(self, machine: Machine, charts: Path, amserver: str, amtool: str) -> None:
         self.machine = machine
-        self.cluster = Kubernetes(machine, ("garbagecollector", "namespace", "pvc-protection", "statefulset"))
+        controllers = "garbagecollector", "namespace", "pvc-protection", "statefulset"
+        self.cluster = Kubernetes(machine, charts, controllers)
         self.kubelet = Kubelet(self.cluster, amserver, amtool)
         self.operator = Operator(self.cluster, self.kubelet)
         self.guide = blocks_by_heading("kubernetes.md")
@@ -119,7 +120,7 @@ class Site:
                 map(is_complete, self.cluster.get("apis/apps/v1/statefulsets")["items"])
             )
 
-        eventually("the rollout has finished", has_finished)
+        eventually("the rollout has finished", has_finished, interval=0.1)
 
     def restart_prometheus(self) -> None:
         if self.prometheus:
@@ -159,3 +160,25 @@ class Site:
         prefix = probe["path"].removesuffix("-/ready")
         url = f"{probe['scheme'].lower()}://{self.kubelet.address(Kubelet.key(pod))}{prefix}{path}"
         return self.machine.client(token).request(method, url, verify=False)
+
+    def add_silence(self) -> None:
+        """Also points amtool at the first pod."""
+        address = self.kubelet.address(Kubelet.key(self.pods()[0]))
+        self.machine.environment["ALERTMANAGER_URL"] = f"http://{address}"
+        self.shell("amtool silence add DiskFull --author=db --comment=repair --duration=1d")
+
+    def pods_with_silence(self) -> int:
+        token = self.machine.environment.get("ALERTMANAGER_TOKEN", "")
+        return sum(
+            any(one["comment"] == "repair" and one["status"]["state"] == "active" for one in response.json())
+            for response in (self.request(pod, "api/v2/silences", token=token) for pod in self.pods())
+        )
+
+    def runs_amserver(self) -> bool:
+        return all("amserver_build_info" in self.request(pod, "metrics").text for pod in self.pods())
+
+    def await_scrapes(self) -> None:
+        def health() -> list[str]:
+            return [target["health"] for target in self.ask_prometheus("targets")["activeTargets"]]
+
+        eventually("Prometheus scrapes all pods", lambda: health() == ["up"] * 3)

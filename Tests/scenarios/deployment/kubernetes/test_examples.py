@@ -1,19 +1,27 @@
 """Applies examples/kubernetes to a real kube-apiserver that enforces the Pod Security level "restricted".
 
-etcd, Kubernetes and helm must be on the PATH, and HELM_CHARTS names a folder with the charts alertmanager and
-kube-prometheus-stack, unpacked. No pod starts here; recipe_kubernetes_guide.py runs them.
+No pod starts here; test_guide.py runs them.
 """
 
 import base64
 import json
+import os
+import subprocess
+import sys
 from typing import Any
 
+import pytest
 import yaml
 
-from scenarios.support.machine import ROOT, Machine, play
-from scenarios.deployment.kubernetes.cluster import APPLY, EXAMPLES, Kubernetes
+from scenarios.deployment.kubernetes.cluster import APPLY, EXAMPLES, STACK, Kubernetes
+from scenarios.support import ROOT
 
-STACK = "kube-prometheus-stack"
+pytestmark = [pytest.mark.weekly, pytest.mark.part("kubernetes")]
+
+
+@pytest.fixture(scope="module")
+def cluster(shared_machine, charts):
+    return Kubernetes(shared_machine, charts)
 
 
 def stored(cluster: Kubernetes, name: str) -> Any:
@@ -28,7 +36,7 @@ def changed_keys(old: dict[str, Any], new: dict[str, Any]) -> set[str]:
     return {key for key in old | new if old.get(key) != new.get(key)}
 
 
-def the_switch_changes_three_fields_of_a_default_stack(cluster: Kubernetes) -> None:
+def test_the_switch_changes_three_fields_of_a_default_stack(cluster):
     """Neither `storage`, for which the operator deletes the StatefulSet, nor the label is among them."""
     old, new = (
         yaml.safe_load(cluster.rendered(STACK, values, ["alertmanager/alertmanager"]))
@@ -41,15 +49,9 @@ def the_switch_changes_three_fields_of_a_default_stack(cluster: Kubernetes) -> N
     assert old["spec"]["replicas"] == 1 and "storage" not in old["spec"]
 
 
-def no_values_change_an_immutable_field_of_the_chart_alertmanager(cluster: Kubernetes) -> None:
-    upgrade = [
-        "helm",
-        "upgrade",
-        "--install",
-        "alertmanager",
-        cluster.charts / "alertmanager",
-        "--namespace=monitoring",
-    ]
+def test_no_values_change_an_immutable_field_of_the_chart_alertmanager(cluster):
+    chart = cluster.charts / "alertmanager"
+    upgrade = ["helm", "upgrade", "--install", "alertmanager", chart, "--namespace=monitoring"]
     cluster.machine.run(*upgrade)
     releases = [stored(cluster, "statefulset/alertmanager")["spec"]]
     for step in ("", "-cluster", "-access"):
@@ -57,17 +59,15 @@ def no_values_change_an_immutable_field_of_the_chart_alertmanager(cluster: Kuber
         cluster.machine.run(*upgrade)
         releases.append(stored(cluster, "statefulset/alertmanager")["spec"])
     default, switched, *_, last = (one["template"]["spec"]["containers"][0] for one in releases)
-    assert changed_keys(*releases[:2]) == {"template"} and changed_keys(default, switched) == {
-        "image",
-        "args",
-    }
+    assert changed_keys(*releases[:2]) == {"template"}
+    assert changed_keys(default, switched) == {"image", "args"}
     assert set(switched["args"]) ^ set(default["args"]) == {"--web.cors.origin=none"}
     assert not any(flag.startswith("--cluster.label") for flag in last["args"])
-    # The proof that such a change would have been refused.
+    # The proof that such a change would have been rejected.
     assert "Forbidden" in cluster.machine.attempt(*upgrade, "--set=persistence.size=2Gi").stderr
 
 
-def the_shadow_has_the_selectors_of_the_stack_and_is_a_target(cluster: Kubernetes) -> None:
+def test_the_shadow_has_the_selectors_of_the_stack_and_is_a_target(cluster):
     shadow = by_kind((EXAMPLES / "shadow.yaml").read_text())["Alertmanager"]["spec"]
     templates = [
         "alertmanager/alertmanager",
@@ -83,24 +83,24 @@ def the_shadow_has_the_selectors_of_the_stack_and_is_a_target(cluster: Kubernete
     assert [one["namespace"] for one in prometheus["alerting"]["alertmanagers"]] == ["monitoring"]
 
 
-def the_objects_are_admitted(cluster: Kubernetes) -> None:
+def test_the_objects_are_admitted(cluster):
     files = [file for file in sorted(EXAMPLES.glob("*.yaml")) if not file.name.startswith("values-")]
     assert files and all(cluster.check(file.read_text()) for file in files)
 
 
-def the_rules_become_a_prometheus_rule(cluster: Kubernetes) -> None:
+def test_the_rules_become_a_prometheus_rule(cluster):
     printed = cluster.machine.run(EXAMPLES / "prometheus-rule.sh", "--all", "release=example", "shard=1")
     rule = json.loads(cluster.kubectl(*APPLY, "--namespace=monitoring", "--output=json", stdin=printed))
     assert rule["spec"] == yaml.safe_load((ROOT / "monitoring/rules.yml").read_text())
     assert rule["metadata"]["labels"].items() >= {"release": "example", "shard": "1"}.items()
 
 
-def the_chart_alertmanager_is_admitted(cluster: Kubernetes) -> None:
+def test_the_chart_alertmanager_is_admitted(cluster):
     values = ["alertmanager", "alertmanager-cluster", "alertmanager-access"]
     assert cluster.check(cluster.rendered("alertmanager", values, [])) == ["StatefulSet"]
 
 
-def the_chart_kube_prometheus_stack_is_admitted(cluster: Kubernetes) -> None:
+def test_the_chart_kube_prometheus_stack_is_admitted(cluster):
     templates = [f"alertmanager/{name}" for name in ("alertmanager", "extrasecret", "podDisruptionBudget")]
     text = cluster.rendered(
         STACK,
@@ -114,21 +114,15 @@ def the_chart_kube_prometheus_stack_is_admitted(cluster: Kubernetes) -> None:
     assert spec["Prometheus"]["ruleSelector"] == spec["Prometheus"]["podMonitorSelector"] == {}
 
 
-STEPS = [
-    the_switch_changes_three_fields_of_a_default_stack,
-    no_values_change_an_immutable_field_of_the_chart_alertmanager,
-    the_shadow_has_the_selectors_of_the_stack_and_is_a_target,
-    the_objects_are_admitted,
-    the_rules_become_a_prometheus_rule,
-    the_chart_alertmanager_is_admitted,
-    the_chart_kube_prometheus_stack_is_admitted,
-]
-
-
-def main() -> None:
-    with Machine() as machine:
-        play(STEPS, Kubernetes(machine))
-
-
-if __name__ == "__main__":
-    main()
+def test_the_values_and_objects_fit_the_schemas_of_the_charts(charts):
+    # A process of its own, because that module reads HELM_CHARTS when it is imported.
+    result = subprocess.run(
+        [sys.executable, "-m", "pytest", "Tests/Release/test_kubernetes.py", "-k", "Charts"],
+        cwd=ROOT,
+        env=os.environ | {"HELM_CHARTS": str(charts)},
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+    )
+    assert result.returncode == 0, result.stdout
+    assert "skipped" not in result.stdout.splitlines()[-1], result.stdout
