@@ -3,6 +3,7 @@
 import json
 import os
 import subprocess
+import warnings
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack
 from pathlib import Path
@@ -35,10 +36,11 @@ def amtool() -> str:
 def alertmanager() -> str:
     path = os.environ.get("ORIGINAL") or tools.original_programs() / "prometheus-alertmanager"
     # Debian unstable keeps no older version. A new one fails the weekly job, but must not block a release.
-    if os.environ.get("GITHUB_REF_TYPE") == "tag":
-        check = subprocess.run([CONFORMANCE / "original_version.sh", path], capture_output=True, text=True)
-        if check.returncode != 0:
+    check = subprocess.run([CONFORMANCE / "original_version.sh", path], capture_output=True, text=True)
+    if check.returncode != 0:
+        if os.environ.get("GITHUB_REF_TYPE") == "tag":
             pytest.skip(check.stderr)
+        warnings.warn(check.stderr, stacklevel=1)
     return os.path.abspath(path)
 
 

@@ -9,18 +9,17 @@ import signal
 import subprocess
 import threading
 import time
-import urllib.error
 import urllib.request
 from dataclasses import dataclass, field
-from datetime import UTC, datetime
 from pathlib import Path
 
+from mesh_nodes import ports_lock
 from scenarios.comparison.day.record import Day
-from mesh_nodes import gossip_port, ports_lock
+from scenarios.support import eventually, free_port, stamp
 
 
 def free_address() -> str:
-    return f"127.0.0.1:{gossip_port()}"
+    return f"127.0.0.1:{free_port()}"
 
 
 class Clock:
@@ -41,7 +40,7 @@ class Clock:
         return f"{round(seconds * 1000 / self.speed)}ms"
 
     def stamp(self, at: float) -> str:
-        return datetime.fromtimestamp(time.time() + (at - self.now()) / self.speed, UTC).isoformat()
+        return stamp(time.time() + (at - self.now()) / self.speed)
 
 
 @dataclass
@@ -88,15 +87,16 @@ class Process:
         if self.running and self.running.poll() is not None:
             raise RuntimeError(f"{self.folder.name} has ended: {(self.folder / 'log').read_text()[-400:]!r}")
 
+    def is_ready(self) -> bool:
+        self.check()
+        try:
+            self.ask("GET", "/-/ready")
+        except OSError:
+            return False
+        return True
+
     def wait_until_ready(self) -> None:
-        for _ in range(1200):
-            self.check()
-            try:
-                self.ask("GET", "/-/ready")
-                return
-            except OSError:
-                time.sleep(0.1)
-        raise RuntimeError(f"{self.folder.name} does not become ready")
+        eventually(f"{self.folder.name} is ready", self.is_ready, timeout=120, interval=0.1)
 
     def stop(self, how: signal.Signals = signal.SIGTERM) -> None:
         if self.running:

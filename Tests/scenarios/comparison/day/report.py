@@ -49,7 +49,8 @@ def beside(score: Score, original: Score) -> dict[str, float]:
     }
 
 
-def report(days: list[Day], is_verbose: bool) -> int:
+def report(days: list[Day], is_verbose: bool) -> dict[str, dict[str, float]]:
+    """Prints and returns the figures of each program."""
     scores = score_days(days)
     if is_verbose:
         for number, day in enumerate(days):
@@ -76,10 +77,4 @@ def report(days: list[Day], is_verbose: bool) -> int:
     load = statistics.mean(load for day in days for load in day.loads)
     stall = max(day.longest_stall for day in days)
     print(f"The mean load was {load:.1f}, and the script's timers were at most {stall:.1f} s late.")
-    if any(3 * table[name]["never told"] >= table[name]["(pages owed)"] for name in ("original", "control")):
-        print("NOT RUN: an original missed a third of the incidents; the machine may be too busy")
-        return 2
-    verdicts = {name: worse_figures(table, name) for name in ("ours", "grace")}
-    for name, worse in verdicts.items():
-        print(f"{name}: WORSE in {', '.join(worse)}" if worse else f"{name}: no worse")
-    return 1 if any(verdicts.values()) else 0
+    return table

@@ -2,12 +2,8 @@
 
 from __future__ import annotations
 
-import json
-import sys
-import threading
 import time
 from datetime import datetime
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
 from scenarios.comparison.day.installation import Installation
@@ -20,6 +16,7 @@ from scenarios.comparison.day.script import (
     OPERATIONS,
     Alert,
 )
+from scenarios.support import Receiver, Request, Response
 
 LOOK_BACK = 300  # A restart leaves 150 seconds between scrapes, in which no rule may lose its series.
 
@@ -61,7 +58,7 @@ def prometheus(world: World, replica: str, installations: list[Installation]) ->
     )
     # The incidents of the long rule are older than the day, so their `for` has passed already.
     write_rules(process, world.clock, ALL_RULES | {LONG_RULE: 0})
-    # The script is a target too, so it knows what the programs were sent.
+    # The test is a target too, so it knows what the programs were sent.
     addresses = [world.address, *(node.address for one in installations for node in one.nodes)]
     targets: list[dict[str, Any]] = [{"static_configs": [{"targets": addresses}]}]
     process.write(
@@ -82,59 +79,43 @@ def prometheus(world: World, replica: str, installations: list[Installation]) ->
     return process
 
 
-def serve(world: World) -> None:
+def serve(world: World) -> Receiver:
     """Starts the exporter, the receivers and the recorder of Prometheus's posts."""
     outages = [one.at for one in world.day.operations if one.name == "outage"]
 
-    class Handler(BaseHTTPRequestHandler):
-        protocol_version, wbufsize = "HTTP/1.1", -1
+    def text(status: int, body: str) -> Response:
+        return Response(status, body.encode(), {"Content-Type": "text/plain; version=0.0.4"})
 
-        def do_GET(self) -> None:
-            now = world.clock.now()
-            values = {
-                one.alert: now < one.end
-                for one in world.day.incidents
-                if max(one.begin, 0) <= now < one.end + 900
-            }
-            line = 'trouble{{rule="{}",severity="{}",namespace="{}",pod="{}"}} {:d}\n'
-            self.answer(200, "".join(line.format(*alert, value) for alert, value in values.items()))
+    def metrics(now: float) -> str:
+        values = {
+            one.alert: now < one.end
+            for one in world.day.incidents
+            if max(one.begin, 0) <= now < one.end + 900
+        }
+        line = 'trouble{{rule="{}",severity="{}",namespace="{}",pod="{}"}} {:d}\n'
+        return "".join(line.format(*alert, value) for alert, value in values.items())
 
-        def do_POST(self) -> None:
-            now, (_, name, destination, _) = world.clock.now(), self.path.split("/")
-            body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-            if self.path == "/api/v2/alerts":
-                for one in body:
-                    left = datetime.fromisoformat(one["endsAt"]).timestamp() - time.time()
-                    world.day.posts.append(Post(now, alert_of(one), now + left * world.clock.speed))
-                return self.answer(200, "")
-            if destination == "pager" and any(0 <= now - at < OPERATIONS["outage"] for at in outages):
-                return self.answer(503, "down")
-            firing, resolved = (
-                [alert_of(one) for one in body["alerts"] if one["status"] == status]
-                for status in ("firing", "resolved")
-            )
-            world.day.diaries[name].messages.append(
-                Message(now, destination, body["groupKey"], body["externalURL"], firing, resolved)
-            )
-            self.answer(200, "ok")
+    def respond(request: Request) -> Response:
+        now = world.clock.now()
+        if request.method == "GET":
+            return text(200, metrics(now))
+        if not request.body:
+            raise ConnectionAbortedError("the sender was stopped within the headers")
+        body, (_, name, destination, _) = request.json, request.path.split("/")
+        if request.path == "/api/v2/alerts":
+            for one in body:
+                left = datetime.fromisoformat(one["endsAt"]).timestamp() - time.time()
+                world.day.posts.append(Post(now, alert_of(one), now + left * world.clock.speed))
+            return text(200, "")
+        if destination == "pager" and any(0 <= now - at < OPERATIONS["outage"] for at in outages):
+            return text(503, "down")
+        firing, resolved = (
+            [alert_of(one) for one in body["alerts"] if one["status"] == status]
+            for status in ("firing", "resolved")
+        )
+        world.day.diaries[name].messages.append(
+            Message(now, destination, body["groupKey"], body["externalURL"], firing, resolved)
+        )
+        return text(200, "ok")
 
-        def answer(self, status: int, text: str) -> None:
-            self.send_response(status)
-            self.send_header("Content-Type", "text/plain; version=0.0.4")
-            self.send_header("Content-Length", str(len(text)))
-            self.end_headers()
-            self.wfile.write(text.encode())
-
-        def log_message(self, format: str, *args: Any) -> None:
-            pass
-
-    class Server(ThreadingHTTPServer):
-        request_queue_size = 1024
-
-        def handle_error(self, request: Any, client_address: Any) -> None:
-            # These two mean that the sender was stopped in the middle of a request.
-            if not isinstance(sys.exc_info()[1], (ConnectionError, json.JSONDecodeError)):
-                super().handle_error(request, client_address)
-
-    host, port = world.address.split(":")
-    threading.Thread(target=Server((host, int(port)), Handler).serve_forever, daemon=True).start()
+    return Receiver(respond, port=int(world.address.rpartition(":")[2]), keep_alive=True, record=False)

@@ -63,6 +63,7 @@ class Duties:
         retried_since = self.clock.before(span.begin, RETRIES + LAG)
         return any(
             one.channel.group_key == channel.group_key and retried_since <= one.time <= span.end
-            if one.is_retried else one.channel == channel and span.begin - LAG <= one.time <= span.end
+            if one.is_retried
+            else one.channel == channel and span.begin - LAG <= one.time <= span.end
             for one in self.failures
         )

@@ -118,7 +118,9 @@ class Facts:
         """The descriptions that an alert may have if nobody has posted it since a kill."""
         posted = [post.request.end for post in self.received(alert)]
         return {
-            text for kill in self.kills if kill < moment and not any(kill < time < moment for time in posted)
+            text
+            for kill in self.kills
+            if kill < moment and not any(kill < time < moment for time in posted)
             for _, text in self.possibilities(alert, Span(kill - UNWRITTEN, kill))
         }
 
@@ -143,7 +145,8 @@ class Facts:
             spans += [post.request for post in posts]
             spans += [one.ending for one in self.silences if one.alert == alert]
             spans += [
-                post.expires for post, following in zip(posts, [*posts[1:], None], strict=False)
+                post.expires
+                for post, following in zip(posts, [*posts[1:], None], strict=False)
                 if post.expires and (not following or post.expires.begin < following.request.end)
             ]
         return sorted({span.just_after for span in spans})
@@ -154,7 +157,8 @@ class Facts:
     def possible_settings(self, span: Span) -> list[Settings]:
         ends = [reload.end for reload, _ in self.settings[1:]] + [math.inf]
         return [
-            settings for (reload, settings), end in zip(self.settings, ends, strict=True)
+            settings
+            for (reload, settings), end in zip(self.settings, ends, strict=True)
             if Span(reload.begin, end).overlaps(span)
         ]
 
@@ -167,7 +171,8 @@ class Facts:
         return {
             settings.inhibits and answer
             for settings in self.possible_settings(span)
-            for state in self.states(SOURCE, span) for answer in answers[state]
+            for state in self.states(SOURCE, span)
+            for answer in answers[state]
         }
 
     def muting(self, alert: str, span: Span) -> set[bool]:

@@ -136,7 +136,8 @@ class Judge:
         for alert, description in (notification.firing | notification.resolved).items():
             is_resolved = alert in notification.resolved
             descriptions = {
-                text for state, text in self.facts.possibilities(alert, flush)
+                text
+                for state, text in self.facts.possibilities(alert, flush)
                 if (state is State.RESOLVED) == is_resolved and text
             }
             if not descriptions:
@@ -225,14 +226,16 @@ class Judge:
 
     def last_seen_resolved(self, alerts: list[str], before: float) -> float:
         ends = (
-            span.end for span in reversed(self.steady_spans)
+            span.end
+            for span in reversed(self.steady_spans)
             if span.end < before and all(self.facts.states(one, span) == {State.RESOLVED} for one in alerts)
         )
         return next(ends, -math.inf)
 
     def members(self, channel: Channel) -> list[str]:
         return [
-            alert for alert in self.facts.posts
+            alert
+            for alert in self.facts.posts
             if any(settings.group_key(alert) == channel.group_key for _, settings in self.facts.settings)
         ]
 

@@ -49,8 +49,10 @@ class PairJudge:
         """Alertmanager's first flush that had to see an alert as a notification has it. One at which it
         knew the alert is preferred."""
         duties = [
-            duty for duty in self.their_duties[alert]
-            if duty.channel == new.channel and duty.fires == (alert in new.firing)
+            duty
+            for duty in self.their_duties[alert]
+            if duty.channel == new.channel
+            and duty.fires == (alert in new.firing)
             and duty.span.begin - LAG <= new.time <= duty.span.end
         ]
         return min(duties, key=self.is_forgotten, default=None)
@@ -130,8 +132,11 @@ class PairJudge:
         """Whether the first outage after a silence was expired was a kill, so that it may be active again."""
         for silence in self.facts.silences:
             outage = next((one for one in self.facts.outages if one.begin > silence.ending.begin), None)
-            if silence.alert == duty.alert and outage and outage.begin < duty.span.begin and any(
-                outage.begin <= time <= outage.end for time in self.facts.kills
+            if (
+                silence.alert == duty.alert
+                and outage
+                and outage.begin < duty.span.begin
+                and any(outage.begin <= time <= outage.end for time in self.facts.kills)
             ):
                 return True
         return False

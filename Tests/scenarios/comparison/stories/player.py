@@ -8,8 +8,6 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
 
-from mesh_nodes import stamp
-from server_process import TestError
 from scenarios.comparison.stories.facts import Facts, Post, Silence, Span
 from scenarios.comparison.stories.judge import LAG, RETRIES, Finding, Judge
 from scenarios.comparison.stories.script import (
@@ -27,6 +25,8 @@ from scenarios.comparison.stories.script import (
 )
 from scenarios.comparison.stories.servers import ANSWERS, Program, now
 from scenarios.comparison.stories.verdict import Verdict
+from scenarios.support import stamp
+from server_process import TestError
 
 # Stories and disruptions are generators that take turns in one thread. Each yields while it waits.
 Waiting = Iterator[None]
@@ -88,7 +88,7 @@ class SentAlert:
 class BatchPlayer:
     def __init__(self, batch: Batch, stories: list[Story], ours: str, theirs: str, folder: str) -> None:
         self.batch = batch
-        self.answers: dict[str, dict[str, Any]] = {}
+        self.answers: dict[str, int | None] = {}
         self.ours = Program("AMServer", ours, folder, batch, self.answers)
         self.theirs = Program("Alertmanager", theirs, folder, batch, self.answers)
         self.programs = (self.ours, self.theirs)
@@ -135,7 +135,9 @@ class BatchPlayer:
         """Posts all that are due in one request, so that a slow machine does not let them expire."""
         begin = now()
         due = [
-            (player, alert) for player in self.players for alert in player.alerts.values()
+            (player, alert)
+            for player in self.players
+            for alert in player.alerts.values()
             if alert.next_post <= begin
         ]
         bodies = [one.body(by.story.seed, begin) for by, one in due if not one.is_pending(begin)]
@@ -305,10 +307,20 @@ class StoryPlayer:
         for program in self.batch.programs:
             # A program refuses a silence that is over by the time at which it reads the request.
             ends.append(now() + seconds)
-            answer = program.request("POST", "/api/v2/silences", {
-                "matchers": [{"name": key, "value": text, "isRegex": False} for key, text in labels.items()],
-                "startsAt": stamp(begin), "endsAt": stamp(ends[-1]), "createdBy": "story", "comment": "story",
-            }, tolerates=() if seconds == HOUR else (400,))
+            answer = program.request(
+                "POST",
+                "/api/v2/silences",
+                {
+                    "matchers": [
+                        {"name": key, "value": text, "isRegex": False} for key, text in labels.items()
+                    ],
+                    "startsAt": stamp(begin),
+                    "endsAt": stamp(ends[-1]),
+                    "createdBy": "story",
+                    "comment": "story",
+                },
+                tolerates=() if seconds == HOUR else (400,),
+            )
             ids.append(json.loads(answer)["silenceID"] if "silenceID" in answer else "")
         silence = Silence(alert, Span(begin, now()), Span(min(ends), max(ends)))
         self.facts.silences.append(silence)

@@ -161,11 +161,12 @@ def with_long_interval(story: Story, dice: random.Random) -> Story:
     """Each round waits for a flush, so it gets fewer rounds, with more steps in each."""
     steps = [step for steps in story.rounds for step in steps]
     first = len(story.rounds[0])
-    rounds = [steps[:first + 1], steps[first + 1:first + 3], steps[first + 3:first + 5]]
+    rounds = [steps[: first + 1], steps[first + 1 : first + 3], steps[first + 3 : first + 5]]
     repeat_interval = max(story.settings[0].repeat_interval, LONG_INTERVAL + 5)
     timers = {"group_wait": 1, "group_interval": LONG_INTERVAL, "repeat_interval": repeat_interval}
     return replace(
-        story, rounds=rounds,
+        story,
+        rounds=rounds,
         settings=[replace(one, **timers) for one in story.settings],
         senders=story.senders | {name: dice.choice([Sender.PROMETHEUS, Sender.ONCE]) for name in NEWCOMERS},
     )
@@ -175,13 +176,23 @@ def draw_settings(dice: random.Random, seed: int) -> list[Settings]:
     """No setting changes twice, so a group that a reload has removed never returns."""
     group_by, other_group_by = dice.sample([(), ("alertname",), ("alertname", "instance")], 2)
     first = Settings(
-        seed, group_by, group_wait=dice.randint(0, 1), group_interval=dice.choice([1, 1, 2]),
-        repeat_interval=dice.choice([3, 3600, 3600, 3600]), inhibits=dice.random() < 0.8,
+        seed,
+        group_by,
+        group_wait=dice.randint(0, 1),
+        group_interval=dice.choice([1, 1, 2]),
+        repeat_interval=dice.choice([3, 3600, 3600, 3600]),
+        inhibits=dice.random() < 0.8,
         receiver=f"team-{seed}",
     )
     changes: list[dict[str, Any]] = [
-        {"group_by": other_group_by}, {"inhibits": not first.inhibits}, {"receiver": f"other-{seed}"},
-        {"matcher": 'edition!="2"'}, {}, {}, {}, {},
+        {"group_by": other_group_by},
+        {"inhibits": not first.inhibits},
+        {"receiver": f"other-{seed}"},
+        {"matcher": 'edition!="2"'},
+        {},
+        {},
+        {},
+        {},
     ]
     dice.shuffle(changes)
     settings = [first]

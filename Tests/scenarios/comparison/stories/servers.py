@@ -5,26 +5,21 @@ import json
 import math
 import os
 import time
-from collections import defaultdict
+from collections import defaultdict, deque
 from dataclasses import dataclass
 from typing import Any
-from urllib.parse import urlsplit
 
-from fake_receiver import FakeReceiver
-from mesh_nodes import gossip_port, stamp
-from server_process import Server, TestError
 from scenarios.comparison.stories.facts import Span
 from scenarios.comparison.stories.script import LIFETIME, WEBHOOKS, Action, Batch, Settings
+from scenarios.support import Receiver, Request, Response, Server, free_port, stamp
+from server_process import TestError
 
 TICK = 0.5
 # A little less than the delay from which AMServer assumes that it has missed posts.
 STANDSTILL = 1.5
-ANSWERS: dict[Action, dict[str, Any]] = {
-    Action.FAIL: {"status": 500},
-    Action.REFUSE: {"status": 400},
-    Action.HANG: {"delay": 4, "drop": True},
-    Action.RECOVER: {},
-}
+# The status of a webhook after each action. With None it hangs for HANG seconds, and closes the connection.
+ANSWERS = {Action.FAIL: 500, Action.REFUSE: 400, Action.HANG: None, Action.RECOVER: 200}
+HANG = 4
 EPOCH = time.time() - time.monotonic()
 
 
@@ -98,38 +93,46 @@ class Clock:
         return self.ticks[index] if index < len(self.ticks) else math.inf
 
 
-class Receiver(FakeReceiver):
-    def __init__(self, answers: dict[str, dict[str, Any]]) -> None:
-        self.answers = answers
-        super().__init__()
+class Webhooks(Receiver):
+    """Records each request with its status. `answers` has the status of the webhooks that fail, by path."""
 
-    def answer(self, method: str, url: str) -> dict[str, Any]:
-        return self.answers.get(urlsplit(url).path, {})
+    def __init__(self, answers: dict[str, int | None]) -> None:
+        self.answers = answers
+        self.received: deque[tuple[Request, int | None]] = deque()
+        super().__init__(keep_alive=True, record=False)
+
+    def respond(self, request: Request) -> Response:
+        status = self.answers.get(request.path, 200)
+        # There is no body if the program was stopped within the headers.
+        if request.body:
+            self.received.append((request, status))
+        if status is None:
+            self.closing.wait(HANG)
+            raise ConnectionAbortedError
+        return Response(status)
 
 
 class Program:
     def __init__(
-        self, name: str, path: str, folder: str, batch: Batch, answers: dict[str, dict[str, Any]]
+        self, name: str, path: str, folder: str, batch: Batch, answers: dict[str, int | None]
     ) -> None:
-        """`answers` has the answers of the webhooks that fail, by their paths."""
         self.name = name
-        self.receiver = Receiver(answers)
+        self.receiver = Webhooks(answers)
         self.clock = Clock()
         self.notifications: dict[int, list[Notification]] = defaultdict(list)
         self.starts: list[float] = []
-        self.collected = 0
         self.flags = ["--cluster.listen-address="]
         if batch.has_gossip:
-            self.flags = [f"--cluster.listen-address=127.0.0.1:{gossip_port()}"]
+            self.flags = [f"--cluster.listen-address=127.0.0.1:{free_port()}"]
             self.flags += ["--cluster.settle-timeout=0s"]
         self.collects_often = batch.collects_often
         if batch.collects_often:
             self.flags += ["--alerts.gc-interval=3s", "--data.maintenance-interval=3s"]
         os.mkdir(os.path.join(folder, name))
-        self.server = Server(path, folder=os.path.join(folder, name), port=gossip_port())
+        self.server = Server(path, folder=os.path.join(folder, name), port=free_port())
 
     def configure(self, stories: list[Settings]) -> None:
-        url = f"http://127.0.0.1:{self.receiver.ports['http']}"
+        url = self.receiver.url
         receivers: list[dict[str, Any]] = [{"name": "clock", "webhook_configs": [{"url": f"{url}/clock"}]}]
         for story in stories:
             webhooks = [
@@ -137,15 +140,24 @@ class Program:
                 for name, send_resolved in WEBHOOKS.items()
             ]
             receivers.append({"name": story.receiver, "webhook_configs": webhooks})
-        self.server.write("alertmanager.yml", json.dumps({
-            "global": {"resolve_timeout": f"{LIFETIME:.0f}s"},
-            "route": {
-                "receiver": "clock", "group_wait": "0s", "group_interval": f"{TICK * 1000:.0f}ms",
-                "repeat_interval": "1ms", "routes": [story.route() for story in stories],
-            },
-            "inhibit_rules": [story.inhibit_rule() for story in stories if story.inhibits],
-            "receivers": receivers,
-        }, indent=1))
+        self.server.write(
+            "alertmanager.yml",
+            json.dumps(
+                {
+                    "global": {"resolve_timeout": f"{LIFETIME:.0f}s"},
+                    "route": {
+                        "receiver": "clock",
+                        "group_wait": "0s",
+                        "group_interval": f"{TICK * 1000:.0f}ms",
+                        "repeat_interval": "1ms",
+                        "routes": [story.route() for story in stories],
+                    },
+                    "inhibit_rules": [story.inhibit_rule() for story in stories if story.inhibits],
+                    "receivers": receivers,
+                },
+                indent=1,
+            ),
+        )
 
     def start(self) -> None:
         # The external URL tells which process a notification is from.
@@ -167,36 +179,35 @@ class Program:
 
     def collect(self) -> None:
         """Reads the requests that the receiver got since the last call."""
-        for request in self.receiver.requests()[self.collected:]:
-            self.collected += 1
-            headers = {name.lower(): value for name, value in request["headers"]}
-            if len(request["body"]) < int(headers.get("content-length", 1)):
-                # The program was stopped, or gave up, in the middle of the request.
-                continue
-            body = json.loads(request["body"])
+        while self.receiver.received:
+            request, answer = self.receiver.received.popleft()
+            body = request.json
             process = int(body["externalURL"].rpartition(":")[2])
             if body["receiver"] == "clock":
-                self.clock.tick(EPOCH + request["time"], process)
+                self.clock.tick(EPOCH + request.received_at, process)
                 continue
-            seed, webhook = request["url"].split("/")[-2:]
+            seed, webhook = request.path.split("/")[-2:]
             firing, resolved = (
                 {
                     alert["labels"]["instance"]: alert["annotations"].get("description", "")
-                    for alert in body["alerts"] if alert["status"] == status
+                    for alert in body["alerts"]
+                    if alert["status"] == status
                 }
                 for status in ("firing", "resolved")
             )
-            self.notifications[int(seed)].append(Notification(
-                time=EPOCH + request["time"],
-                started=self.starts[process - 1],
-                channel=Channel(body["receiver"], webhook, body["groupKey"]),
-                group=body["groupLabels"],
-                answer=request["answer"].get("status"),
-                is_repeat=body["notification_reason"] == "repeat interval elapsed",
-                firing=firing,
-                resolved=resolved,
-            ))
+            self.notifications[int(seed)].append(
+                Notification(
+                    time=EPOCH + request.received_at,
+                    started=self.starts[process - 1],
+                    channel=Channel(body["receiver"], webhook, body["groupKey"]),
+                    group=body["groupLabels"],
+                    answer=answer,
+                    is_repeat=body["notification_reason"] == "repeat interval elapsed",
+                    firing=firing,
+                    resolved=resolved,
+                )
+            )
 
     def close(self) -> None:
         self.server.stop()
-        self.receiver.stop()
+        self.receiver.server_close()

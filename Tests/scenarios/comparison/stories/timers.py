@@ -52,7 +52,8 @@ class TimerJudge:
             and not any(gap.overlaps(span) for gap in self.facts.outages + self.facts.standstills)
             and not any(
                 occasion != NEW_GROUP and span.begin - self.timers.group_wait <= moment <= span.end + LAG
-                for alert in self.judge.members(last.channel) for occasion, moment in self.beginnings(alert)
+                for alert in self.judge.members(last.channel)
+                for occasion, moment in self.beginnings(alert)
             )
         )
 
