@@ -1,17 +1,23 @@
 """Prometheus, two clusters of three Alertmanagers with the same alerts, and a shadow beside one of them."""
 
-import json
 import re
-import threading
 import time
 from dataclasses import dataclass
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
-from mesh_nodes import stamp
-from scenarios.support.machine import ROOT, Machine, eventually, localized
+from scenarios.support import (
+    ROOT,
+    Machine,
+    Receiver,
+    Request,
+    Response,
+    eventually,
+    free_port,
+    localized,
+    stamp,
+)
 
-# In seconds. They bear a machine that stalls for a few.
+# In seconds. They tolerate a machine that stalls for a few.
 GROUP_WAIT, GROUP_INTERVAL, PEER_TIMEOUT, RESEND, WARM_UP = 3, 10, 5, 10, 15
 WINDOW = GROUP_INTERVAL + 3 * PEER_TIMEOUT
 
@@ -63,43 +69,24 @@ class Received:
     message: Any
 
 
-class Handler(BaseHTTPRequestHandler):
-    server: "Endpoints"
-
-    def do_GET(self) -> None:
-        value = time.time() % 100
-        lines = [f'trouble{{kind="{kind}",pod="{pod}"}} {value}\n' for kind, pod in self.server.firing.copy()]
-        self.answer("text/plain; version=0.0.4", "".join(lines))
-
-    def do_POST(self) -> None:
-        body = self.rfile.read(int(self.headers["Content-Length"]))
-        _, cluster, receiver = self.path.split("/")
-        if receiver == "token":
-            return self.answer("application/json", '{"access_token": "token", "token_type": "Bearer"}')
-        self.server.received.append(Received(time.time(), cluster, receiver, json.loads(body)))
-        self.answer("text/plain", "ok")
-
-    def answer(self, kind: str, text: str) -> None:
-        self.send_response(200)
-        self.send_header("Content-Type", kind)
-        self.send_header("Content-Length", str(len(text)))
-        self.end_headers()
-        self.wfile.write(text.encode())
-
-    def log_message(self, *_: object) -> None:
-        pass
-
-
-class Endpoints(ThreadingHTTPServer):
+class Endpoints(Receiver):
     """The target that Prometheus scrapes, and all receivers."""
 
-    request_queue_size = 64
-
     def __init__(self) -> None:
-        super().__init__(("127.0.0.1", 0), Handler)
         self.firing: set[tuple[str, str]] = set()
         self.received: list[Received] = []
-        threading.Thread(target=self.serve_forever, daemon=True).start()
+        super().__init__(record=False)
+
+    def respond(self, request: Request) -> Response:
+        if request.method == "GET":
+            value = time.time() % 100
+            lines = [f'trouble{{kind="{kind}",pod="{pod}"}} {value}\n' for kind, pod in self.firing.copy()]
+            return Response(200, "".join(lines).encode(), {"Content-Type": "text/plain; version=0.0.4"})
+        _, cluster, receiver = request.path.split("/")
+        if receiver == "token":
+            return Response.of_json({"access_token": "token", "token_type": "Bearer"})
+        self.received.append(Received(time.time(), cluster, receiver, request.json))
+        return Response(200, b"ok", {"Content-Type": "text/plain"})
 
 
 class Site:
@@ -110,8 +97,8 @@ class Site:
         self.http = machine.client()
         self.endpoints = machine.enter_context(Endpoints())
         self.members = [f"{cluster}-{number}" for cluster in ("trial", "control") for number in range(3)]
-        self.ports = {name: machine.port() for name in [*self.members, "shadow", "prometheus"]}
-        self.gossip = {name: machine.port() for name in [*self.members, "shadow"]}
+        self.ports = {name: free_port() for name in [*self.members, "shadow", "prometheus"]}
+        self.gossip = {name: free_port() for name in [*self.members, "shadow"]}
         for cluster in ("trial", "control"):
             machine.write(f"{cluster}.yml", self.configuration(cluster))
         machine.write("shadow.yml", self.configuration("trial"))
@@ -122,7 +109,7 @@ class Site:
         self.start_prometheus()
 
     def configuration(self, cluster: str) -> str:
-        return CONFIGURATION.replace("URL", f"http://127.0.0.1:{self.endpoints.server_port}/{cluster}")
+        return CONFIGURATION.replace("URL", f"{self.endpoints.url}/{cluster}")
 
     def url(self, name: str) -> str:
         return f"http://127.0.0.1:{self.ports[name]}"
@@ -146,7 +133,7 @@ class Site:
         self.machine.start(name, self.ports[name], self.alertmanager, *flags)
 
     def start_shadow(self) -> None:
-        """Without `~` its name would sort first. strace notes every address that it sends to."""
+        """Without `~` its name would sort first. strace records every address that it sends to."""
         trace = ["strace", "-D", "-f", "--seccomp-bpf", "-qq", "-A", "-o", "addresses.txt"]
         trace += ["-e", "trace=connect,sendto,sendmsg,sendmmsg", "-e", "signal=none", "-s", "0"]
         flags = [*self.flags("shadow", "trial", "shadow.yml"), "--shadow", f"--shadow.warm-up={WARM_UP}s"]

@@ -5,9 +5,10 @@ import random
 import time
 from typing import Any
 
-from mesh_nodes import Cluster, stamp, until
+from mesh_nodes import until
+from scenarios.support import Cluster, stamp
 
-PATIENCE = 60
+TIMEOUT = 60
 SHARED = 'amserver_cluster_shared_alerts_total{direction="%s"}'
 
 
@@ -19,7 +20,7 @@ def alert(name: str, instance: int, lasts: float = 3600) -> dict[str, Any]:
 def announcers(run: Any) -> None:
     """Later nodes leave announcements to the first one, and take them up again behind a load balancer."""
     with Cluster(run.programs, run.mix, flags=["--cluster.peer-timeout=10s"]) as cluster:
-        cluster.start(PATIENCE)
+        cluster.start(TIMEOUT)
         (first, *later), sink, instances = cluster.nodes, cluster.sink, itertools.count()
 
         def only_the_first_announces() -> bool:
@@ -27,24 +28,24 @@ def announcers(run: Any) -> None:
             for _ in range(10):
                 announced = first.metrics()[SHARED % "sent"] + len(later)
                 cluster.post([alert("Everywhere", next(instances))])
-                until(lambda wanted=announced: first.metrics()[SHARED % "sent"] >= wanted, PATIENCE)
+                until(lambda wanted=announced: first.metrics()[SHARED % "sent"] >= wanted, TIMEOUT)
             return before == [node.metrics()[SHARED % "sent"] for node in later]
 
         run.check(
-            until(only_the_first_announces, PATIENCE), "posted to all nodes, alerts are announced by one"
+            until(only_the_first_announces, TIMEOUT), "posted to all nodes, alerts are announced by one"
         )
 
         names = [f"Balanced{number}" for number in range(30)]
         picks = random.Random(1)
         for name, node in zip(names, later + picks.choices(cluster.nodes, k=len(names)), strict=False):
             cluster.post([alert(name, 0)], [node])
-        sink.wait(lambda _: set(names) <= set(sink.groups()), PATIENCE)
+        sink.wait(lambda _: set(names) <= set(sink.groups()), TIMEOUT)
         senders = {name: [node for _, node, *_ in sink.notifications(name)] for name in names}
         wanted = {name: [first.name] for name in names}
         run.check(senders == wanted, "posted to one node, each is notified once by the first", str(senders))
 
         cluster.post([alert(names[0], 0, lasts=0)], later[-1:])
-        sink.wait(lambda _: sink.groups("resolved"), PATIENCE)
+        sink.wait(lambda _: sink.groups("resolved"), TIMEOUT)
         resolved = [
             (node, name) for _, node, status, name, _ in sink.all_notifications() if status == "resolved"
         ]

@@ -1,107 +1,18 @@
 """A shadow beside three Alertmanagers that a real Prometheus feeds: it harms nobody, and reports no noise."""
 
-import argparse
-import itertools
-import os
-import random
 import time
 from collections import Counter
-from collections.abc import Callable
-from datetime import datetime
-from typing import Any
 
-from scenarios.support.machine import Machine, eventually, play
+import pytest
+
 from scenarios.cluster.shadow_site import WINDOW, Site
+from scenarios.cluster.shadow_trial import UNIQUE, Trial
+from scenarios.support import eventually, tools
 
-# These come and go under the same labels.
-FLAPPING = [(kind, f"pod-{number}") for kind in ("DiskFull", "Latency", "Errors") for number in range(1, 4)]
-# These are muted at times, or send no resolved notification. If one of them fired anew, only AMServer would
-# page, so each has a new pod.
-UNIQUE = ("Maintenance", "PodNotReady", "JobFailed")
+pytestmark = [pytest.mark.weekly, pytest.mark.part("shadow"), pytest.mark.prints_results]
+
 # For this long after a peer's start, a notification that it did not send stands apart.
 AFTER_START = 135 + 3 * WINDOW
-
-
-class Trial:
-    def __init__(self, site: Site, seconds: float, seed: int) -> None:
-        self.site, self.seconds, self.dice = site, seconds, random.Random(seed)
-        self.firing = site.endpoints.firing
-        self.pods = (f"pod-{number}" for number in itertools.count(100))
-        self.restarted_at = 0.0
-
-    def change_something(self) -> None:
-        roll = self.dice.random()
-        unique = sorted(alert for alert in self.firing if alert[0] in UNIQUE and alert[1] != "pod-0")
-        if roll < 0.4:
-            self.firing ^= {self.dice.choice(FLAPPING)}
-        elif roll < 0.5:
-            self.firing ^= {("NodeDown", "pod-0")}
-        elif roll < 0.57:
-            self.site.silence("Maintenance", self.dice.uniform(2, 40))
-        elif self.dice.randrange(8) < len(unique):
-            self.firing.remove(self.dice.choice(unique))
-        else:
-            self.firing.add((self.dice.choice(UNIQUE), next(self.pods)))
-
-    def change_for(self, seconds: float) -> None:
-        end = time.monotonic() + seconds
-        while time.monotonic() < end:
-            self.change_something()
-            time.sleep(self.dice.expovariate(1 / 2))
-
-    def await_warm(self) -> str:
-        """Returns when the warm-up has ended."""
-
-        def end() -> str | None:
-            text = self.site.result().get("warmUpEndsAt")
-            return text if text and datetime.fromisoformat(text).timestamp() < time.time() else None
-
-        return eventually("the warm-up ends", end)
-
-    def provoke(self, kind: str, holds: Callable[[list[Any]], bool]) -> list[Any]:
-        """The differences that a new alert makes. A stall begins another warm-up, which needs another."""
-        while True:
-            warm, before = self.await_warm(), self.site.result()["differences"]
-            self.firing.add((kind, next(self.pods)))
-
-            def outcome(warm: str = warm, before: list[Any] = before) -> tuple[list[Any] | None] | None:
-                result = self.site.result()
-                new = [one for one in result["differences"] if one not in before]
-                return (new,) if holds(new) else (None,) if result.get("warmUpEndsAt") != warm else None
-
-            if found := eventually(f"{kind} makes a difference", outcome)[0]:
-                return found
-
-    def configure_shadow(self, old: str = "", new: str = "") -> None:
-        self.site.machine.write("shadow.yml", self.site.configuration("trial").replace(old, new))
-        self.site.reload("shadow")
-
-    def circumstances(self, difference: Any) -> str:
-        """What the receiver got around a difference, and the silences of that time."""
-        moment = datetime.fromisoformat(difference["time"]).timestamp()
-        lines = [str(difference)]
-        for one in self.site.endpoints.received:
-            if one.cluster == "trial" and one.message.get("groupKey") == difference["groupKey"]:
-                alerts = [(a["labels"]["pod"], a["startsAt"], a["endsAt"]) for a in one.message["alerts"]]
-                if abs(one.time - moment) < 2 * WINDOW:
-                    lines.append(f"  {one.time - moment:+.1f} s, {one.message['externalURL']}: {alerts}")
-        for silence in self.site.get("shadow", "/api/v2/silences"):
-            start, end = (
-                datetime.fromisoformat(silence[key]).timestamp() - moment for key in ("startsAt", "endsAt")
-            )
-            if start < 2 * WINDOW and end > -2 * WINDOW:
-                lines.append(f"  a silence from {start:+.1f} s to {end:+.1f} s")
-        return "\n".join(lines)
-
-    def pages(self, cluster: str) -> dict[tuple[str, ...], float]:
-        """When each receiver first heard of each start and each end of an alert."""
-        first: dict[tuple[str, ...], float] = {}
-        for one in self.site.endpoints.received:
-            for alert in one.message.get("alerts", []) if one.cluster == cluster else []:
-                labels = alert["labels"]
-                key = (one.receiver, labels["alertname"], labels["pod"], alert["startsAt"], alert["status"])
-                first.setdefault(key, one.time)
-        return first
 
 
 def joins_a_cluster_that_is_at_work(trial: Trial) -> None:
@@ -109,7 +20,7 @@ def joins_a_cluster_that_is_at_work(trial: Trial) -> None:
     site = trial.site
     trial.firing |= {(kind, "pod-0") for kind in ("DiskFull", "Latency", *UNIQUE)}
     eventually("the first pages", lambda: trial.pages("trial"))
-    time.sleep(trial.dice.uniform(0, 5))
+    time.sleep(trial.random.uniform(0, 5))
     site.start_shadow()
     site.await_settled("shadow")
     trial.await_warm()
@@ -221,14 +132,21 @@ def pages_what_is_owed_when_it_is_promoted(trial: Trial) -> None:
     assert site.http.get(site.url("shadow") + "/api/amserver/v1/shadow").status_code == 404
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    for program in ("amserver", "amtool", "alertmanager"):
-        parser.add_argument(program, type=os.path.abspath)
-    parser.add_argument("--seconds", type=float, default=90, help="for how long the alerts change")
-    parser.add_argument("--seed", type=int, default=1)
-    options = parser.parse_args()
-    steps = [
+def pytest_generate_tests(metafunc):
+    seconds = metafunc.config.getoption("seconds")
+    timeout = pytest.mark.timeout(2 * seconds + 1200)
+    metafunc.parametrize("seconds", [pytest.param(seconds, marks=timeout, id=f"{seconds:g}s")])
+
+
+@pytest.mark.usefixtures("prometheus")
+def test_a_shadow_harms_nobody_and_reports_only_real_differences(
+    machine, amserver, amtool, alertmanager, seconds, pytestconfig
+):
+    tools.debian_packages("strace")
+    seed = pytestconfig.getoption("seed")
+    trial = Trial(Site(machine, amserver, amtool, alertmanager), seconds, 1 if seed is None else seed)
+    # Each step continues from the state that the previous one has left.
+    for step in (
         joins_a_cluster_that_is_at_work,
         reports_no_difference_through_silences_a_reload_and_a_restart,
         leaves_the_receivers_what_they_get_without_it,
@@ -237,11 +155,6 @@ def main() -> None:
         keeps_its_result_over_a_crash,
         has_talked_to_its_peers_only,
         pages_what_is_owed_when_it_is_promoted,
-    ]
-    with Machine() as machine:
-        site = Site(machine, options.amserver, options.amtool, options.alertmanager)
-        play(steps, Trial(site, options.seconds, options.seed))
-
-
-if __name__ == "__main__":
-    main()
+    ):
+        step(trial)
+        print("ok:", step.__name__.replace("_", " "))
