@@ -8,9 +8,9 @@ import struct
 import time
 from collections import Counter
 
-from scenarios.support.mocks.buttons import Json, Slack, Telegram, eventually
-from mesh_nodes import stamp
-from scenarios.durability.wear_nodes import PATIENCE, Node, Receiver, configuration, running
+from scenarios.durability.wear_nodes import Node, Webhook, configuration, running
+from scenarios.support import TIMEOUT, eventually, stamp
+from scenarios.support.mocks.buttons import Json, Slack, Telegram
 
 
 class Events(contextlib.ExitStack):
@@ -23,8 +23,7 @@ class Events(contextlib.ExitStack):
         super().__init__()
         self.program = program
         self.numbers = itertools.count()
-        self.receiver = Receiver()
-        self.callback(self.receiver.shutdown)
+        self.receiver = self.enter_context(Webhook())
 
     def start(self) -> None:
         self.node = self.enter_context(running(Node(self.program, "a", self.configuration())))
@@ -72,7 +71,7 @@ class Packets(Events):
     def happen(self) -> None:
         with socket.socket(type=socket.SOCK_DGRAM) as link:
             link.connect(("127.0.0.1", self.node.gossip))
-            link.settimeout(PATIENCE)
+            link.settimeout(TIMEOUT)
             for number in itertools.islice(self.numbers, self.tenth):
                 link.send(b"\x00\x81\xa5SeqNo\xce" + struct.pack(">I", number))
                 assert link.recv(2000)
@@ -85,11 +84,11 @@ class Connections(Events):
 
     def happen(self) -> None:
         for _ in range(self.tenth // 3):
-            assert self.node.request("GET", "/api/v2/receivers", timeout=PATIENCE)[0] == 200
+            assert self.node.request("GET", "/api/v2/receivers", timeout=TIMEOUT)[0] == 200
             with self.node.connect() as link:
                 link.sendall(b"POST /api/v2/alerts HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\n[")
                 link.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
-            with socket.create_connection(("127.0.0.1", self.node.gossip), PATIENCE) as link:
+            with socket.create_connection(("127.0.0.1", self.node.gossip), TIMEOUT) as link:
                 link.sendall(b"\x00\x81\xa5SeqNo\x01")
                 assert link.recv(2000)
 
@@ -129,26 +128,26 @@ class Labels(Events):
         labels = [{"pod": name, name: "new"} for name in self.names()]
         self.post(labels, is_firing=True, seconds=1)
         gauge = b"\nalertmanager_dispatcher_aggregation_groups 0\n"
-        eventually("no groups", lambda: gauge in self.node.ask("GET", "/metrics"), PATIENCE)
+        eventually("no groups", lambda: gauge in self.node.ask("GET", "/metrics"))
 
 
 class Notifications(Events):
     """New groups that fire and are resolved."""
 
     tenth = 100
-    answers = "200"
+    statuses = "200"
 
     def prepare(self) -> None:
         """The warm-up has a whole burst under way at once, so that no later burst needs more connections."""
-        self.receiver.awaited = self.tenth
+        self.receiver.missing = self.tenth
 
     def happen(self) -> None:
         names = self.names()
-        labels = [{"service": name, "answers": self.answers} for name in names]
+        labels = [{"service": name, "statuses": self.statuses} for name in names]
         self.post(labels, is_firing=True)
-        self.receiver.expect(names, "firing", len(self.answers.split()))
+        self.receiver.expect(names, "firing", len(self.statuses.split()))
         self.post(labels, is_firing=False)
-        if self.answers.endswith("200"):
+        if self.statuses.endswith("200"):
             self.receiver.expect(names, "resolved")
 
 
@@ -156,13 +155,13 @@ class Retries(Notifications):
     """The first attempt of each notification fails."""
 
     tenth = 50
-    answers = "503 200"
+    statuses = "503 200"
 
 
 class Refusals(Notifications):
-    """Each notification is refused."""
+    """Each notification is rejected."""
 
-    answers = "400"
+    statuses = "400"
 
 
 class Silences(Events):
@@ -190,7 +189,7 @@ class Presses(Events):
     tenth = 60
 
     def configuration(self) -> str:
-        self.slack, self.telegram = Slack(), Telegram()
+        self.slack, self.telegram = self.enter_context(Slack()), self.enter_context(Telegram())
         app = {"app_url": self.slack.url + "/api/chat.postMessage", "app_token": Slack.BOT_TOKEN}
         bot = {"api_url": self.telegram.url, "bot_token": Telegram.TOKEN, "chat_id": 1}
         return configuration(
@@ -204,7 +203,7 @@ class Presses(Events):
         self.button = blocks[0]["elements"][0]
         keys = self.telegram.message("sendMessage", "Slow")["reply_markup"]["inline_keyboard"]
         self.data = keys[0][0]["callback_data"]
-        eventually("a socket", lambda: self.slack.sockets, PATIENCE)
+        eventually("a socket", lambda: self.slack.sockets)
 
     def happen(self) -> None:
         self.slack.requests.clear()
@@ -219,9 +218,9 @@ class Presses(Events):
             envelope = {"type": "interactive", "envelope_id": name, "payload": payload}
             self.slack.sockets[0].send(json.dumps(envelope))
             self.telegram.press(self.data, username=name)
-            # The mocks accept few connections at a time.
+            # Few presses are under way at a time, as with real users.
             if count % 3 == 0:
-                eventually("the answers", lambda count=count: self.answered() >= count, PATIENCE)
+                eventually("the responses", lambda count=count: self.answered() >= count)
 
     def answered(self) -> int:
         return min(len(self.slack.calls("answer")), len(self.telegram.calls("answerCallbackQuery")))
