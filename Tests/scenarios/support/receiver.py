@@ -126,11 +126,12 @@ class Handler(BaseHTTPRequestHandler):
         if self.server.record:
             self.server.requests.append(request)
         response = self.server.respond(request)
-        self.send_response(response.status)
-        for name, value in {"Content-Length": str(len(response.body)), **response.headers}.items():
-            self.send_header(name, value)
-        self.end_headers()
-        self.wfile.write(response.body)
+        # One write, because the benchmarks share the machine with this handler.
+        reason = self.responses.get(response.status, ("",))[0]
+        headers = {"Content-Length": str(len(response.body)), **response.headers}
+        lines = "".join(f"{name}: {value}\r\n" for name, value in headers.items())
+        head = f"{self.protocol_version} {response.status} {reason}\r\n{lines}\r\n"
+        self.wfile.write(head.encode("latin-1") + response.body)
 
     do_GET = do_PUT = do_PATCH = do_DELETE = do_POST
 
