@@ -1,17 +1,13 @@
-"""Reads the calendars of shifts with the package icalendar, and compares them with the JSON answer.
-
-calendar_feed.py SERVER
-"""
+"""Reads the calendars of shifts with the package icalendar, and compares them with the JSON response."""
 
 import json
-import sys
 from datetime import UTC, datetime, timedelta
-from typing import Any
 from urllib.parse import urlencode, urlsplit
 
+import pytest
 from icalendar import Calendar
 
-from server_process import Server
+pytestmark = [pytest.mark.ci, pytest.mark.part("calendar")]
 
 ON_CALL = "/api/amserver/v1/oncall"
 # Needs every escape of the format, and is folded inside its characters if they are cut.
@@ -36,46 +32,39 @@ CONFIGURATION = json.dumps(
     ensure_ascii=False,
 )
 
-Shift = tuple[str, datetime, datetime]
-faults: list[str] = []
+
+@pytest.fixture
+def server(start_server):
+    flags = ["--web.ack-key-file=ack.key", "--web.ack-url=https://links.example.org"]
+    return start_server(CONFIGURATION, flags, {"ack.key": "k" * 32})
 
 
-def check(holds: bool, text: str) -> None:
-    print("ok    " if holds else "FAILED", text)
-    if not holds:
-        faults.append(text)
-
-
-def get(server: Server, path: str, **query: str) -> Any:
+def get(server, path, **query):
     return json.loads(server.request("GET", f"{path}?{urlencode(query)}")[2])
 
 
-def read(server: Server, target: str) -> list[Any]:
+def read(server, target):
     """The events of a feed, whose form is checked."""
     status, headers, text = server.request("GET", target)
     calendar = Calendar.from_ical(text)
     lines = text.removesuffix("\r\n").split("\r\n")
-    check(
-        (status, headers["content-type"]) == (200, "text/calendar; charset=utf-8")
-        and all(len(line.encode()) <= 75 and not {"\n", "\ufffd"} & set(line) for line in lines)
-        and calendar["VERSION"] == "2.0"
-        and bool(calendar["PRODID"] and calendar.subcomponents)
-        and not any(component.errors for component in calendar.walk()),
-        f"{target[:60]} is a calendar",
-    )
+    assert (status, headers["content-type"]) == (200, "text/calendar; charset=utf-8")
+    assert not [line for line in lines if len(line.encode()) > 75 or {"\n", "\ufffd"} & set(line)]
+    assert calendar["VERSION"] == "2.0" and calendar["PRODID"] and calendar.subcomponents
+    assert not any(component.errors for component in calendar.walk())
     return list(calendar.walk("VEVENT"))
 
 
-def compare(server: Server, target: str, receiver: str = "", member: str = "") -> list[Any]:
-    """Compares a feed with the shifts of the JSON answer, which are filtered here."""
+def compare(server, target, receiver="", member=""):
+    """Compares a feed with the shifts of the JSON response, which are filtered here."""
     events = read(server, target)
     now = events[0].decoded("DTSTAMP")
     end = now + timedelta(days=90)
 
-    def moment(text: str | None, edge: datetime) -> datetime:
+    def moment(text, edge):
         return datetime.fromisoformat(text).replace(microsecond=0) if text else edge
 
-    expected: list[Shift] = [
+    expected = [
         (
             f"On call: {shift['member']} ({one['receiver']})",
             moment(shift["startsAt"], now),
@@ -86,22 +75,22 @@ def compare(server: Server, target: str, receiver: str = "", member: str = "") -
         if receiver in ("", one["receiver"]) and member in ("", shift["member"])
     ]
     found = [(str(event["SUMMARY"]), event.decoded("DTSTART"), event.decoded("DTEND")) for event in events]
-    check(found == expected, f"its {len(found)} events are the shifts of the JSON answer")
-    check(len(uids(events)) == len(events), "each event has a UID of its own")
+    assert found == expected
+    assert len(uids(events)) == len(events), "each event has a UID of its own"
     return events
 
 
-def uids(events: list[Any]) -> set[str]:
+def uids(events):
     return {str(event["UID"]) for event in events}
 
 
-def signed(server: Server, **names: str) -> str:
+def signed(server, **names):
     url = urlsplit(get(server, ON_CALL + "/calendar-url", **names)["url"])
-    check(url.netloc == "links.example.org", "the signed URL begins with --web.ack-url")
+    assert url.netloc == "links.example.org"
     return str(url.path)
 
 
-def override(server: Server, stand_in: str, matcher: str, name: str, days: tuple[int, int]) -> None:
+def override(server, stand_in, matcher, name, days):
     start, end = ((datetime.now(UTC) + timedelta(days=day)).isoformat() for day in days)
     silence = {
         "matchers": [{"name": matcher, "value": name, "isRegex": False}],
@@ -111,46 +100,43 @@ def override(server: Server, stand_in: str, matcher: str, name: str, days: tuple
         "comment": "",
         "annotations": {"amserver_override": stand_in},
     }
-    check(server.json("POST", "/api/v2/silences", json.dumps(silence))[0] == 200, "an override is taken")
+    assert server.json("POST", "/api/v2/silences", json.dumps(silence))[0] == 200
 
 
-def play(server: Server) -> None:
-    before = compare(server, ON_CALL + "?format=ics")
-    check(read(server, signed(server, member="chat")) == [], "who has no shift gets an empty calendar")
+def add_overrides(server):
     override(server, "chat", "amserver_on_call", "duty", (2, 12))
     override(server, "phone-2", "amserver_member", ODD, (10, 30))
+
+
+def test_a_member_without_a_shift_gets_an_empty_calendar(server):
+    assert read(server, signed(server, member="chat")) == []
+
+
+def test_the_calendar_has_all_shifts_and_keeps_the_uids_that_no_override_touches(server):
+    before = compare(server, ON_CALL + "?format=ics")
+    add_overrides(server)
     after = compare(server, signed(server))
     later = [event for event in before if event.decoded("DTSTART") > datetime.now(UTC) + timedelta(days=31)]
-    check(bool(later) and uids(later) <= uids(after), "shifts that an override leaves alone keep their UID")
-    compare(server, signed(server, member="chat"), member="chat")
-    compare(server, signed(server, receiver="backup"), receiver="backup")
-    target = signed(server, receiver="duty", member=ODD)
-    compare(server, target, receiver="duty", member=ODD)
+    assert later and uids(later) <= uids(after)
 
+
+@pytest.mark.parametrize(
+    "names",
+    [{"member": "chat"}, {"receiver": "backup"}, {"receiver": "duty", "member": ODD}],
+    ids=["member", "receiver", "both"],
+)
+def test_a_signed_url_has_only_the_shifts_that_it_selects(server, names):
+    add_overrides(server)
+    compare(server, signed(server, **names), **names)
+
+
+def test_a_signed_url_ends_with_its_receiver_and_with_its_key(server):
+    add_overrides(server)
+    target = signed(server, receiver="duty", member=ODD)
+    assert read(server, target)
     server.write("alertmanager.yml", CONFIGURATION.replace('"duty"', '"primary"'))
     server.request("POST", "/-/reload")
-    check(server.request("GET", target)[0] == 404, "the calendar of a receiver that is gone gets 404")
+    assert server.request("GET", target)[0] == 404
     server.write("ack.key", "n" * 32)
     server.request("POST", "/-/reload")
-    check(server.request("GET", target)[0] == 403, "a URL ends with its key")
-
-
-def main(program: str) -> int:
-    flags = [
-        "--cluster.listen-address=",
-        "--web.ack-key-file=ack.key",
-        "--web.ack-url=https://links.example.org",
-    ]
-    server = Server(program, CONFIGURATION, flags)
-    try:
-        server.write("ack.key", "k" * 32)
-        play(server.start())
-    finally:
-        server.stop()
-    return 1 if faults else 0
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit(__doc__)
-    sys.exit(main(sys.argv[1]))
+    assert server.request("GET", target)[0] == 403

@@ -10,8 +10,6 @@ from collections.abc import Iterator
 from typing import Any
 from urllib.parse import urlencode
 
-from server_process import Server
-
 # A body, and the severity and summary of each alert that fires after it.
 Posts = Iterator[tuple[Any, list[str]]]
 
@@ -93,7 +91,7 @@ def uptime_kuma() -> Posts:
     def form(body: object) -> str:
         return urlencode({"data": json.dumps(body)})
 
-    # The answer of a monitored service may look like a notice.
+    # The response of a monitored service may look like a notice.
     said = '{"heartbeat":null}'
     for encoded in (json.dumps, form):
         for status, name in ((0, "Shop"), (0, "Shop"), (0, "Renamed"), (1, "Renamed")):
@@ -137,33 +135,18 @@ def mail() -> Posts:
     yield urlencode(fields("")), ["page A mail without a subject"]
 
 
-def worsening() -> Iterator[tuple[str, list[str]]]:
-    """Each service that has levels, with the posts of a problem that begins, gets worse and ends.
+def worsening() -> Iterator[tuple[str, str, list[str]]]:
+    """Each service that has levels, a problem, and the posts as it begins, gets worse and ends.
 
     Uptime Kuma and Healthchecks only report down and up.
     """
     mails = ({"from": "nas", "subject": f"[{level}] Disk"} for level in ("WARNING", "CRITICAL", "OK"))
-    yield "mail", [urlencode(one) for one in mails]
+    yield "mail", "subject", [urlencode(one) for one in mails]
     metric = {"metric_alert": {"projects": ["shop"], "alert_rule": {"id": "6", "name": "Errors"}}}
     actions = ("warning", "critical", "resolved")
-    yield "sentry", [json.dumps({"action": one, "data": metric}) for one in actions]
+    yield "sentry", "metric", [json.dumps({"action": one, "data": metric}) for one in actions]
     kinds = ("status_regression", "status_escalating", "status_resolved")
     issues = ({"issue": {"id": "41"}, "activity": {"type": kind}} for kind in kinds)
-    yield "sentry", [json.dumps({"action": "triggered", "data": one}) for one in issues]
+    yield "sentry", "issue", [json.dumps({"action": "triggered", "data": one}) for one in issues]
     states = ("INSUFFICIENT_DATA", "ALARM", "OK")
-    yield "cloudwatch", [json.dumps({"AlarmName": "Age", "NewStateValue": one}) for one in states]
-
-
-def check(server: Server) -> None:
-    def alerts() -> list[Any]:
-        return list(json.loads(server.json("GET", "/api/v2/alerts")[1]))
-
-    for service in (sentry, cloudwatch, uptime_kuma, healthchecks, mail):
-        path = "/api/amserver/v1/inbound/" + service.__name__.replace("_", "-")
-        earlier = {alert["fingerprint"] for alert in alerts()}
-        for body, expected in service():
-            assert server.json("POST", path, body if isinstance(body, str) else json.dumps(body))[0] == 200
-            own = [alert for alert in alerts() if alert["fingerprint"] not in earlier]
-            firing = sorted(f"{one['labels']['severity']} {one['annotations']['summary']}" for one in own)
-            assert firing == expected, (body, firing)
-    assert "doubtful post" not in server.log_text(), server.log_text()
+    yield "cloudwatch", "alarm", [json.dumps({"AlarmName": "Age", "NewStateValue": one}) for one in states]

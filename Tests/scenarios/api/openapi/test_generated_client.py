@@ -1,19 +1,19 @@
-"""Generates a client from api/openapi.yaml with openapi-python-client, and uses it against a server.
-
-openapi_client.py AMSERVER
-"""
+"""Generates a client from api/openapi.yaml with openapi-python-client, and uses it against a server."""
 
 import importlib
 import re
 import sys
 from datetime import UTC, datetime, timedelta
-from pathlib import Path
-from typing import Any
 
-from scenarios.support.machine import ROOT, Machine, Webhooks, eventually
+import pytest
+
+from scenarios.support import ROOT, eventually
+
+pytestmark = [pytest.mark.ci, pytest.mark.part("openapi")]
 
 
-def generate(machine: Machine) -> None:
+@pytest.fixture
+def generated(machine, monkeypatch):
     result = machine.attempt(
         *("openapi-python-client", "generate", f"--path={ROOT}/api/openapi.yaml", "--meta=none"),
         *("--output-path=generated", f"--config={machine.write('generator.yml', 'post_hooks: []')}"),
@@ -22,14 +22,21 @@ def generate(machine: Machine) -> None:
     # The generator reads no XML, and only Twilio calls that route.
     warnings = [line for line in re.findall("WARNING.*", printed) if "/ack/{token}/call" not in line]
     assert result.returncode == 0 and not warnings, printed
-    sys.path.insert(0, str(machine.folder))
+    monkeypatch.syspath_prepend(machine.folder)
+    yield importlib.import_module("generated")
+    for name in [name for name in sys.modules if name.partition(".")[0] == "generated"]:
+        del sys.modules[name]
 
 
-def use(url: str) -> None:
+def test_a_generated_client_posts_and_reads_alerts_silences_and_the_history(
+    generated, start_server, receiver
+):
+    receivers = [{"name": "r", "webhook_configs": [{"url": receiver.url}]}]
+    server = start_server({"route": {"receiver": "r", "group_wait": "0s"}, "receivers": receivers})
     models = importlib.import_module("generated.models")
-    client = importlib.import_module("generated").Client(url, httpx_args={"trust_env": False})
+    client = generated.Client(f"http://127.0.0.1:{server.port}", httpx_args={"trust_env": False})
 
-    def call(operation: str, **arguments: object) -> Any:
+    def call(operation, **arguments):
         return (
             importlib.import_module("generated.api." + operation)
             .sync_detailed(client=client, **arguments)
@@ -54,24 +61,3 @@ def use(url: str) -> None:
     assert isinstance(silence, models.Silence) and silence.status.state == models.SilenceStatusState.ACTIVE
     assert isinstance(alert, models.Alert) and alert.status.silenced_by == [created.silence_id]
     assert call("alerts.list_alert_changes").alerts[0].routes == [0]
-
-
-def main(amserver: str) -> None:
-    with Machine() as machine:
-        generate(machine)
-        port = machine.port()
-        machine.write(
-            "alertmanager.yml",
-            f"route: {{receiver: r, group_wait: 0s}}\n"
-            f"receivers: [{{name: r, webhook_configs: [{{url: '{Webhooks().url}'}}]}}]",
-        )
-        machine.start(
-            *("amserver", port, Path(amserver).absolute(), "--config.file=alertmanager.yml"),
-            *(f"--web.listen-address=127.0.0.1:{port}", "--cluster.listen-address="),
-        )
-        use(f"http://127.0.0.1:{port}")
-    print("ok: the generated client posts and reads alerts, silences and the history")
-
-
-if __name__ == "__main__":
-    main(*sys.argv[1:])

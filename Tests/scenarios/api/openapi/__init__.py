@@ -1,0 +1,1 @@
+"""Checks api/openapi.yaml against a running server."""
