@@ -10,7 +10,7 @@ from pathlib import Path
 from statistics import median
 
 from scenarios.delivery.tls.site import PROTOCOLS, Site
-from scenarios.support.machine import PATIENCE
+from scenarios.support import TIMEOUT
 
 START, END = "<!-- written by https_load.py from here on -->", "<!-- written by https_load.py up to here -->"
 
@@ -32,7 +32,7 @@ def settle(site: Site) -> float:
     last = -1.0
     while (now := processor_time(site)) - last > 0.005:
         last = now
-        time.sleep(0.3 + site.webhook.answer_time)
+        time.sleep(0.3 + site.webhook.response_time)
     return now
 
 
@@ -41,7 +41,7 @@ def measure(site: Site, program: str, protocol: str, tls: dict[str, str], groups
     before, began, memory = settle(site), time.monotonic(), 0
     site.fire("team", groups)
     while len(site.webhook.messages) < groups:
-        assert time.monotonic() < began + PATIENCE, "notifications are missing"
+        assert time.monotonic() < began + TIMEOUT, "notifications are missing"
         memory = max(memory, site.memory())
         time.sleep(0.01)
     last, memory = time.monotonic() - began, max(memory, site.memory())
@@ -62,7 +62,7 @@ def table(programs: list[str], groups: int, answer_time: float, repeat: int) -> 
         "| --- " * 5 + "|",
     ]
     with Site() as site:
-        site.webhook.answer_time = answer_time
+        site.webhook.response_time = answer_time
         authorities = {"the system's": {}, "a bundle as `ca_file`": {"ca_file": site.bundle.name}}
         for protocol, (name, tls) in product(PROTOCOLS, authorities.items()):
             pairs = [[measure(site, one, protocol, tls, groups) for one in programs] for _ in range(repeat)]

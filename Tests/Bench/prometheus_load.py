@@ -5,13 +5,11 @@ import json
 import os
 import random
 import re
-import threading
 import time
 from dataclasses import dataclass, field
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from scenarios.support.machine import Machine
+from scenarios.support import Machine, Receiver, Request, Response, free_port
 
 START, END = "<!-- written by make bench from here on -->", "<!-- written by make bench up to here -->"
 # The first scrape, the first evaluation and the first notifications. Unit: seconds.
@@ -24,42 +22,19 @@ ANNOTATIONS = {
 }
 
 
-class Handler(BaseHTTPRequestHandler):
-    """The exporter, which has 2 % new pods each minute, and the receiver."""
-
-    protocol_version = "HTTP/1.1"
-
-    def do_GET(self) -> None:
-        alerts, rules = map(int, self.path.split("/")[1:])
-        first = int(time.monotonic() / 60) * alerts // 50
-        lines = (
-            f'usage{pod % rules}{{cluster="eu-{pod % rules % 7}",namespace="team-{pod % 50}",'
-            f'service="shop-{pod % 200}",pod="web-{pod:08}-k4x9z",instance="node-{pod}:9100"}} '
-            f"{random.uniform(90, 100):.2f}\n"
-            for pod in range(first, first + alerts)
-        )
-        self.answer("".join(lines).encode())
-
-    def do_POST(self) -> None:
-        self.rfile.read(int(self.headers["Content-Length"]))
-        self.answer(b"")
-
-    def answer(self, body: bytes) -> None:
-        self.send_response(200)
-        self.send_header("Content-Type", "text/plain; version=0.0.4")
-        self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body)
-
-    def log_message(self, *_: object) -> None:
-        pass
-
-
-class Outside(ThreadingHTTPServer):
-    request_queue_size = 512
-
-    def handle_error(self, *_: object) -> None:
-        """Programs are killed with their connections open."""
+def respond(request: Request) -> Response:
+    """The receiver, and the exporter, which has 2 % new pods each minute."""
+    if request.method == "POST":
+        return Response()
+    alerts, rules = map(int, request.path.split("/")[1:])
+    first = int(time.monotonic() / 60) * alerts // 50
+    lines = (
+        f'usage{pod % rules}{{cluster="eu-{pod % rules % 7}",namespace="team-{pod % 50}",'
+        f'service="shop-{pod % 200}",pod="web-{pod:08}-k4x9z",instance="node-{pod}:9100"}} '
+        f"{random.uniform(90, 100):.2f}\n"
+        for pod in range(first, first + alerts)
+    )
+    return Response(200, "".join(lines).encode(), {"Content-Type": "text/plain; version=0.0.4"})
 
 
 @dataclass
@@ -85,9 +60,9 @@ class Cluster:
     used: tuple[float, ...] = (0, 0, 0)
 
     def start(self, program: str, size: int) -> "Cluster":
-        gossip = [f"127.0.0.1:{self.machine.port()}" for _ in range(size)]
+        gossip = [f"127.0.0.1:{free_port()}" for _ in range(size)]
         for number, own in enumerate(gossip):
-            port = self.machine.port()
+            port = free_port()
             self.machine.start(
                 *(str(port), port, program, "--config.file=alertmanager.yml", f"--storage.path={port}-data"),
                 *(f"--web.listen-address=127.0.0.1:{port}", f"--web.external-url=http://127.0.0.1:{port}"),
@@ -120,7 +95,7 @@ def start_prometheus(machine: Machine, outside: str, alerts: int, clusters: list
     ]
     nodes = {"static_configs": [{"targets": [node.address for one in clusters for node in one.nodes]}]}
     exporter = {"metrics_path": f"/{alerts}/{count}", "static_configs": [{"targets": [outside]}]}
-    port = machine.port()
+    port = free_port()
     settings = {
         "global": {"scrape_interval": "30s", "evaluation_interval": "1m"},
         # The name of the file decides when in the minute a group is evaluated.
@@ -153,8 +128,7 @@ def row(ours: Cluster, theirs: Cluster, minutes: int) -> str:
 
 
 def measure(programs: tuple[str, str], minutes: int) -> str:
-    with Machine() as machine, Outside(("127.0.0.1", 0), Handler) as outside:
-        threading.Thread(target=outside.serve_forever, daemon=True).start()
+    with Machine() as machine, Receiver(respond, keep_alive=True, record=False) as outside:
         address = f"127.0.0.1:{outside.server_port}"
         route = {"receiver": "team", "group_by": ["alertname", "cluster"], "group_wait": "10s"}
         receiver = {"name": "team", "webhook_configs": [{"url": f"http://{address}/"}]}

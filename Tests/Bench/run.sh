@@ -15,10 +15,15 @@ programs=("${AMSERVER:-$server}" "${ORIGINAL:-$original/usr/bin/prometheus-alert
 [ -x /usr/bin/openssl ] || need_packages openssl
 [ -x /usr/bin/python3 ] || need_packages python3
 
+# Runs a script of this directory with both programs. $1: its name. The rest: its options.
+measure() {
+    use_test_packages
+    PYTHONPATH=$root/Tests:$root/Tests/Conformance python3 "$root/Tests/Bench/$1" "${programs[@]}" "${@:2}"
+}
+
 measure_https() {
     use_conda_programs "$root/.build-conform-nginx" nginx=1
-    use_python_packages "$root/.build-conform" "$root/Tests/Conformance/requirements.txt"
-    PYTHONPATH=$root/Tests/Conformance python3 "$root/Tests/Bench/https_load.py" "${programs[@]}" "$@"
+    measure https_load.py "$@"
 }
 
 if [ "${*:1:2}" = "--only https" ]; then
@@ -49,6 +54,4 @@ if [ "${options[*]}" != "--only prometheus" ]; then
 fi
 
 fetch_original
-use_python_packages "$root/.build-conform" "$root/Tests/Conformance/requirements.txt"
-PATH=$original/usr/bin:$PATH PYTHONPATH=$root/Tests/Conformance \
-    python3 "$root/Tests/Bench/prometheus_load.py" "${programs[@]}" "${summary[@]}"
+PATH=$original/usr/bin:$PATH measure prometheus_load.py "${summary[@]}"

@@ -73,18 +73,6 @@ use_conda_programs() {
     PATH=$folder/bin:$PATH
 }
 
-# Installs the libcurl of Debian 13, and lists its folder in `libcurls`. LIBCURLS=all adds those of RHEL 9, Ubuntu 22.04
-# and Amazon Linux 2023, and the newest one. That of Debian 12 is the system's.
-fetch_libcurls() {
-    local version versions=(8.14.1)
-    [ "${LIBCURLS:-}" != all ] || versions=(7.76.1 7.81.0 8.14.1 8.17.0 8)
-    libcurls=()
-    for version in "${versions[@]}"; do
-        (use_conda_programs "$root/.build-libcurl-$version" "libcurl=$version") || return
-        libcurls+=("$root/.build-libcurl-$version")
-    done
-}
-
 # Fetches Alertmanager and Prometheus.
 fetch_original() {
     bash "$root/Tests/Conformance/original.sh" "$original" >&2

@@ -1,4 +1,4 @@
-"""Makes the keys and chains of certificates.py."""
+"""Makes the keys and chains for test_certificates.py."""
 
 import functools
 import ipaddress

@@ -1,4 +1,4 @@
-// A resolver for https_client.py: the lookup of hangs.test never ends, and that of works.test gives the address in
+// A resolver to preload: the lookup of hangs.test never ends, and that of works.test gives the address in
 // the file of that name, or else the loopback address. No name server is asked.
 #define _GNU_SOURCE
 #include <dlfcn.h>

@@ -4,13 +4,13 @@ import json
 import re
 import resource
 import threading
-from collections.abc import Mapping
-from contextlib import suppress
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from scenarios.support.machine import Machine
+from scenarios.support import Machine, Receiver, free_port
+from scenarios.support.receiver import Handler
 
 SYSTEM_BUNDLE = Path("/etc/ssl/certs/ca-certificates.crt")
 PROTOCOLS = ("HTTP/1.1", "HTTP/2")
@@ -44,9 +44,10 @@ class Attempts:
     failed: int
 
 
-class Handler(BaseHTTPRequestHandler):
+class FastHandler(Handler):
+    """Takes about 15 % less CPU time than the general one, which matters to Tests/Bench/https_load.py."""
+
     server: "Webhook"
-    protocol_version = "HTTP/1.1"
 
     def do_POST(self) -> None:
         labels = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["commonLabels"]
@@ -55,30 +56,41 @@ class Handler(BaseHTTPRequestHandler):
             Message(labels["to"], int(labels["number"]), protocol.removesuffix(".0"), int(connection), client)
         )
         self.server.may_respond.wait()
-        self.server.closing.wait(self.server.answer_time)
+        self.server.closing.wait(self.server.response_time)
         self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok")
 
-    def handle(self) -> None:
-        with suppress(ConnectionError):
-            super().handle()
 
-
-class Webhook(ThreadingHTTPServer):
-    request_queue_size = 4096
-
+class Webhook(Receiver):
     def __init__(self) -> None:
-        super().__init__(("127.0.0.1", 0), Handler)
+        super().__init__(keep_alive=True)
+        self.RequestHandlerClass = FastHandler
         self.messages: list[Message] = []
-        self.answer_time = 0.0
-        self.closing, self.may_respond = threading.Event(), threading.Event()
+        self.response_time = 0.0
+        self.may_respond = threading.Event()
         self.may_respond.set()
-        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
 
     def server_close(self) -> None:
-        self.closing.set()
         self.may_respond.set()
-        self.shutdown()
         super().server_close()
+
+
+@contextmanager
+def max_open_files() -> Iterator[None]:
+    """Raises the soft limit of this process, and of those that it starts, to the hard limit."""
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
+    try:
+        yield
+    finally:
+        resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
+
+
+def trust_own_certificate(machine: Machine) -> Path:
+    """Makes the machine's programs trust its certificate and the usual authorities. Returns the bundle."""
+    bundle = machine.write("bundle.pem", SYSTEM_BUNDLE.read_text() + machine.certificate.read_text())
+    # A machine's settings may prefer a slow curve, which Go would not use.
+    machine.environment |= {"SSL_CERT_FILE": str(bundle), "OPENSSL_CONF": "/dev/null"}
+    return bundle
 
 
 class Site(Machine):
@@ -86,16 +98,13 @@ class Site(Machine):
 
     def __init__(self) -> None:
         super().__init__()
-        _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
-        resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
-        self.bundle = self.write("bundle.pem", SYSTEM_BUNDLE.read_text() + self.certificate.read_text())
-        # A machine's settings may prefer a slow curve, which Go would not use.
-        self.environment |= {"SSL_CERT_FILE": str(self.bundle), "OPENSSL_CONF": "/dev/null"}
+        self.enter_context(max_open_files())
+        self.bundle = trust_own_certificate(self)
         self.issue("receiver", "-CA", self.certificate, "-CAkey", self.key)
         self.webhook = self.enter_context(Webhook())
-        self.receiver_ports = {protocol: self.port() for protocol in PROTOCOLS}
+        self.receiver_ports = {protocol: free_port() for protocol in PROTOCOLS}
         # On these, nginx soon closes idle connections.
-        self.closing_ports = {protocol: self.port() for protocol in PROTOCOLS}
+        self.closing_ports = {protocol: free_port() for protocol in PROTOCOLS}
         ports = [*self.receiver_ports.values(), *self.closing_ports.values()]
         settings = NGINX.format(*ports, backend=self.webhook.server_port, folder=self.folder)
         self.start_nginx(self.receiver_ports["HTTP/2"], settings)
@@ -122,7 +131,7 @@ class Site(Machine):
         receivers = [{"name": name, "webhook_configs": [webhook]} for name, webhook in webhooks.items()]
         route = {"receiver": "nobody", "group_by": ["number"], "group_wait": "0s", "routes": routes}
         settings = {"route": route, "receivers": [{"name": "nobody"}, *receivers]}
-        port, file = self.port(), self.write("alertmanager.yml", json.dumps(settings))
+        port, file = free_port(), self.write("alertmanager.yml", json.dumps(settings))
         self.address = f"127.0.0.1:{port}"
         self.start(
             *("server", port, *command, f"--config.file={file}", f"--storage.path=data-{port}"),

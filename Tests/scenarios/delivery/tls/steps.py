@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
 from scenarios.delivery.tls.site import Message, Site
-from scenarios.support.machine import eventually
+from scenarios.support import eventually
 
 
 def webhook(url: str, proxy: str | None = None, **tls: object) -> dict[str, object]:

@@ -1,19 +1,21 @@
-"""Scenarios for https_client.py: no delivery depends on libcurl's connections, sessions or addresses."""
+"""No delivery depends on the connections, TLS sessions or addresses that libcurl caches."""
 
 import threading
-from contextlib import ExitStack
 from itertools import product
 from pathlib import Path
 
-from scenarios.delivery.tls.site import Site
+import pytest
+
 from scenarios.delivery.tls.steps import expect_failure, notify, proxy_context, relay, webhook
-from scenarios.support.machine import eventually
+from scenarios.support import eventually
+
+pytestmark = pytest.mark.part("https")
 
 # libcurl gives a request up after six closed connections.
 BURST = 14
 
 
-def burst(site: Site, receivers: list[str]) -> None:
+def burst(site, receivers):
     """No response leaves before all requests have arrived, so with HTTP/1.1 each has its own connection."""
     site.webhook.may_respond.clear()
     for receiver in receivers:
@@ -23,7 +25,7 @@ def burst(site: Site, receivers: list[str]) -> None:
     eventually("the burst is over", lambda: site.attempts().succeeded == BURST * len(receivers))
 
 
-def expect_pages_at_first_attempt(site: Site, sizes: dict[str, int]) -> None:
+def expect_pages_at_first_attempt(site, sizes):
     """Sends one page to each receiver, with an annotation of the given size."""
     before = site.attempts()
     for receiver, size in sizes.items():
@@ -35,46 +37,44 @@ def expect_pages_at_first_attempt(site: Site, sizes: dict[str, int]) -> None:
         assert copies == 1, f"{receiver} has got the page {copies} times"
 
 
-def wait_until_closed(ports: list[int]) -> None:
-    def is_open(row: list[str]) -> bool:
+def wait_until_closed(ports):
+    def is_open(row):
         _, _, remote, state, *_ = row
         return state == "01" and int(remote.split(":")[1], 16) in ports
 
-    def are_closed() -> bool:
+    def are_closed():
         return not any(is_open(line.split()) for line in Path("/proc/net/tcp").read_text().splitlines()[1:])
 
     eventually("nginx closes its idle connections", are_closed)
 
 
-def connections_that_were_closed_after_a_burst_fail_no_attempt(site: Site, command: list[str]) -> None:
-    with ExitStack() as relays:
-        webhooks, ports = {}, []
-        for port in site.closing_ports.values():
-            proxy = relays.enter_context(relay(port, proxy=proxy_context(site, "receiver")))
-            url = f"https://127.0.0.1:{port}/"
-            webhooks[f"direct-{port}"] = webhook(url)
-            webhooks[f"proxied-{port}"] = webhook(url, f"https://127.0.0.1:{proxy}")
-            ports += [port, proxy]
-        site.serve(command, webhooks)
-        burst(site, list(webhooks))
-        wait_until_closed(ports)
-        expect_pages_at_first_attempt(site, dict.fromkeys(webhooks, 0))
+def test_connections_that_were_closed_after_a_burst_fail_no_attempt(site, command, exit_stack):
+    webhooks, ports = {}, []
+    for port in site.closing_ports.values():
+        proxy = exit_stack.enter_context(relay(port, proxy=proxy_context(site, "receiver")))
+        url = f"https://127.0.0.1:{port}/"
+        webhooks[f"direct-{port}"] = webhook(url)
+        webhooks[f"proxied-{port}"] = webhook(url, f"https://127.0.0.1:{proxy}")
+        ports += [port, proxy]
+    site.serve(command, webhooks)
+    burst(site, list(webhooks))
+    wait_until_closed(ports)
+    expect_pages_at_first_attempt(site, dict.fromkeys(webhooks, 0))
 
 
-def connections_that_were_forgotten_after_a_burst_fail_no_attempt(site: Site, command: list[str]) -> None:
-    with ExitStack() as relays:
-        webhooks, sizes, forget = {}, {}, threading.Event()
-        for port, size in product(site.receiver_ports.values(), (0, 300_000)):
-            firewall = relays.enter_context(relay(port, forget=forget))
-            webhooks[f"{port}-{size}"] = webhook(f"https://127.0.0.1:{firewall}/")
-            sizes[f"{port}-{size}"] = size
-        site.serve(command, webhooks)
-        burst(site, list(webhooks))
-        forget.set()
-        expect_pages_at_first_attempt(site, sizes)
+def test_connections_that_were_forgotten_after_a_burst_fail_no_attempt(site, command, exit_stack):
+    webhooks, sizes, forget = {}, {}, threading.Event()
+    for port, size in product(site.receiver_ports.values(), (0, 300_000)):
+        firewall = exit_stack.enter_context(relay(port, forget=forget))
+        webhooks[f"{port}-{size}"] = webhook(f"https://127.0.0.1:{firewall}/")
+        sizes[f"{port}-{size}"] = size
+    site.serve(command, webhooks)
+    burst(site, list(webhooks))
+    forget.set()
+    expect_pages_at_first_attempt(site, sizes)
 
 
-def each_receiver_presents_its_own_current_certificate(site: Site, command: list[str]) -> None:
+def test_each_receiver_presents_its_own_current_certificate(site, command):
     for name in ("first", "second"):
         site.issue(name)
     webhooks = {}
@@ -87,16 +87,16 @@ def each_receiver_presents_its_own_current_certificate(site: Site, command: list
     site.serve(command, webhooks)
     for receiver in webhooks:
         [message], name = notify(site, receiver), receiver.split("-")[0]
-        assert message.client == (name and f"CN={name}"), message
+        assert message.client == (name and f"CN={name}")
     site.issue("renewed")
     for suffix in ("crt", "key"):
         (site.folder / f"renewed.{suffix}").replace(site.folder / f"first.{suffix}")
     for receiver in (name for name in webhooks if name.startswith("first")):
         [message] = notify(site, receiver, first=1)
-        assert message.client == "CN=renewed", message
+        assert message.client == "CN=renewed"
 
 
-def only_receivers_with_equal_settings_share_a_connection(site: Site, command: list[str]) -> None:
+def test_only_receivers_with_equal_settings_share_a_connection(site, command):
     tls = {"cert_file": "stranger.crt", "key_file": "stranger.key"}
     with relay(site.receiver_ports["HTTP/2"], proxy=proxy_context(site, "receiver")) as port:
         usual = {"tls_config": tls, "proxy_url": f"https://one:secret@127.0.0.1:{port}"}
@@ -122,7 +122,7 @@ def only_receivers_with_equal_settings_share_a_connection(site: Site, command: l
         expect_failure(site, "keyless", "unable to set private key")
 
 
-def a_name_with_a_new_address_is_looked_up_again(site: Site, command: list[str]) -> None:
+def test_a_name_with_a_new_address_is_looked_up_again(site, command):
     port = site.closing_ports["HTTP/1.1"]
     site.serve(command, {"pager": webhook(f"https://works.test:{port}/")})
     address = site.write("works.test", "127.0.0.2")
@@ -133,12 +133,3 @@ def a_name_with_a_new_address_is_looked_up_again(site: Site, command: list[str])
     notify(site, "pager", first=1)
     # With the shortest pauses, the fifth attempt comes after 2 s. Even with the longest, 60 s take ten.
     assert site.attempts().failed <= 6, "the old address was dialled for more than a few seconds"
-
-
-SCENARIOS = (
-    connections_that_were_closed_after_a_burst_fail_no_attempt,
-    connections_that_were_forgotten_after_a_burst_fail_no_attempt,
-    each_receiver_presents_its_own_current_certificate,
-    only_receivers_with_equal_settings_share_a_connection,
-    a_name_with_a_new_address_is_looked_up_again,
-)

@@ -1,26 +1,27 @@
 """Crosses kinds of key, chains and TLS versions with webhooks, mail, the web server and the cluster.
 
-    certificates.py SERVER ALERTMANAGER [--all]
-
-Both programs must accept and refuse the same. Each key meets each version, and with --all also each chain.
+Both programs must accept and reject the same. Each key meets each version, and with --all also each chain.
 """
 
-import argparse
 import http.client
 import itertools
 import json
 import re
 import socketserver
 import ssl
-import sys
 import threading
-import warnings
 from contextlib import ExitStack, closing, suppress
 from dataclasses import dataclass
-from pathlib import Path
 
-from scenarios.delivery.tls.certificates import BROKEN_CHAINS, CHAINS, KEYS, NO_SIGNING, Files, issue
-from scenarios.support.machine import PATIENCE, Machine, eventually
+import pytest
+
+from scenarios.delivery.tls.certificates import BROKEN_CHAINS, CHAINS, KEYS, NO_SIGNING, issue
+from scenarios.support import TIMEOUT, Machine, Receiver, eventually, free_port
+
+pytestmark = [
+    pytest.mark.part("certificates"),
+    pytest.mark.filterwarnings("ignore:ssl.TLSVersion.TLSv1 is deprecated"),
+]
 
 VERSIONS = {"TLS10": ssl.TLSVersion.TLSv1, "TLS12": ssl.TLSVersion.TLSv1_2, "TLS13": ssl.TLSVersion.TLSv1_3}
 USES = ("webhook", "mail", "web", "cluster")
@@ -32,29 +33,33 @@ class Row:
     chain: str
     version: str
 
-    def expected(self, is_ours: bool) -> set[str]:
+    def __str__(self):
+        return re.sub(",? ", "_", f"{self.key}-{self.chain}-{self.version}")
+
+    def expected(self):
         """The uses that work."""
         if self.chain in BROKEN_CHAINS:
             # The name of a client is not checked.
-            uses = {"web"} if self.chain == "other name" else set()
-        else:
-            uses = set(USES)
-        # The one difference, which compatibility.md lists.
-        return uses & {"webhook"} if is_ours and self.key == NO_SIGNING else uses
+            return {"web"} if self.chain == "other name" else set()
+        return set(USES)
 
 
-def rows(is_all: bool) -> list[Row]:
+def pytest_generate_tests(metafunc):
     # Ed25519 needs TLS 1.2.
     pairs = [pair for pair in itertools.product(KEYS, VERSIONS) if pair != ("Ed25519", "TLS10")]
-    if is_all:
-        return [Row(key, chain, version) for key, version in pairs for chain in CHAINS + BROKEN_CHAINS]
     chains = itertools.cycle(CHAINS)
-    sound = [Row(key, next(chains), version) for key, version in pairs]
-    return sound + [Row("P-256", chain, "TLS13") for chain in BROKEN_CHAINS]
+    usual = [Row(key, next(chains), version) for key, version in pairs]
+    usual += [Row("P-256", chain, "TLS13") for chain in BROKEN_CHAINS]
+    every = [Row(key, chain, version) for key, version in pairs for chain in CHAINS + BROKEN_CHAINS]
+    rows = [
+        pytest.param(row, id=str(row), marks=pytest.mark.ci if row in usual else pytest.mark.weekly)
+        for row in (every if metafunc.config.getoption("all") else usual)
+    ]
+    metafunc.parametrize("row", rows)
 
 
-def peer_context(row: Row, files: Files, is_server: bool) -> ssl.SSLContext:
-    """The other end checks only sound certificates, so that each refusal is the program's."""
+def peer_context(row, files, is_server):
+    """The other end checks only sound certificates, so that each rejection is the program's."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER if is_server else ssl.PROTOCOL_TLS_CLIENT)
     context.set_ciphers("DEFAULT:@SECLEVEL=0")
     context.minimum_version = context.maximum_version = VERSIONS[row.version]
@@ -67,58 +72,45 @@ def peer_context(row: Row, files: Files, is_server: bool) -> ssl.SSLContext:
     return context
 
 
-class Service(socketserver.ThreadingTCPServer):
+class MailRelay(socketserver.ThreadingTCPServer):
+    """Notes whether a message begins after STARTTLS."""
+
     daemon_threads = True
 
-    def __init__(self, handler: type["Conversation"], context: ssl.SSLContext) -> None:
-        super().__init__(("127.0.0.1", 0), handler)
+    def __init__(self, context):
+        super().__init__(("127.0.0.1", 0), Conversation)
         self.context, self.has_message = context, False
         self.address = f"127.0.0.1:{self.server_address[1]}"
         threading.Thread(target=self.serve_forever, args=[0.02], daemon=True).start()
 
-    def server_close(self) -> None:
+    def server_close(self):
         self.shutdown()
         super().server_close()
 
 
 class Conversation(socketserver.StreamRequestHandler):
-    server: Service
-
-    def encrypt(self) -> None:
-        self.request = self.server.context.wrap_socket(self.request, server_side=True)
-        self.setup()
-
-
-class Webhook(Conversation):
-    def handle(self) -> None:
-        with suppress(OSError):
-            self.encrypt()
-            if self.rfile.readline().startswith(b"POST"):
-                self.server.has_message = True
-
-
-class Relay(Conversation):
-    def handle(self) -> None:
-        answers = {b"EHLO": b"250-relay\r\n250 STARTTLS", b"STAR": b"220 ready"}
+    def handle(self):
+        replies = {b"EHLO": b"250-relay\r\n250 STARTTLS", b"STAR": b"220 ready"}
         with suppress(OSError):
             self.wfile.write(b"220 relay\r\n")
             while (verb := self.rfile.readline()[:4]) not in (b"DATA", b""):
-                self.wfile.write(answers.get(verb, b"250 ok") + b"\r\n")
+                self.wfile.write(replies.get(verb, b"250 ok") + b"\r\n")
                 if verb == b"STAR":
-                    self.encrypt()
+                    self.request = self.server.context.wrap_socket(self.request, server_side=True)
+                    self.setup()
             if verb and isinstance(self.request, ssl.SSLSocket):
                 self.server.has_message = True
 
 
-def serves(port: int, context: ssl.SSLContext) -> bool:
-    connection = http.client.HTTPSConnection("127.0.0.1", port, context=context, timeout=PATIENCE)
+def serves(port, context):
+    connection = http.client.HTTPSConnection("127.0.0.1", port, context=context, timeout=TIMEOUT)
     with closing(connection), suppress(ssl.SSLError, ConnectionError):
         connection.request("GET", "/-/healthy")
         return connection.getresponse().status == 200
     return False
 
 
-def write_settings(machine: Machine, row: Row, files: Files, webhook: Service, relay: Service) -> None:
+def write_settings(machine, row, files, webhook, relay):
     own = {"cert_file": files.certificate, "key_file": files.key}
     own |= {"min_version": row.version, "max_version": row.version}
     client = own | {"ca_file": files.authority}
@@ -126,7 +118,7 @@ def write_settings(machine: Machine, row: Row, files: Files, webhook: Service, r
     mail = {"to": "team@localhost", "from": "am@localhost", "smarthost": relay.address, "html": ""}
     receiver = {
         "name": "all",
-        "webhook_configs": [{"url": f"https://{webhook.address}/", "http_config": {"tls_config": client}}],
+        "webhook_configs": [{"url": webhook.url + "/", "http_config": {"tls_config": client}}],
         "email_configs": [mail | {"tls_config": client}],
     }
     route = {"receiver": "all", "group_wait": "0s"}
@@ -135,13 +127,15 @@ def write_settings(machine: Machine, row: Row, files: Files, webhook: Service, r
     machine.write("cluster.yml", json.dumps({"tls_server_config": server, "tls_client_config": client}))
 
 
-def working_uses(machine: Machine, program: str, row: Row, files: Files) -> set[str]:
+def working_uses(machine, program, row):
     """One node serves HTTPS. A second one joins it and notifies."""
+    files = issue(machine.folder, row.key, row.chain)
     with ExitStack() as stack:
+        stack.callback(machine.print_logs)
         context = peer_context(row, files, is_server=True)
-        webhook, relay = (stack.enter_context(Service(kind, context)) for kind in (Webhook, Relay))
+        webhook, relay = stack.enter_context(Receiver(tls=context)), stack.enter_context(MailRelay(context))
         write_settings(machine, row, files, webhook, relay)
-        web, api, first, second = (machine.port() for _ in range(4))
+        web, api, first, second = (free_port() for _ in range(4))
         for name, port, gossip, flag in (
             ("first", web, first, "--web.config.file=web.yml"),
             ("second", api, second, f"--cluster.peer=127.0.0.1:{first}"),
@@ -157,11 +151,11 @@ def working_uses(machine: Machine, program: str, row: Row, files: Files) -> set[
         client, url = machine.client(), f"http://127.0.0.1:{api}"
         eventually("a post", lambda: client.post(url + "/api/v2/alerts", json=[{"labels": {"a": "b"}}]).ok)
 
-        def outcome() -> dict[str, bool] | None:
+        def outcome():
             metrics = client.get(url + "/metrics").text
             failed = re.findall(r'requests_failed_total\{integration="(\w+)"\} [1-9]', metrics)
             found = {
-                "webhook": (webhook.has_message, "webhook" in failed),
+                "webhook": (bool(webhook.matching("POST")), "webhook" in failed),
                 "mail": (relay.has_message, "email" in failed),
                 "cluster": ("cluster_members 2" in metrics, "failed to join" in machine.log("second")),
             }
@@ -178,32 +172,17 @@ def working_uses(machine: Machine, program: str, row: Row, files: Files) -> set[
         return {use for use in USES if found[use]}
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("programs", nargs=2, help='"-" leaves Alertmanager out')
-    parser.add_argument("--all", action="store_true")
-    options = parser.parse_args()
-    warnings.filterwarnings("ignore", "ssl.TLSVersion.TLSv1 is deprecated")
-    faults = 0
-    with Machine() as machine:
-        # A row takes eight ports, which are free again after it.
-        machine.ports = itertools.cycle(machine.ports)
-        for row in rows(options.all):
-            files = issue(machine.folder, row.key, row.chain)
-            for program, name in zip(options.programs, ("AMServer", "Alertmanager"), strict=True):
-                if program == "-":
-                    continue
-                found = working_uses(machine, str(Path(program).resolve()), row, files)
-                is_right = found == row.expected(is_ours=name == "AMServer")
-                cells = " ".join(use if use in found else "-" * len(use) for use in USES)
-                print(
-                    f"{row.key:17}{row.chain:22}{row.version} {name:13}{cells}", "" if is_right else "WRONG"
-                )
-                if not is_right:
-                    faults += 1
-                    print(*re.findall(".*err.*", machine.log("first") + machine.log("second")), sep="\n")
-    return 1 if faults else 0
+@pytest.fixture(scope="module")
+def machine():
+    with Machine() as shared:
+        yield shared
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+def test_amserver_accepts_only_sound_certificates(machine, amserver, row):
+    # The one difference, which compatibility.md lists.
+    expected = row.expected() & {"webhook"} if row.key == NO_SIGNING else row.expected()
+    assert working_uses(machine, amserver, row) == expected
+
+
+def test_alertmanager_accepts_the_same(machine, alertmanager, row):
+    assert working_uses(machine, alertmanager, row) == row.expected()

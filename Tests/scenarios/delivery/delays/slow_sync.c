@@ -1,4 +1,4 @@
-// A slow disk for delays.py: each synchronization first waits for as many seconds as the file SLOW_SYNC says.
+// A slow disk: each synchronization first waits for as many seconds as the file SLOW_SYNC says.
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/syscall.h>
