@@ -39,7 +39,7 @@ pytestmark = [
 
 
 @pytest.fixture
-def days(amserver, alertmanager, prometheus, pytestconfig, tmp_path, exit_stack):
+def days(amserver, alertmanager, prometheus, pytestconfig, tmp_path_factory, exit_stack):
     def option(name, default=None):
         value = pytestconfig.getoption(name)
         return default if value is None else value
@@ -61,7 +61,7 @@ def days(amserver, alertmanager, prometheus, pytestconfig, tmp_path, exit_stack)
     # The programs have their own sessions, so only the cleanup of the player ends them.
     for number in (signal.SIGTERM, signal.SIGHUP):
         exit_stack.callback(signal.signal, number, signal.signal(number, signal.default_int_handler))
-    return play_all(options, seeds, Path(option("keep", tmp_path)).absolute())
+    return play_all(options, seeds, Path(option("keep") or tmp_path_factory.mktemp("days")).absolute())
 
 
 def test_days_of_incidents_score_no_worse_than_with_alertmanager(days, pytestconfig):
