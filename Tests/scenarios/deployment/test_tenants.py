@@ -60,12 +60,12 @@ def test_a_ruler_reaches_all_members_of_its_tenant_through_the_router(site):
     eventually("all members have it", lambda: all("Once" in site.names_at(host) for host in PODS["shop"]))
 
 
-def test_kafka_gets_the_notifications(site, exit_stack):
+def test_kafka_gets_the_notifications(site):
     site.post("CartFails", "shop")
     consumer = Consumer(
         {"bootstrap.servers": site.tenant.broker, "group.id": "test", "auto.offset.reset": "earliest"}
     )
-    exit_stack.callback(consumer.close)
+    site.machine.callback(consumer.close)
     consumer.subscribe(["alert-events"])
 
     def has_notification():
