@@ -1,26 +1,39 @@
-# Commands for development. All targets that build install missing Debian packages first.
+# Commands for development. All targets that build install missing Debian packages first. `make help` prints this list.
 #
 #   make run                      release build, started on :9093 with examples/alertmanager.yml
 #   make dev                      the same with the debug build, which compiles a change in seconds
+#   make demo                     a Prometheus, a server and a receiver that are already connected
+#   make build                    debug build of everything
 #   make programs                 release build of amserver and amtool, in .build-release/release
+#   make setup                    only install the Debian packages
+#
 #   make test                     lint, debug build, tests, a few simulations; ends with "N passed, N failed"
 #   make test ONLY=AMCore         only the tests of these modules; FILTER=REGEX selects tests by name
 #   make test-long                long cluster tests and simulation batches, on the release's engine
-#   make test-ui                  lint and test the web interface, in Chromium too (make bench-ui measures it)
+#   make test-ui                  lint and test the web interface, in Chromium too; ARGS="-k NAME" selects tests
+#   make test-release             install and run the release on Debian 12 and 13 (as root); ARGS=NAME selects tests
+#   make conform                  all black-box scenarios, except those on request
+#   make conform ARGS=mesh        one part of them; ARGS="-k NAME" selects scenarios by name
+#   make conform ARGS="stories --seed 7 --count 1"      one random story against AMServer and Alertmanager
+#   make list-tests               all Python tests; ARGS="-m weekly" selects by marker
 #   make sim SEED=7 HOURS=4       one simulated cluster (COUNT=100: that many seeds from SEED on)
-#   make wear SCALE=30            an accelerated life of a cluster: does anything grow with its events?
+#   make wear SCALE=30            accelerated aging of a cluster: does anything grow with its events?
 #   make soak MINUTES=10          notify 10,000 groups while one receiver hangs and one fails
-#   make conform ARGS=mesh        compare with Alertmanager: clusters of both; without ARGS: everything
-#   make conform ARGS="stories --seed 7 --count 1"      one random story against both programs
-#   make bench                    measure one server beside Alertmanager
-#   make bench-mesh               measure clusters of three nodes beside Alertmanager's
 #   make fuzz TARGET=matcher SECONDS=60      fuzz one decoder (make fuzz: the list)
+#
+#   make bench                    measure one server next to Alertmanager
+#   make bench-mesh               measure clusters of three nodes next to Alertmanager's
+#   make bench-ui                 measure the web interface in Chromium
+#
+#   make format                   format the Swift sources
+#   make lint                     lint Swift and Python
+#   make lint-workflows           lint the GitHub workflows
+#   make docs                     write the generated parts of the manual
 #   make release                  archive, Debian package and images in dist/
-#   make test-release             install and run them on Debian 12 and 13 (as root)
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := build
-.PHONY: build programs test test-long test-ui test-release sim run dev fuzz bench bench-ui bench-mesh conform wear soak soak-receivers demo format lint docs release setup
+.PHONY: build programs test test-long test-ui test-release sim run dev fuzz bench bench-ui bench-mesh conform wear soak soak-receivers demo format lint lint-workflows list-tests help docs release setup
 
 SERVER := .build-release/release/amserver
 
@@ -36,6 +49,15 @@ ARGS ?=
 
 EXAMPLE_FLAGS = --config.file=examples/alertmanager.yml --storage.path=data/ --web.listen-address=$(LISTEN) \
     $(if $(findstring --web.cors.origin,$(ARGS)),,--web.cors.origin=) $(ARGS)
+
+# The scenarios test the release build, unless AMSERVER and AMTOOL name other programs.
+PROGRAMS := $(if $(and $(AMSERVER),$(AMTOOL)),,programs)
+# They mostly wait, so there are more workers than cores.
+SCENARIOS := scripts/pytest.sh Tests/scenarios --numprocesses=4
+COMMA := ,
+
+help:
+	@sed -n '3,/^$$/s/^# *//p' Makefile
 
 setup:
 	@scripts/setup.sh
@@ -91,14 +113,17 @@ bench: setup
 bench-mesh: $(SERVER)
 	@scripts/bench-mesh.sh $(SERVER) $(ARGS)
 
-conform: $(SERVER)
-	@AMSERVER=$(SERVER) Tests/Conformance/run.sh $(ARGS)
+conform: $(PROGRAMS)
+	@$(SCENARIOS) --parts $(ARGS)
+
+list-tests:
+	@scripts/pytest.sh --collect-only --quiet $(ARGS)
 
 wear: $(if $(AMSERVER),,$(SERVER))
-	@Tests/Conformance/wear.sh $(or $(AMSERVER),$(SERVER)) --scale $(SCALE) $(ARGS)
+	@$(SCENARIOS) -n0 --parts wear --scale $(SCALE) --only="$(subst $() ,$(COMMA),$(strip $(ARGS)))"
 
-soak soak-receivers: $(SERVER)
-	@Tests/Conformance/soak.py $(SERVER) --minutes $(MINUTES) $(ARGS)
+soak soak-receivers: $(if $(AMSERVER),,$(SERVER))
+	@$(SCENARIOS) -n0 --capture=no --parts soak --minutes $(MINUTES) --soak-options="$(ARGS)"
 
 format:
 	swift format -i -p -r Sources Tests Package.swift
@@ -106,6 +131,9 @@ format:
 lint:
 	swift format lint --strict -p -r Sources Tests Package.swift
 	scripts/lint-python.sh
+
+lint-workflows:
+	@scripts/lint-workflows.sh
 
 docs: setup
 	@scripts/docs.sh

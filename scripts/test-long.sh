@@ -3,6 +3,7 @@
 # The last line is "N passed, N failed". The exit status is 0 only if something passed and nothing failed.
 set -u -o pipefail
 cd "$(dirname "$0")/.."
+source scripts/steps.sh test-long
 source scripts/test-steps.sh
 
 programs=.build-release/release
@@ -17,13 +18,13 @@ build() {
 
 # `make test` skips each tagged test, so one that is missing here would run nowhere.
 run_long_tests() {
-    local tagged
+    local tagged ran
+    swift_tests long-tests $programs/LongTests --parallel --filter "$(long_pattern)" || return
     tagged=$(long_tests | wc -l)
-    run_tests long-tests $programs/LongTests --parallel --filter "$(long_pattern)"
-    if [ "$failed" -eq 0 ] && [ "$passed" -ne "$tagged" ]; then
-        echo "test-long: $tagged tests are tagged as long, but $passed ran. See Tests/Long/Tag+Long.swift." >&2
-        failed=1
-    fi
+    ran=$(junit count "$report" | tail -1)
+    [ "$ran" = "$tagged passed, 0 failed" ] && return
+    echo "test-long: $tagged tests are tagged as long, but $ran. See Tests/Long/Tag+Long.swift." >&2
+    return 1
 }
 
 if [ -n "${ONLY:-}${FILTER:-}" ]; then
@@ -33,10 +34,10 @@ fi
 
 must "setup" scripts/setup.sh || finish
 must "optimised build" build || finish
-start "long tests" run_long_tests
+start run_tests "long tests" run_long_tests
 # test.sh has the first seeds.
-start "simulation: seeds 3 to 40, 2 h each" simulate $programs/amsim 2 3 40
-start "simulation: on-call seeds 5 to 120" simulate $programs/amsim on-call 5 120
-start "simulation: storm seeds 1 to 3" simulate $programs/amsim storm 1 3
+start run_tests "simulation: seeds 3 to 40, 2 h each" simulate $programs/amsim 2 3 40
+start run_tests "simulation: on-call seeds 5 to 120" simulate $programs/amsim on-call 5 120
+start run_tests "simulation: storm seeds 1 to 3" simulate $programs/amsim storm 1 3
 collect
 finish

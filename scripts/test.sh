@@ -6,6 +6,7 @@
 # The last line is "N passed, N failed". The exit status is 0 only if something passed and nothing failed.
 set -u -o pipefail
 cd "$(dirname "$0")/.."
+source scripts/steps.sh test
 source scripts/test-steps.sh
 
 program=(.build-debug/debug/AMServerPackageTests.xctest --testing-library swift-testing)
@@ -32,6 +33,13 @@ group_of() {
     esac
 }
 
+# $1: the group. The rest: the command.
+run_group() {
+    run_tests "$1 tests" swift_tests "$1-tests" "${@:2}"
+    # 69: no test matches. FILTER may select tests of only some groups.
+    [ $? -ne 69 ] || [ -z "${FILTER:-}" ] || rm -f "$results/$1"-tests*.xml
+}
+
 # Starts a process for each group of `targets`.
 start_tests() {
     local target group
@@ -46,7 +54,7 @@ start_tests() {
         else
             command+=(--filter "(?=$filter).*(?:$FILTER)")
         fi
-        start "$group tests" run_tests "$group-tests" "${command[@]}"
+        start run_group "$group" "${command[@]}"
     done
 }
 
@@ -56,25 +64,20 @@ check_selected() {
     must "build" scripts/swift.sh debug build --build-tests || return
     start_tests
     collect
-    if [ $((passed + failed + skipped)) -eq 0 ]; then
-        echo "test: no test${ONLY:+ of $ONLY} matches FILTER=${FILTER:-}" >&2
-    fi
+    [ -n "$(ls "$results")" ] || echo "test: no test${ONLY:+ of $ONLY} matches FILTER=${FILTER:-}" >&2
 }
 
 check_all() {
-    if must "lint" swift format lint --strict -p -r Sources Tests Package.swift; then
-        passed=$((passed + 1))
-    else
+    check "lint" swift format lint --strict -p -r Sources Tests Package.swift ||
         echo "lint: make format corrects most of it" >&2
-    fi
-    must "lint of Python" scripts/lint-python.sh && passed=$((passed + 1))
-    must "links of the manual" python3 Tests/Manual/links.py && passed=$((passed + 1))
+    check "lint of Python" scripts/lint-python.sh
+    check "links of the manual" python3 Tests/Manual/links.py
     must "build" scripts/swift.sh debug build --build-tests --explicit-target-dependency-import-check error || return
     start_tests
-    must "generated pages of the manual" scripts/docs.sh --check && passed=$((passed + 1))
+    check "generated pages of the manual" scripts/docs.sh --check
     # test-long.sh continues with the next seeds.
-    timed "simulation: seeds 1 to 2, 2 h each" simulate .build-debug/debug/amsim 2 1 2
-    timed "simulation: on-call seeds 1 to 4" simulate .build-debug/debug/amsim on-call 1 4
+    run_tests "simulation: seeds 1 to 2, 2 h each" simulate .build-debug/debug/amsim 2 1 2
+    run_tests "simulation: on-call seeds 1 to 4" simulate .build-debug/debug/amsim on-call 1 4
     collect
 }
 

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Tests, measures or pictures the web interface. Installs its tools into .build-ui first.
+# Tests, measures or pictures the web interface. Installs its tools first.
 #
 #   ui.sh test [ARGS]         lint, types, pure modules, browser; with ARGS for pytest only the browser
 #   ui.sh format
@@ -17,7 +17,7 @@ export PATH=$CONDA_PREFIX/bin:$PATH
 
 install_browser() {
     need_packages chromium fonts-inter
-    use_python_packages "$tools/venv" Tests/UI/requirements.txt
+    use_test_packages
 }
 
 # Debian's Node.js and TypeScript are too old, and it has no Biome.
@@ -31,39 +31,33 @@ install_checkers() {
         nodejs=26 typescript=5.9 biome=2.4 >&2
 }
 
-passed=0
-failed=0
-
-# Runs a command and counts the tests in its summary, or the command itself if it prints none.
-check() {
-    local log=$tools/check.log status=0 good bad
-    printf '\n== %s\n' "$*"
-    "$@" 2>&1 | tee "$log" || status=1
-    good=$(grep -oP '^ℹ pass \K\d+|\d+(?= passed.* in [\d.]+s)' "$log" || echo $((1 - status)))
-    bad=$(grep -oP '^ℹ fail \K[1-9]\d*|^\d+(?= failed.* in [\d.]+s)' "$log" || echo "$status")
-    passed=$((passed + good))
-    failed=$((failed + bad))
+unit_tests() {
+    node --test --test-reporter=spec --test-reporter-destination=stdout \
+        --test-reporter=junit --test-reporter-destination="$report" 'Tests/UI/unit/*.test.js'
 }
 
-run_tests() {
+browser_tests() { pytest --quiet --junit-xml="$report" Tests/UI "$@"; }
+
+test_all() {
     fetch_original
+    [ $# -gt 0 ] || install_checkers
+    source scripts/steps.sh test-ui
+    set +e
     if [ $# -eq 0 ]; then
-        install_checkers
-        check biome ci --error-on-warnings
-        check tsc --project Tests/UI
-        check ruff check Tests/UI
-        check ruff format --check Tests/UI
-        check mypy --config-file Tests/UI/pyproject.toml Tests/UI
-        check node --test --test-reporter=spec 'Tests/UI/unit/*.test.js'
+        check "Biome" biome ci --error-on-warnings
+        check "TypeScript" tsc --project Tests/UI
+        check "Ruff" ruff check Tests/UI
+        check "Ruff's format" ruff format --check Tests/UI
+        check "mypy" mypy --config-file Tests/UI/pyproject.toml Tests/UI
+        run_tests "pure modules" unit_tests
     fi
-    check pytest --quiet Tests/UI "$@"
-    printf '\n%d passed, %d failed\n' "$passed" "$failed"
-    [ "$failed" -eq 0 ]
+    run_tests "the browser" browser_tests "$@"
+    finish
 }
 
 install_browser
 case ${1:-} in
-test) run_tests "${@:2}" ;;
+test) test_all "${@:2}" ;;
 format) install_checkers && biome check --write && ruff format Tests/UI ;;
 bench | pictures) python3 "Tests/UI/$1.py" "${@:2}" ;;
 *) echo "usage: $0 test|format|bench|pictures" >&2 && exit 2 ;;

@@ -150,7 +150,7 @@ jobs:
         run: make conform ARGS=https
       - name: Repeat the HTTP client's tests with each of them
         if: ${{ !cancelled() }}
-        run: make setup && scripts/swift.sh debug build --build-tests && Tests/Conformance/libcurls.sh
+        run: make setup && scripts/swift.sh debug build --build-tests && make conform ARGS=libcurls
 
   procedures:
     runs-on: ubuntu-24.04

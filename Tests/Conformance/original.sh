@@ -36,5 +36,5 @@ if [ ! -e /usr/share/prometheus/alertmanager ]; then
     fi
 fi
 "$folder/usr/bin/prometheus-alertmanager" --version 2>&1 | head -n 1
-# Debian unstable keeps no older version. A new one is named here and fails the weekly job; run.sh leaves it out for a tag.
+# Debian unstable keeps no older version. A new one is named here and fails the weekly job; a tag skips the comparisons.
 "$(dirname "$0")/original_version.sh" "$folder/usr/bin/prometheus-alertmanager" || true

@@ -9,10 +9,12 @@ source Tests/Conformance/setup.sh
 exec </dev/null
 cache=.build-trees
 
+# shellcheck source=/dev/null
+source scripts/steps.sh test-release
+
 fail() {
-    echo "test-release: $1" >&2
-    echo "0 passed, 1 failed"
-    exit 1
+    junit record "$(report_of setup)" "test-release: $1" 1
+    finish
 }
 
 # Unpacks packages into a folder of the cache, because installing them would start a service.
@@ -28,7 +30,7 @@ unpack() (
 )
 
 fetch_tools() {
-    use_python_packages $cache/python Tests/Release/requirements.txt
+    use_test_packages
     unpack prometheus '?exact-name(prometheus)' '?exact-name(promtool)'
     unpack registry docker-registry
 }
@@ -53,5 +55,10 @@ done
 [ -z "$missing" ] || fail "could not install:$missing"
 
 # Mounts and processes of the tests end with these namespaces, and their only network is loopback.
-PYTHONPATH=Tests/Conformance exec unshare --mount --net --pid --fork --kill-child --mount-proc \
-    $cache/python/bin/python Tests/Release/main.py "$@"
+release_tests() {
+    unshare --mount --net --pid --fork --kill-child --mount-proc \
+        .build-pytest/bin/python -m pytest --verbose --junit-xml="${report:?}" -m ci Tests/Release "$@"
+}
+
+run_tests "the release" release_tests --only="$(IFS=, && echo "$*")" || true
+finish

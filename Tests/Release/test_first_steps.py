@@ -1,4 +1,4 @@
-"""The first commands with a downloaded archive, word for word. recipe_guides.py has the later ones."""
+"""The first commands with a downloaded archive, word for word. The scenarios have the later ones."""
 
 import re
 import shutil

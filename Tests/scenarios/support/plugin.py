@@ -43,7 +43,8 @@ def is_selected(item: pytest.Item, config: pytest.Config) -> bool:
         return False
     if config.getoption("quick") and not item.get_closest_marker("ci"):
         return False
-    return not only or any(re.search(pattern, item.name) for pattern in only.split(","))
+    name = f"{item.path.stem}::{item.getmodpath()}" if item.cls else item.name
+    return not only or any(re.search(pattern, name) for pattern in only.split(","))
 
 
 # First, because -m, -k and xdist read the markers.
