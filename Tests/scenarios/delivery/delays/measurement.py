@@ -4,9 +4,11 @@ import json
 import re
 import resource
 import ssl
+import sys
 import time
 from collections import Counter
 from collections.abc import Callable
+from contextlib import redirect_stdout
 from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
@@ -161,7 +163,14 @@ def start_prometheus(machine: Machine, nodes: list[str], outside: Outside) -> st
 
 
 def measure(case: Case, program: str) -> Result:
-    with max_open_files(), Machine() as machine, Outside(machine) as outside, Outside(machine) as other:
+    # The logs go to stderr, so that pytest shows only the results of a test that passes.
+    with (
+        redirect_stdout(sys.stderr),
+        max_open_files(),
+        Machine() as machine,
+        Outside(machine) as outside,
+        Outside(machine) as other,
+    ):
         nodes = start_nodes(machine, program, case, outside, other)
         prometheus = start_prometheus(machine, nodes, outside)
         machine.write("disk-0", str(case.disk))
