@@ -1,12 +1,12 @@
 """An accelerated life of a cluster: for each kind of event, is the last tenth like the first?
 
-    make wear SCALE=30 ARGS="--only packets"
+    make wear SCALE=30 ARGS=packets
 
 Each kind gets two new nodes, which forget within a second. After a warm-up they see ten tenths of their life.
 
 - Memory, descriptors, threads, storage and /metrics must return to their levels after the first tenth. They
   have time for it, since only what stays is wear.
-- The processor time of the last tenth is compared with the first tenth of a new cluster that runs right then,
+- The CPU time of the last tenth is compared with the first tenth of a new cluster that runs right then,
   so that a busy machine slows both. A difference must show three times in a row.
 """
 
@@ -25,22 +25,22 @@ WEEKLY_KINDS = {"retries", "peers"}
 # are needed, and the history and SQLite's write-ahead logs grow up to their limits.
 ALLOWED = {"memory": 8192, "descriptors": 16, "threads": 8, "storage": 4096, "WAL": 131_072, "metrics": 8}
 MAX_SLOWDOWN = 2
-# Less than this is the noise of timers. Unit: seconds of processor time in a tenth.
+# Less than this is the noise of timers. Unit: seconds of CPU time in a tenth.
 NOISE = 0.05
 # Longer than the gossip remembers a member that has left. Unit: seconds.
 REST_TIMEOUT = 90
 
 
 def live_a_tenth(events: Events, scale: int) -> float:
-    """Returns the processor time that the nodes have used."""
-    before = events.processor_seconds()
+    """Returns the CPU time that the nodes have used."""
+    before = events.cpu_seconds()
     for _ in range(scale):
         events.happen()
-    return events.processor_seconds() - before
+    return events.cpu_seconds() - before
 
 
 def compare_time(old: Events, scale: int) -> tuple[float, float, bool]:
-    """The processor time of a tenth in a new cluster and in the old one, and whether that is slower."""
+    """The CPU time of a tenth in a new cluster and in the old one, and whether that is slower."""
     for _ in range(3):
         with type(old)(old.program) as new:
             new.start()
@@ -89,5 +89,5 @@ def test_nothing_grows_with_the_number_of_events(amserver, kind, pytestconfig):
     count = old.tenth * scale
     print(f"{tenth * count} events, {first_time / count * 1e6:.0f} → {last_time / count * 1e6:.0f} µs each")
     print(", ".join(f"{level} {first[level]} → {last[level]}" for level in ALLOWED))
-    assert not is_slower, "the processor time grows"
+    assert not is_slower, "the CPU time grows"
     assert not grown, f"these levels grow: {grown}"

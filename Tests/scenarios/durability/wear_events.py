@@ -56,8 +56,8 @@ class Events(contextlib.ExitStack):
         alerts = [{"labels": common | labels, **rest} for labels in label_sets]
         self.node.ask("POST", "/api/v2/alerts", alerts)
 
-    def processor_seconds(self) -> float:
-        return self.node.processor_seconds() + self.peer.processor_seconds()
+    def cpu_seconds(self) -> float:
+        return self.node.cpu_seconds() + self.peer.processor_seconds()
 
     def levels(self) -> Counter[str]:
         return self.node.levels() + self.peer.levels()

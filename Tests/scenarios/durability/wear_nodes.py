@@ -101,7 +101,7 @@ class Node(Server):
 
         eventually(f"{count} members", has_them)
 
-    def processor_seconds(self) -> float:
+    def cpu_seconds(self) -> float:
         # The clock that clock_getcpuclockid(3) returns on Linux.
         return time.clock_gettime(~self.process.pid << 3 | 2)
 
