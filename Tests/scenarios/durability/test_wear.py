@@ -21,13 +21,13 @@ from scenarios.durability.wear_events import KINDS, Events
 pytestmark = [pytest.mark.part("wear"), pytest.mark.prints_results, pytest.mark.xdist_group("wear")]
 
 WEEKLY_KINDS = {"retries", "peers"}
-# By how much both nodes together may grow. Unit: KiB, or a count. Caches fill, threads start when they
+# By how much both nodes together may grow, in KiB or as a count. Caches fill, threads start when they
 # are needed, and the history and SQLite's write-ahead logs grow up to their limits.
 ALLOWED = {"memory": 8192, "descriptors": 16, "threads": 8, "storage": 4096, "WAL": 131_072, "metrics": 8}
 MAX_SLOWDOWN = 2
-# Less than this is the noise of timers. Unit: seconds of CPU time in a tenth.
+# In seconds of CPU time per tenth. A smaller difference is the noise of timers.
 NOISE = 0.05
-# Longer than the gossip remembers a member that has left. Unit: seconds.
+# In seconds. Longer than the gossip remembers a member that has left.
 REST_TIMEOUT = 90
 
 

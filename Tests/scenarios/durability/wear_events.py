@@ -57,7 +57,7 @@ class Events(contextlib.ExitStack):
         self.node.ask("POST", "/api/v2/alerts", alerts)
 
     def cpu_seconds(self) -> float:
-        return self.node.cpu_seconds() + self.peer.processor_seconds()
+        return self.node.cpu_seconds() + self.peer.cpu_seconds()
 
     def levels(self) -> Counter[str]:
         return self.node.levels() + self.peer.levels()
@@ -162,6 +162,14 @@ class Refusals(Notifications):
     """Each notification is rejected."""
 
     statuses = "400"
+
+    def happen(self) -> None:
+        super().happen()
+        # Each flush retries. Attempts that overlap with the next burst would open more connections.
+        no_groups = b"\nalertmanager_dispatcher_aggregation_groups 0\n"
+        eventually(
+            "the groups are gone", lambda: no_groups in self.node.ask("GET", "/metrics"), interval=0.25
+        )
 
 
 class Silences(Events):
