@@ -58,7 +58,7 @@ def compared(pairs: list[list[Cost]], figure: str, digits: int, unit: str) -> st
 
 def table(programs: list[str], groups: int, answer_time: float, repeat: int) -> str:
     lines = [
-        "| protocol | authorities | processor time | most anonymous memory | until the last has arrived |",
+        "| protocol | CA certificates | CPU time | peak anonymous memory | until the last notification |",
         "| --- " * 5 + "|",
     ]
     with Site() as site:

@@ -151,7 +151,7 @@ def measure(programs: tuple[str, str], minutes: int) -> str:
             cluster.read()
             assert cluster.used[2] > 1.8 * cluster.alerts * minutes, "Prometheus has not sent all alerts"
     head = [
-        "| load | processor time a minute | most anonymous memory | written a minute |",
+        "| load | CPU time per minute | peak anonymous memory | written per minute |",
         "| --- " * 4 + "|",
     ]
     return "\n".join(head + [row(*pair, minutes) for pair in zip(clusters[::2], clusters[1::2], strict=True)])

@@ -62,6 +62,6 @@ def test_many_tenants_notify_and_their_cost_is_measured(machine, amserver, pytes
     print(f"{count} tenants, {len(machine.processes)} servers, {len(tenant.pagers.requests)} notifications")
     print(f"anonymous memory: {total(machine, 'status', 'RssAnon') / 1024:.0f} MiB")
     print(f"with shared code (PSS): {total(machine, 'smaps_rollup', 'Pss') / 1024:.0f} MiB")
-    print(f"processor: {(cpu_seconds(machine) - used) / seconds:.2f} cores")
+    print(f"CPU: {(cpu_seconds(machine) - used) / seconds:.2f} cores")
     print(f"threads: {total(machine, 'status', 'Threads')}")
     print(f"written: {(total(machine, 'io', 'write_bytes') - written) / seconds / 1024:.0f} KiB/s")

@@ -40,7 +40,7 @@ receivers:
   - {name: pager, webhook_configs: [{url: 'https://%s/', send_resolved: false}]}
   - {name: other, webhook_configs: [{url: 'https://%s/', send_resolved: false}]}
 """
-# The time that a node waits for the one before it, and a little more. Unit: seconds.
+# The time that a node waits for the one before it, and a little more, in seconds.
 PEER_WAIT = 18
 # What the manual and the examples allow a server.
 OPEN_FILES = 65_536
@@ -104,7 +104,7 @@ class Result:
 class Case:
     play: Callable[[Outside], None]
     nodes: int = 1
-    # The time of a synchronization on the first node. Unit: seconds.
+    # The time of a synchronization on the first node, in seconds.
     disk: float = 0
     open_files: int = OPEN_FILES
     # Whether requests that hang must be given up, and so reach the receiver again.

@@ -19,7 +19,7 @@ pytestmark = [
     pytest.mark.usefixtures("prometheus"),
 ]
 
-# How much later than Alertmanager's a page to another receiver may be during a storm. Unit: seconds.
+# How much later than Alertmanager's a page to another receiver may be during a storm, in seconds.
 UNRELATED_ALLOWANCE = 1
 # What the manual and the examples allow a server.
 MAX_MEBIBYTES = 512

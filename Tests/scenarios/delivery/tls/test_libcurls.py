@@ -28,6 +28,7 @@ def test_the_source_needs_nothing_that_the_headers_lack(version, tmp_path):
 
 
 @pytest.mark.part("libcurls")
+@pytest.mark.debug_build
 @pytest.mark.prints_results
 def test_the_swift_tests_of_the_http_client_pass(version):
     assert SWIFT_TESTS.is_file(), "`make test` builds the Swift tests"

@@ -5,9 +5,9 @@ import re
 from typing import Any
 
 from scenarios.deployment.kubernetes.cluster import EXAMPLES, STACK
-from scenarios.deployment.kubernetes.site import ACCESS, Site, blocks_by_heading
+from scenarios.deployment.kubernetes.site import ACCESS, Site
 from scenarios.deployment.webhooks import Webhooks
-from scenarios.support import eventually, localized
+from scenarios.support import ROOT, eventually, localized
 
 NAME = f"{STACK}-alertmanager"
 POD = f"alertmanager-{NAME}-0"
@@ -96,10 +96,10 @@ def the_person_on_call_is_paged(site: Site) -> None:
         eventually(f"{name} pages", lambda name=name: webhooks.paths_of(name) & {"/first", "/second"})
 
 
-def the_guide_to_upgrading_lists_only_escalated_acknowledgements(site: Site) -> None:
+def the_changelog_lists_only_escalated_acknowledgements(site: Site) -> None:
     for name in ("Escalated", "Handled"):
         site.shell(f"amtool ack {name} --author=on-call --comment={name}")
-    [command] = blocks_by_heading("upgrading.md")["Go back"]
+    [command] = re.findall(r"^ *(amtool ack -o json .*)$", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE)
     assert site.shell(command) == ""
     site.shell("amtool alert escalate Escalated")
     identifier, comment = site.shell(command).split()
@@ -205,7 +205,7 @@ STEPS = [
     the_stack_gets_three_nodes,
     our_rules_join_those_of_the_chart,
     the_person_on_call_is_paged,
-    the_guide_to_upgrading_lists_only_escalated_acknowledgements,
+    the_changelog_lists_only_escalated_acknowledgements,
     the_check_fails_for_a_target_without_prefix_or_tls,
     the_token_and_the_access_file_keep_alerts_scrapes_and_reloads,
     a_backup_is_restored_after_all_volumes_are_lost,
