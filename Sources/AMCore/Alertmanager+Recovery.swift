@@ -102,9 +102,10 @@ extension Alertmanager {
     mutating func restore(_ row: AlertRow, slot: AlertSlot) {
         var times = row.times.upgraded(after: tables.gapTracker.latest)
         let fingerprint = row.body.fingerprint
-        // Turn the resolve grace off, by setting `isTimeout`, in two cases. If the alert was already reported
-        // as resolved, a new or longer grace must not revive it. And alerts of inbound webhooks never get the
-        // grace, but older versions stored them without `isTimeout`.
+        // An alert with `isTimeout` gets no resolve grace. Set the flag in two cases:
+        // - The alert was already reported as resolved. A new or longer grace must not revive it.
+        // - The alert came from an inbound webhook. Such alerts never get the grace, but older versions of
+        //   AMServer stored them without the flag.
         // Scene: `a start with a grace revives no alert that was reported as resolved`
         if tables.gapTracker.hasResolveGrace(times),
             row.groups.isEmpty && times.isResolved(at: tables.gapTracker.latest.begin)

@@ -124,8 +124,8 @@ extension Alertmanager {
                 flush.deliveries[i].forgetAlerts()
                 flush.deliveries[i].awaitRetry(after: "context canceled", .contextCanceled)
             }
-            // A delivery that waits for a retry counts as failed, because the first flush after the reload
-            // replaces it with a new notification.
+            // The first flush after the reload replaces a delivery that waits for a retry. That delivery will
+            // never succeed, so count it as failed in the metrics now.
             if flush.deliveries[i].awaitsRetry, !flush.predatesReload {
                 counters[delivery.id].failed[flush.deliveries[i].lastReason, default: 0] += 1
             }
@@ -164,8 +164,9 @@ extension Alertmanager {
             if joined.contains(where: { !matched.sortedContains($0) }) {
                 moves.append(Regrouping.Move(slot: slot, route: nil))
             }
-            // A resolved alert that was in no group has been reported as resolved, so it joins only new
-            // routes. Such a route may have existed earlier, and have reported the alert only as firing.
+            // A resolved alert that was in no group has already been reported on the old routes, so it does
+            // not join them again. It does join new routes. An earlier configuration may have had such a
+            // route, whose receiver was paged and is still waiting for the resolution.
             let needsNotification = wasGrouped[slot] || !tables.alerts[slot].times.isResolved(at: now.wall)
             for route in matched
             where !joined.contains(route) && (needsNotification || !known.contains(route)) {

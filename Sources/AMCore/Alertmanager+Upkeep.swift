@@ -2,8 +2,9 @@ internal import AMText
 
 /// Periodic maintenance, journal failures, and graceful shutdown.
 extension Alertmanager {
-    /// Records that the node is alive, so that after a restart it knows how long it was down. This is skipped
-    /// while there are no alerts: only they need it, and the commit of the first alert includes the time.
+    /// Records that the node is alive, so that after a restart it knows how long it was down. The downtime
+    /// matters only for stored alerts, so nothing is written while there are none. The commit of the first
+    /// alert includes the time.
     mutating func stayAlive() {
         let next = now.steady + options.limits.aliveInterval
         timers.add(.alive, at: next)
@@ -53,8 +54,10 @@ extension Alertmanager {
     }
 
     /// Records that the journal has failed or recovered. On recovery, the whole state is rewritten from
-    /// memory. On failure, effects stop waiting for the journal, and the requests that were waiting get an
-    /// error, unless they posted alerts or an acknowledgement.
+    /// memory.
+    ///
+    /// On failure, effects stop waiting for the journal. Waiting requests that posted alerts or an
+    /// acknowledgement still succeed. All other waiting requests get an error.
     mutating func journalChanged(_ failure: String?) {
         journalFailure = failure
         guard let failure else {

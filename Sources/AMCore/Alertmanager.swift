@@ -53,8 +53,8 @@ package struct Alertmanager: Sendable {
     var standstill = StandstillWatch()
     var resolvedAlerts: ResolvedAlerts
     var logByAlert = LogByAlert()
-    /// The key hashes of the groups in which peers have reported alerts as resolved, until the timer
-    /// `applyPeerResolutions` resolves these alerts on this node too.
+    /// The key hashes of the groups in which peers have reported alerts as resolved. The timer
+    /// `applyPeerResolutions` resolves these alerts on this node too, and empties the set.
     var groupsResolvedByPeers = Set<UInt64>()
     /// The notifications that this node sent most recently, if it is in a cluster.
     var recentNotifications = RecentNotifications()
@@ -214,8 +214,8 @@ package struct Alertmanager: Sendable {
             pending.endTurn(out.number, hasChanges: !out.changes.isEmpty)
         } while release(durableUpTo: durableUpTo)
         out.hasWaitingSender = pending.hasWaitingSender
-        // Add the current time to the commit, so that a restarted node knows which alerts expired while it
-        // was still running. A commit of silences alone does not need it.
+        // Add the current time to the commit. After a restart, it shows whether an alert expired before the
+        // node stopped or while it was down. A commit of silences alone does not need the time.
         guard !out.changes.allSatisfy(\.isSilence) else { return }
         out.changes.append(.alive(now.wall))
         aliveRecordDue = now.steady + options.limits.maxAliveRecordAge

@@ -25,9 +25,10 @@ package struct GroupRow: Sendable, Hashable {
     package var wasFlushed: Bool
     /// Whether the group must be flushed immediately after a restart.
     package var isFlushing: Bool
-    /// The integrations whose notification of firing alerts failed or is queued, and that must still report
-    /// these alerts when they resolve. In journals older than format version 4, the receiver name is empty,
-    /// which means the route's receiver.
+    /// The integrations that have not yet delivered a notification of firing alerts, because it failed or is
+    /// queued. They must still report these alerts when they resolve.
+    ///
+    /// In journals older than format version 4, the receiver name is empty, which means the route's receiver.
     package var missed: [IntegrationID]
     package var watch: GroupWatch?
 
@@ -53,8 +54,8 @@ package enum Change: Sendable, Hashable {
     case alert(slot: AlertSlot, AlertRow)
     /// Changed annotations or generator URL of a known alert, and its times.
     case details(slot: AlertSlot, DetailsPatch, AlertTimes)
-    /// New times of known alerts. Many come in one change, because they may be written late
-    /// (`Limits.refreshLag`).
+    /// New times of known alerts. Repeats of alerts are collected for a short time before they are written,
+    /// so one change covers many alerts.
     case refresh([Refresh])
     /// The groups that contain the alert have changed.
     case membership(slot: AlertSlot, groups: [UInt64])

@@ -34,8 +34,8 @@ package struct EngineOptions: Sendable {
     package var zones = ZoneDatabase { _ in nil }
     /// Settings of the cluster, or nil if the node runs alone.
     package var cluster: ClusterSettings?
-    /// The ID that tells this node's cluster from other clusters, as the previous run last returned it in
-    /// `Turn.installation`.
+    /// The ID that distinguishes this node's cluster from other clusters. Pass the last `Turn.installation`
+    /// from before the restart.
     package var installation: UInt64?
     /// Whether Alertmanager's two snapshot files are written at each maintenance and at shutdown.
     package var exportsFiles = false

@@ -33,8 +33,9 @@ package enum Input: Sendable {
     indirect case rehearsed(Notification, failure: String?)
     /// A service has reported the final status of a notification that it had accepted.
     indirect case finalStatus(FinalStatus)
-    /// This node has given up, or has resumed, fetching the presses of message buttons from the named source.
-    /// The peers are informed.
+    /// Messages may have buttons, such as Acknowledge, whose presses a node fetches from the named service.
+    /// This node has given up fetching them, or has resumed. The peers are informed, so that another node can
+    /// take over.
     case fetching(String, hasFailed: Bool)
     /// Match some of the alerts against the routes of an upcoming `reload`. This only makes the reload's turn
     /// shorter.
@@ -119,11 +120,12 @@ package struct Turn: Sendable {
     /// The number of responses and notifications of this turn, which wait until all changes so far are on
     /// disk. If it is 0, writing the changes is not urgent.
     package var waiters = 0
-    /// Whether the response to a sender that repeats its alerts is still pending, which blocks the sender's
-    /// next request.
+    /// Whether a sender such as Prometheus is waiting for a response that waits for the disk. The sender
+    /// cannot post its next alerts until it gets that response.
     package var hasWaitingSender = false
-    /// What to do now, in order. Every change that these effects confirm is already on disk, except for
-    /// repeats of known alerts, and unless the disk is so slow that a `DiskLag` is set.
+    /// What to do now, in order. The changes that these effects confirm are already on disk, with two
+    /// exceptions. Repeats of known alerts are written later. And while the disk is slow (`DiskLag`), some
+    /// effects do not wait for it.
     package var effects: [Effect] = []
     /// The events whose changes are now on disk, in order. `EngineOptions.events` selects them.
     package var events: [EventBatch] = []

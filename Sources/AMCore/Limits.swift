@@ -3,8 +3,9 @@ package import AMText
 /// The main limits and timeouts of the engine. A limit that belongs to a single type is usually a constant of
 /// that type instead.
 package struct Limits: Sendable {
-    /// Repeats of known alerts are written to the journal with at most this delay. If a crash loses some,
-    /// alerts that expired while the node was down get extra time.
+    /// The maximum delay before a repeat of a known alert is written to the journal. A crash may lose such a
+    /// repeat, so the restored alert may expire too early. If it expired while the node was down, it waits
+    /// for its sender before it counts as resolved.
     package var refreshLag: GoDuration = .seconds(2)
     /// The delayed changes to annotations and generator URLs are written before `refreshLag` is over if they
     /// use more than this many bytes of memory.
@@ -28,15 +29,19 @@ package struct Limits: Sendable {
     /// The number of alerts that the timers of one turn may process. The remaining timers run in the next
     /// turn.
     package var timerWork = 4096
-    /// When an integration has this many attempts in flight, counted by `Notification.weight`, its deliveries
-    /// wait until half have ended. The other half is twice the limit of concurrent requests to one host, so
-    /// the connections stay busy while the next attempts wait for the disk.
+    /// The maximum number of attempts in flight for one integration. An attempt with many alerts counts as
+    /// several (`Notification.weight`). At the limit, new deliveries wait until half of the attempts have
+    /// ended.
+    ///
+    /// Half of this limit is still twice the number of concurrent requests that one host gets. So the
+    /// connections stay busy while the next attempts wait for the disk.
     package var attempts = 256
     /// While every integration of a receiver has this many attempts in flight, its groups delay their
     /// flushes.
     package var backlog = 256
-    /// The maximum time that a flush or a delivery waits because of the two limits above. The time restarts
-    /// whenever `backlogProgress` attempts have ended.
+    /// The maximum time that a flush or a delivery waits because of `attempts` or `backlog`. The time
+    /// restarts whenever `backlogProgress` attempts have ended, because the integration is then busy and not
+    /// stuck.
     package var backlogWait: GoDuration = .seconds(1)
     package var backlogProgress = 1024
     /// The maximum number of alerts in a batch or a flush that get their own tracing spans.
@@ -91,19 +96,23 @@ package struct Limits: Sendable {
     package var catchUpRounds = 8
     /// How many failed peers are asked for their state while catching up, in addition to the live ones.
     package var catchUpFailedPeers = 32
-    /// The minimum time between two catch-up rounds of a node that its peers have declared dead.
+    /// A node that its peers have declared dead catches up by asking them for their state. It does not do so
+    /// again within this time after it has caught up.
     package var catchUpSpacing: GoDuration = .seconds(30)
-    /// The time in which every sender repeats an alert. Prometheus does so at its first evaluation after more
-    /// than a minute, which by default is after two.
+    /// Every sender is expected to repeat its firing alerts within this time. Prometheus repeats an alert at
+    /// the first rule evaluation that is more than a minute after the last post. It evaluates rules once a
+    /// minute by default, so it repeats alerts every two minutes.
     package var senderGrace: GoDuration = .seconds(135)
-    /// How often a silence that ends when its alerts have stopped firing is checked, while the node may not
-    /// have received all of these alerts yet.
+    /// Some silences end automatically when their alerts have stopped firing. Such a silence must not end
+    /// while the node may still lack some of these alerts, for example after startup. Until then, it is
+    /// checked again at this interval.
     package var senderCheckInterval: GoDuration = .seconds(5)
     /// The maximum time that an unconfirmed alert waits for its sender to post it again. An unconfirmed alert
     /// that nobody was notified of also pages only within this time after its last update.
     package var maxUnconfirmedTime: GoDuration = .hours(1)
-    /// How long a resolved alert is kept after it was last posted as resolved. This is enough for rules that
-    /// are evaluated every five minutes.
+    /// How long a resolved alert is kept after it was last posted as resolved. If it were removed before the
+    /// sender's next repeat, that repeat would look like a new alert. The value is enough for rules that are
+    /// evaluated every five minutes.
     package var resolvedResendWait: GoDuration = .minutes(6)
     /// A shorter standstill does not count as a gap: Prometheus waits this long for a response, and its
     /// requests stay in the socket buffer.
@@ -127,8 +136,9 @@ package struct Limits: Sendable {
     package var clockSkew: GoDuration = .seconds(10)
     /// How long a warning about the cluster is shown after its cause was last seen.
     package var warningKept: GoDuration = .minutes(5)
-    /// How long after an alert ended its acknowledgements and escalations are reviewed, so that many alerts
-    /// share one review.
+    /// When an alert ends, its acknowledgements and escalations are checked after this delay. Alerts that end
+    /// at about the same time then share one check. Other work that is batched or briefly postponed uses the
+    /// same delay.
     package var reviewDelay: GoDuration = .seconds(1)
     /// Anything that waits for a wall clock time is checked at least this often, because that clock may jump.
     package var maxReviewInterval: GoDuration = .minutes(1)
@@ -138,35 +148,38 @@ package struct Limits: Sendable {
     /// An attempt that has not ended after this time counts as failed for the escalation steps with `if:
     /// failed`. The attempt is not cancelled.
     package var unansweredAttempt: GoDuration = .seconds(20)
-    /// In a cluster, how long a request to escalate is delayed if it covers several groups or acknowledged
-    /// alerts. Such a request reaches the peers in several parts, and the node that notifies must have all of
-    /// them to make a single phone call.
+    /// A user's request to escalate may cover several groups or acknowledged alerts, and then reaches the
+    /// peers in several messages. The requested steps are delayed by this time, so that all messages can
+    /// arrive. The node that notifies then makes one phone call instead of several.
     package var advanceDelay: GoDuration = .seconds(2)
     /// The minimum time between two acknowledgement notices to one integration about one group.
     package var noticePause: GoDuration = .seconds(10)
     /// `notify_silenced` reports a silence only within this time after the silence began.
     package var silenceNotice: GoDuration = .hours(1)
-    /// A shift reminder can stay due for days, so after this many attempts it is retried only at intervals of
-    /// `handoverNotice`.
+    /// The reminder of an upcoming shift may be retried for days, until the shift begins. After this many
+    /// failed attempts, the delay between retries is therefore raised to `handoverNotice`.
     package var quickReminderAttempts = 10
-    /// For how long after a handover its notice is sent, and the timeout of one attempt.
+    /// The notice of a handover is sent, or retried, only within this time after the handover.
     package var handoverNotice: GoDuration = .hours(1)
+    /// The timeout of one attempt to send a handover notice.
     package var handoverAttempt: GoDuration = .minutes(1)
-    /// The retry delay after a service has rejected a handover notice, which has no next flush to retry it.
+    /// The retry delay after a service has rejected a handover notice. A group would try again at its next
+    /// flush, but a notice has no flushes.
     package var refusedHandoverRetry: GoDuration = .minutes(5)
-    /// Peers reject expired records. So an expired log entry whose resolved notification is still due, or an
-    /// expired silence, is sent to them with an expiry this far ahead. That gives a joining node time to
-    /// receive the alerts.
+    /// Peers reject expired records, but sometimes need one: a silence, or a log entry whose resolved
+    /// notification is still due. Such a record is sent with an expiry this far in the future. A joining node
+    /// then keeps the log entry long enough to receive its alerts.
     package var owedEntryLife: GoDuration = .minutes(15)
-    /// A queue item with new firing alerts overtakes items that are up to this much older. An escalation step
-    /// adds the same amount, and each priority level three times as much.
+    /// The head start of an urgent notification in a queue: it overtakes those that were queued up to this
+    /// much earlier. New firing alerts give one head start, and an escalation step gives another. Each level
+    /// of the integration's `priority` setting gives three.
     package var queuePrecedence: GoDuration = .minutes(15)
     /// The maximum backoff of a queue after a failed attempt, unless the service asks for more.
     package var maxQueueRetryDelay: GoDuration = .seconds(15)
     /// How long a queue waits after its service reports a rate limit without a retry time.
     package var rateLimitWait: GoDuration = .seconds(30)
-    /// A notification counts as failed when it has waited this long, and its service has accepted no message
-    /// in that time, but only rejected messages or reported rate limits.
+    /// A service may accept no messages, and only reject them or report rate limits. A notification that has
+    /// waited this long for such a service counts as failed.
     package var rejectionTimeout: GoDuration = .minutes(2)
     /// The maximum number of groups that one call or SMS covers.
     package var bundle = 200

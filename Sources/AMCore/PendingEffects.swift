@@ -49,8 +49,8 @@ struct PendingEffects: Sendable {
     /// Effects of earlier turns, with the last turn that had changes when they were added.
     /// Sorted by turn.
     private var waiting: [(turn: UInt64, effects: [PendingEffect])] = []
-    /// How many leading elements of `waiting` have already released the effects that `lag` lets skip the
-    /// disk.
+    /// While the disk is slow, `lag` lets some effects leave early. This many elements at the start of
+    /// `waiting` have already been searched for such effects.
     private var filteredCount = 0
     /// Effects of the current turn.
     private var latest: [PendingEffect] = []

@@ -35,9 +35,9 @@ extension Alertmanager {
     /// alert as resolved, but it has only expired, so the update continues or resolves the same incident.
     func confirm(_ slot: AlertSlot, by posted: AlertTimes, _ merged: inout AlertTimes) {
         let old = tables.alerts[slot].times
-        // Use the posted `endsAt`, because the update may say that the alert resolved during the gap. Of two
-        // past `endsAt` the merge keeps the later, which here is only the time at which the stored alert
-        // expired.
+        // Use the posted `endsAt`, because the update may say that the alert resolved during the gap. If both
+        // `endsAt` have passed, the merge keeps the later one. That may be the stored one, which only says
+        // when the alert expired.
         // Scene: `an unconfirmed alert resolves with the endsAt of its sender`
         (merged.endsAt, merged.endOffset) = (posted.endsAt, posted.endOffset)
         // If the alert had no update for a long time, such as a weekend, keep the posted start: this is a new
@@ -134,8 +134,8 @@ extension Alertmanager {
         sharing?.withhold(tables.alerts[slot], in: slot, askingFor: tables.gapTracker.senderGrace)
     }
 
-    /// Drops this node's expired log entries if the peers must have replaced them with entries that have
-    /// since expired too.
+    /// Drops this node's expired log entries that must be outdated. A peer may have replaced such an entry
+    /// while this node was away. If the peer's entry has expired too, this node never receives it.
     ///
     /// For example, this node was away for a day. A peer has sent the resolved notification, and the peer's
     /// entry has expired. This node's entry still says "firing", and would cause a second resolved

@@ -33,8 +33,9 @@ struct GapTracker: Sendable {
     private(set) var startedAt: Timestamp
     /// From when the current grace period is counted.
     private(set) var gracePeriodStart: Timestamp
-    /// When the current grace period began, before any further standstill extended it. Those can at most
-    /// double its length, not counting standstills that are longer than the grace period.
+    /// When the current grace period first began. Further standstills extend the period, to at most twice its
+    /// length from this time. A standstill that is longer than the grace period does not count towards that
+    /// limit.
     private var gracePeriodFirstBeganAt: Timestamp
     /// The length of the grace period.
     let senderGrace: GoDuration

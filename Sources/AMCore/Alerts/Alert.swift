@@ -13,8 +13,9 @@ package struct Alert: Sendable, Packable {
     /// The inhibition rules whose target side it matches, as a number in `InhibitionTable`, or 0 if there are
     /// none.
     package var inhibitedAs: UInt32 = 0
-    /// Numbers of the silences that match it: all that have not ended, and those that `EndedSilences`
-    /// chooses. In ascending order, so in order of creation.
+    /// Numbers of the silences that match it, in order of creation. The list has all that have not ended. It
+    /// also has the few ended ones that show when the alert was last muted, acknowledged or escalated
+    /// (`EndedSilences`).
     package var silences: ContiguousArray<SilenceNumber> = []
     /// Where it is listed as a source in `InhibitionTable`: one element for each source side of a rule that
     /// it matches.

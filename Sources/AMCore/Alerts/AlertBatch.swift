@@ -19,7 +19,8 @@ package struct PostedAlert: Sendable {
         self.detailsOffset = detailsOffset
     }
 
-    /// Whether its sender has given it an `endsAt` so near that it has to post the alert again, as Prometheus does.
+    /// Whether the sender is expected to post the alert again, as Prometheus does. This is assumed if the
+    /// sender has set an `endsAt` that is at most an hour ahead.
     var willBeRepeated: Bool { !times.isTimeout && times.endsAt <= times.updatedAt + .hours(1) }
 }
 

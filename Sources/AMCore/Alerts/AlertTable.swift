@@ -28,8 +28,8 @@ package struct AlertTable: Sendable {
         _modify { yield &slots[taken: slot] }
     }
 
-    /// Returns the times of an alert without using the subscript, with which a debug build of Swift 6.3 may
-    /// copy them after it has freed the accessor's frame.
+    /// Returns the times of an alert. This avoids the subscript because of a compiler bug: a debug build of
+    /// Swift 6.3 may free the accessor's frame before it has copied the times.
     func times(of slot: AlertSlot) -> AlertTimes { slots[taken: slot].times }
 
     /// Returns the labels of an alert without retaining them. They are valid until the table changes.

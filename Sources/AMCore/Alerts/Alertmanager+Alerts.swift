@@ -70,8 +70,8 @@ extension Alertmanager {
         sharing?.add(tables.alerts[slot], in: slot)
     }
 
-    /// Receives a resolved alert that is not in the table. It is passed on only to peers, and to receivers
-    /// that were notified that it fires.
+    /// Receives a resolved alert that is not in the table. The alert is shared with the peers. It joins a
+    /// group only if a receiver of that group was paged for it and still waits for the resolution.
     mutating func receive(unknownResolved posted: PostedAlert, _ body: AlertBody) {
         let slot = store(posted.fingerprint, body, posted.times).slot
         if rejoin(slot, isResolvedAgain: true) {
@@ -153,8 +153,8 @@ extension Alertmanager {
         }
     }
 
-    /// Sets the times of a stored alert. If it has left groups because it resolved, it rejoins them if it
-    /// fires again, or if they have yet to send its resolved notification.
+    /// Sets the times of a stored alert. A resolved alert may have left its groups. It rejoins a group if it
+    /// fires again, or if that group has yet to send its resolved notification.
     /// - Returns: Whether the alert rejoined a group.
     mutating func setTimes(_ slot: AlertSlot, _ times: AlertTimes) -> Bool {
         let old = tables.alerts[slot].times

@@ -43,8 +43,8 @@ struct LateWrites: Sendable {
 }
 
 extension Alertmanager {
-    /// Writes the new times of an alert, and its details if they have changed: in this turn, or later if it
-    /// neither began to fire nor ended.
+    /// Writes the new times of an alert, and its details if they have changed. If the alert has begun to fire
+    /// or has ended, they are written in this turn. A mere repeat may be written later.
     /// - Parameter mayLag: Whether a sender or a peer will repeat the update, so that the write may be
     ///   delayed.
     mutating func writeTimes(_ slot: AlertSlot, old: AlertTimes, joins: Bool, mayLag: Bool = true) {

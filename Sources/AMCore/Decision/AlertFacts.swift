@@ -25,15 +25,17 @@ struct AlertFacts: Sendable {
     /// Whether it resolved while it was acknowledged. Then only the integrations that have reported it as
     /// firing, and not yet as resolved, report the resolution.
     var endsQuietly = false
-    /// When its last acknowledgement ended, or its last mute with `notify_when_unmuted`. Receivers that were
-    /// last notified before this time are paged again. Zero if there is none.
+    /// When its last acknowledgement ended, or zero if it had none. With `notify_when_unmuted`, the end of a
+    /// mute counts too. Receivers that were last notified before this time are paged again.
     var muteEndedAt = Timestamp.zero
-    /// Its start time if it began too late to be covered by an acknowledgement that matches it, or zero.
+    /// An acknowledgement does not cover alerts that begin after it. If such an acknowledgement matches this
+    /// alert, this is when the alert began. Otherwise it is zero.
     var refiredAt = Timestamp.zero
     /// If an escalation has lifted its acknowledgement: when the acknowledgement began, and when it was
     /// lifted.
     var liftedAcknowledgement: (since: Timestamp, until: Timestamp)?
-    /// The silence that `notify_silenced` reports, and whether it is recent enough to cause a notice.
+    /// With `notify_silenced`: when the alert's silence began, and whether that is recent enough to notify
+    /// the receiver of the silence.
     var silence: (startsAt: Timestamp, isRecent: Bool)?
 }
 

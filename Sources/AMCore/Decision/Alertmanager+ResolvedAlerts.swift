@@ -12,8 +12,9 @@ extension Alertmanager {
 
     /// Call for each group at startup.
     mutating func amendLog(ofRestored group: GroupIndex) {
-        // Amend only if a flush was running at the shutdown, or is due now. Otherwise an alert that fires
-        // again before the next flush has only flapped, and continues its incident.
+        // Amend only if a flush was running at the shutdown, or is due now. If the node has restarted between
+        // two flushes, an alert may resolve and fire again before the next one. That continues its incident,
+        // as it would without a restart.
         // Scene: `a restart between two flushes makes no new incident of a flap`
         guard tables.groups[group].dueAt <= max(now.steady, options.dispatchAt) else { return }
         amendLog(after: .restored(group: group))
@@ -21,9 +22,9 @@ extension Alertmanager {
 
     /// Call when a peer has sent a log entry that is no newer than this node's.
     mutating func amendLog(from copy: LogEntry) {
-        // Accept the peer's amendments only if this node started without a journal and is still joining.
-        // Otherwise it has seen the alerts itself, and a peer that has missed their updates must not make it
-        // page.
+        // Accept the peer's amendments only if this node started without a journal and is still joining. Any
+        // other node has seen the alerts itself. A peer that has missed updates may wrongly consider an alert
+        // ended, and its amendment would make this node page again.
         // Scene: `a running node does not take over the amendment of a peer`
         guard tables.gapTracker.startedEmpty, cluster?.isDelayingNotifications == true else { return }
         amendLog(after: .peerCopy(copy))

@@ -51,9 +51,10 @@ internal import AMText
 /// | a spared one for which nobody else is paged, after `repeat_interval`⁴ | repeat interval elapsed |
 /// | an open one was silenced, with `notify_silenced` | silenced |
 ///
-/// **3. The next log entry** lists the alerts of the message, also the resolved ones that an integration without
-/// `send_resolved` is not sent. If no message reports the end of an incident, because it was muted or failed, the
-/// alert moves from firing to still open where `IncidentEnd.applies`, so that its next incident pages.
+/// **3. The next log entry** lists the alerts of the message. It lists resolved alerts even if the
+/// integration lacks `send_resolved`. Sometimes no message reports the end of an incident, because the alert
+/// was muted or the message failed. The alert then moves from firing to still open, so that its next incident
+/// pages. `IncidentEnd.applies` has the exact conditions.
 ///
 /// Source: notify/notify.go DedupStage.needsUpdate.
 enum Decision: Sendable {

@@ -39,8 +39,8 @@ extension Flush {
         return .pass
     }
 
-    /// Whether the alert was not notified because it was muted. The mute may be over now, but so may the
-    /// problem.
+    /// Whether nobody was notified of the alert because it was muted. No page is owed then, even if the mute
+    /// has ended, because the problem may be over too.
     private func wasMuted(_ alert: FlushAlert, before lastContact: Timestamp, _ tables: Tables) -> Bool {
         // Check one nanosecond before `lastContact`. If a peer has reported the inhibiting alert as resolved,
         // that alert was backdated to end exactly then.

@@ -1,8 +1,8 @@
 internal import AMText
 
-/// When a flush sees a resolved alert, it amends the log entries that were written before it began, so that
-/// they no longer list the alert as firing. These functions tell which entries are older, even if a clock is
-/// wrong.
+/// When a flush sees a resolved alert, it changes (amends) log entries so that they no longer list the alert
+/// as firing. It may amend only the entries that are older than the flush. These functions find out which
+/// entries are older, even if a clock is wrong.
 extension Flush {
     /// Call when the flush begins. Records the entries that a wrong clock has dated in the future: they exist
     /// already, so they are older than the flush. If they were not amended, no new incident would page until

@@ -2,10 +2,12 @@ internal import AMText
 
 /// The moments at which this node learns that incidents have ended, perhaps without a resolved notification.
 ///
-/// A log entry that still lists such an alert as firing would make its next incident look like a repeat. So
-/// the entry is *amended*: the alert moves to `stillOpen`, the alerts that page again if they fire, and whose
-/// resolution the receiver has not been sent. Every node amends its own log, so amendments are not broadcast.
-/// Peers see them only in an exchange of whole states.
+/// If a log entry still listed such an alert as firing, the alert's next incident would look like a repeat.
+/// So the entry is *amended*: the alert moves from `firing` to `stillOpen`. An alert in `stillOpen` pages
+/// again if it fires, and its receiver has not been sent its resolution.
+///
+/// Every node amends its own log, so amendments are not broadcast. Peers see them only in an exchange of
+/// whole states.
 enum IncidentEvent {
     /// A flush has removed its muted alerts, and is about to compare the others with the log.
     case flushBegan(Flush)
@@ -13,8 +15,8 @@ enum IncidentEvent {
     case flushEnded(Flush)
     /// A group whose flush was running or is due has been restored at startup.
     case restored(group: GroupIndex)
-    /// This node has started without a journal. While it joins the cluster, a peer sends a log entry that is
-    /// no newer than the one that it has.
+    /// This node has started without a journal and is joining the cluster. A peer has sent a log entry that
+    /// is no newer than this node's, but may contain the peer's amendments.
     case peerCopy(LogEntry)
     /// A user has resolved these alerts.
     case resolvedByHand([AlertSlot])
@@ -125,8 +127,9 @@ extension Flush {
                 !unmuted.contains(position)
                 || tables.silences.hasAcknowledgement(among: tables.alerts[alert.slot].silences)
             // The same applies if no other alert of the group can page, for example because the rest are
-            // unconfirmed. A restarted Alertmanager would not have those, and would log the whole group as
-            // resolved, but only for an alert that it has received since the restart.
+            // unconfirmed. A restarted Alertmanager would have forgotten those, and would log the whole group
+            // as resolved. It would do so only if it had received this alert since the restart, so the same
+            // is required here.
             // Scene: `beside an unconfirmed alert, a new incident pages without send_resolved`
             // Scene: `without send_resolved, an alert that expired unheard beside an unconfirmed one stays
             // quiet`

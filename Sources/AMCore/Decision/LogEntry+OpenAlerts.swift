@@ -25,10 +25,11 @@ extension LogEntry {
 }
 
 extension OnCall {
-    /// Returns the open alerts of the previous log entry that stay open although the new `entry` does not
-    /// list them, for example because they are muted. This applies only to groups with on-call or an
-    /// acknowledgement. In other groups the receiver knows only what its last notification listed, as in
-    /// Alertmanager.
+    /// Returns the alerts that were open in the previous log entry and that the new `entry` does not list,
+    /// for example because they are muted. These alerts stay open.
+    ///
+    /// This applies only to groups with on-call or an acknowledgement. In other groups the receiver knows
+    /// only what its last notification listed, as in Alertmanager.
     /// - Parameter keepsAll: Whether to keep all such alerts, in any group, and even if this node does not
     ///   have them. A node that has just started may lack alerts that its peers have notified.
     func unnamedOpenAlerts(of entry: LogEntry, keepsAll: Bool, _ tables: Tables) -> Set<UInt64> {

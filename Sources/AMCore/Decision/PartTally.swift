@@ -13,14 +13,14 @@ struct PartTally {
     private(set) var parts: [AlertPart] = []
 
     private var (hasPaging, hasNewPaging, hasListed) = (false, false, false)
-    /// Whether any alert is listed as resolved, whether that is new to the receiver, and whether such an
-    /// alert is open. Muted alerts do not count.
+    /// `hasResolved`: some alert is listed as resolved. `hasNewResolved`: the receiver did not know that yet.
+    /// `resolvesOpen`: such an alert is open. Muted alerts do not count.
     private var (hasResolved, hasNewResolved, resolvesOpen) = (false, false, false)
     /// Whether an open alert is reported as resolved, muted or not, and whether one stays open.
     private var (closesOpen, leavesOpen) = (false, false)
     private var (allowsRepeats, knowsLiftedAcknowledgement) = (false, false)
-    /// Over all alerts: the latest acknowledgement, the latest end of an acknowledgement or a mute, and the
-    /// latest start of an alert that is too new for its acknowledgement.
+    /// The latest of these times among the alerts: when one was acknowledged, when an acknowledgement or a
+    /// mute ended, and when an alert began to fire again after its acknowledgement.
     private var (acknowledgedAt, muteEndedAt, refiredAt) = (Timestamp.zero, Timestamp.zero, Timestamp.zero)
 
     init(_ knowledge: ReceiverKnowledge, _ alerts: [AlertFacts], _ rules: DeliveryRules) {

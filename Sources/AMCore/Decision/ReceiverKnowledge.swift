@@ -44,9 +44,9 @@ struct ReceiverKnowledge: Sendable {
     /// Whether the last notification listed a firing alert. That alert may have left the group since.
     var hasFiring: Bool { entry?.firing.isEmpty == false }
 
-    /// Marks alerts as already reported as resolved, unless the receiver is waiting for their resolution.
-    /// This adds what earlier notifications reported, because an entry lists only the resolved alerts of its
-    /// own.
+    /// Marks alerts as already reported as resolved, unless the receiver is waiting for their resolution. The
+    /// log entry lists only what the last notification resolved. Use this to add what earlier notifications
+    /// resolved.
     mutating func addResolved(_ alerts: [UInt64]) {
         guard entry != nil else { return }
         for hash in alerts where !self[hash].isOpen { states[hash] = .resolved }
@@ -55,8 +55,8 @@ struct ReceiverKnowledge: Sendable {
 
 /// The moment at which this node learned that an incident, which is one period in which an alert fires, was over.
 struct IncidentEnd: Sendable {
-    /// The last time at which the incident was known to be over, or nil if that is now. A later entry that lists
-    /// the alert is about its next incident.
+    /// When this node knew the incident to be over, or nil for now. If a log entry from after this time lists
+    /// the alert as firing, it is about the alert's next incident.
     var knownAt: Timestamp?
     /// Whether the next incident pages even an integration that is normally not paged again when an alert
     /// resolves and fires again (flaps).

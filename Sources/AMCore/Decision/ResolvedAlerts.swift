@@ -12,8 +12,8 @@ internal import AMText
 /// 2. After a failure the group keeps the alert for its next flush. `abandoned` says for how long.
 struct ResolvedAlerts: Sendable {
     private let retention: GoDuration
-    /// For each resolved alert, the routes on which it was muted at the last flush that saw it, as hashes of their
-    /// identities. Its group may be gone by now, and a reload may have moved the route.
+    /// For each resolved alert, the routes on which its last flush found it muted. A route is stored as the
+    /// hash of its identity, because the group may be gone by now, and a reload may change the route's index.
     private var mutedOn: [AlertSlot: [UInt64]] = [:]
     /// For each long log entry, a cached set of the alerts whose resolution the receiver is waiting for.
     /// Otherwise a post with thousands of resolved alerts would search the entry's lists for each of them.

@@ -89,9 +89,9 @@ extension Alertmanager {
             flush.deliveries[i].lastReason)
     }
 
-    /// Fails the attempts that a flush has taken over from the flush that it replaced, once the old flush's
-    /// deadline has passed. If they got the new deadline, a reload every few minutes would keep a hung
-    /// request, and the notification behind it, waiting forever.
+    /// Fails the attempts that have passed their original deadline. A flush that replaces another one takes
+    /// over its attempts, but they keep the old deadline. Otherwise a reload every few minutes would keep a
+    /// hung request alive forever, and block the next notification.
     mutating func failOverdueAttempts(ofFlush number: UInt64) {
         for (i, delivery) in (tables.flushes[number]?.deliveries ?? []).enumerated() {
             guard case .delivering(let id) = delivery.state, let deadline = delivery.formerDeadline,
@@ -158,8 +158,8 @@ extension Alertmanager {
         tracer.deliveryEnded(flush, i, at: now.wall)
     }
 
-    /// Call when an attempt ends whose flush was replaced while it was in flight. The delivery switches to
-    /// the alerts of the new flush, and starts over unless it waits for a retry.
+    /// Call when an attempt has ended, if its flush was replaced during the attempt. The delivery switches to
+    /// the alerts of the new flush. It then starts over, unless it waits for a retry.
     private mutating func catchUp(_ flush: inout Flush, _ i: Int) {
         flush.deliveries[i].forgetAlerts()
         let old = flush.deliveries[i]

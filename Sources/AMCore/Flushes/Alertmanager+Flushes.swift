@@ -4,9 +4,9 @@ internal import AMText
 extension Alertmanager {
     /// Starts a flush of a group whose timer fired. While a reload is still moving alerts between groups, the
     /// flush is postponed.
-    /// - Parameter late: How long the flush was delayed because its receiver was overloaded (`Backlog`). The
-    ///   next flush keeps its original time: other nodes had no such delay, and their timers must keep their
-    ///   offset from this node's.
+    /// - Parameter late: How long the flush was delayed because its receiver was overloaded. The next flush
+    ///   still keeps its original time. Other nodes had no such delay, so this node's timer would otherwise
+    ///   drift away from theirs.
     mutating func beginFlush(_ group: GroupIndex, late: GoDuration = .zero) {
         guard regrouping == nil else { return schedule(group, in: options.limits.slicePause) }
         tables.groups[group].isOverdue = false

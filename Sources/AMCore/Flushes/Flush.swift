@@ -144,8 +144,8 @@ struct Flush: Sendable {
 
     func logKey(of i: Int) -> LogKey { LogKey(groupKey, deliveries[i].id) }
 
-    /// Whether a condition is true for the alerts as every delivery sees them. For a delivery that still has
-    /// the alerts of an earlier flush, `snapshot` is used.
+    /// Whether a condition is true for every delivery's copy of the alerts. If a delivery still has the
+    /// alerts of a replaced flush, `snapshot` is checked instead.
     func holdsForAllDeliveries(_ condition: ([FlushAlert]) -> Bool) -> Bool {
         deliveries.isEmpty
             ? condition(snapshot)

@@ -11,12 +11,13 @@ enum FlushPlan: Sendable {
     struct Recipient: Sendable {
         var receiver: Receiver
         var role: Delivery.Role
-        /// The integrations with `after` that are due, of any receiver. The earliest comes first.
+        /// An integration with the setting `after` is notified only after a delay. These are the ones whose
+        /// delay is over, of all receivers, earliest first.
         var due: [DelayedIntegration] = []
         var sparing = Sparing()
 
-        /// Returns why an integration takes part. One with `after` that is not due yet is `former`: it gets
-        /// only the resolution of alerts that it was paged for earlier.
+        /// Returns why an integration takes part. If its `after` delay is not over yet, its role is `former`.
+        /// It then gets only the resolution of alerts that it was paged for earlier.
         func role(of integration: IntegrationRef) -> Delivery.Role {
             guard integration.after > .zero else { return role }
             return due.first { $0.id == IntegrationID(integration, of: receiver) }?.role ?? .former

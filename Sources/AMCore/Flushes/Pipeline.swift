@@ -21,7 +21,8 @@ struct GroupStage {
     var suppresses: Counters.Suppression?
     let run: @Sendable (inout Alertmanager, inout Flush) -> StageResult
 
-    /// Whether the alerts that it removes count as suppressed, and the others as active.
+    /// Whether the stage sets the state of alerts in the metrics. Silenced and inhibited alerts count as
+    /// suppressed, but alerts that a time interval mutes stay active.
     var decidesStates: Bool { suppresses == .inhibition || suppresses == .silence }
 }
 

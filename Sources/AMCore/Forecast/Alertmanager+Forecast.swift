@@ -129,8 +129,9 @@ extension Alertmanager {
         }
     }
 
-    /// Moves the group's timer by whole intervals, to the first flush that can differ from the last one. Steps and
-    /// other on-call events have timers of their own.
+    /// Skips the flushes that would find nothing new, by moving the group's timer ahead by a multiple of
+    /// `group_interval`. This skips no escalation step or other on-call event, because those have their own
+    /// timers.
     private mutating func skipIdleFlushes(
         of group: GroupIndex, after forecast: Forecast, since start: Timestamp
     ) {

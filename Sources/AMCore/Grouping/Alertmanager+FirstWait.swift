@@ -1,8 +1,8 @@
 internal import AMText
 
 /// After a restart or a reload, every group's timer starts as if the group were new. Alertmanager recreates
-/// its groups then, so a timer that simply continued could page a whole `group_interval` later than
-/// Alertmanager does.
+/// its groups then, and so flushes them after at most `group_wait`. If the old timer simply continued, a page
+/// could come a whole `group_interval` later than with Alertmanager.
 extension Alertmanager {
     /// The *first wait*: the time from the creation of a group to its first flush. It is `group_wait`, or
     /// zero if the alert began longer ago than that.
@@ -25,8 +25,9 @@ extension Alertmanager {
         }
     }
 
-    /// Call when an alert joins a group, or a sender posts it to this node. After a restart the timer counts
-    /// from the group's first update, because a Prometheus that has restarted too is silent for minutes.
+    /// Call when an alert joins a group, or a sender posts it to this node. After a restart, the group's
+    /// timer starts again at its first post, and not at startup. Prometheus may have restarted too, and then
+    /// posts nothing for minutes.
     /// - Parameter startsAt: The start as posted. The stored alert may have an earlier one from before the
     ///   restart, which Alertmanager would have forgotten.
     mutating func restartTimerAtFirstPost(of slot: AlertSlot, startsAt: Timestamp, in group: GroupIndex) {
@@ -58,9 +59,9 @@ extension Alertmanager {
         return now.steady < firstWaitEnd ? min(interval, firstWaitEnd - now.steady) : interval
     }
 
-    /// Whether the `group_wait` of a restarted timer has ended while an earlier flush still runs, which is
-    /// then replaced. That flush may be retrying a restored notification to a broken integration, which must
-    /// not delay a new alert for the other integrations.
+    /// Whether a restarted timer has reached the end of `group_wait` while an earlier flush is still running.
+    /// The caller then replaces that flush. It may be retrying a broken integration, and must not delay a new
+    /// alert for the other integrations.
     func flushOutlastsFirstWait(of group: GroupIndex) -> Bool {
         guard let flush = tables.flush(of: group), !flush.awaitsCluster else { return false }
         // A flush that waits for the nodes before this one is not replaced, or the new alert would skip that wait.
@@ -103,9 +104,11 @@ extension Tables {
 }
 
 extension GapTracker {
-    /// Whether a post of a stored alert may have to restart the timer of one of its groups
-    /// (`restartTimerAtFirstPost`). For most posts it is false, which saves reading their groups. Just after
-    /// a gap any firing post may, because a peer's copy may have updated the stored times before it.
+    /// Whether this post of a stored alert may be the first one that its group has been waiting for
+    /// (`restartTimerAtFirstPost`). This quick check saves reading the groups for most posts.
+    ///
+    /// Just after a gap, it is true for every firing post. A peer may already have shared the alert, so the
+    /// stored times do not show whether this post is the first.
     func mayBeFirstPost(_ times: AlertTimes, after old: AlertTimes, at now: Timestamp) -> Bool {
         guard old.updatedAt > resumedAt else { return true }
         return !times.isResolved(at: now) && (old.isResolved(at: now) || awaitsSenders(at: now))

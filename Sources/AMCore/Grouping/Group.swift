@@ -46,9 +46,9 @@ package struct Group: Sendable {
     package var keyHash: UInt64 = 0
     /// The hash of the group's row in the journal, or 0 if unknown.
     var writtenHash = 0
-    /// Integrations that must report resolved alerts that they never reported as firing: those with
-    /// `notifyMissed` that failed and have sent nothing since, and those whose notification waits in a queue.
-    /// Without duplicates.
+    /// Integrations that must report resolved alerts even if they never reported them as firing. An
+    /// integration is listed while its notification waits in a queue. With `notify_missed`, it is also listed
+    /// from a failure until its next success. Without duplicates.
     package var missed: [IntegrationID] = []
     /// The integrations whose failed attempts reached some recipients, each with the timestamp of its log
     /// entry at that time, or zero if it had none. Until there is a newer entry, these recipients know more

@@ -14,8 +14,8 @@ package struct HeartbeatWatch: Sendable {
     var reportedAt: Timestamp?
 
     private var fingerprint: Fingerprint
-    /// Since when the first beat has been awaited: the earliest such time of any node that this node knows
-    /// of.
+    /// When the wait for the first beat began. If the nodes began at different times, the earliest known time
+    /// counts.
     private var awaitedSince: Timestamp
     /// The timestamp of the log entry that `lastSeen` comes from.
     private var loggedAt: Timestamp?
@@ -103,8 +103,9 @@ package struct HeartbeatWatch: Sendable {
         if let seen = lastSeen, seen > moment + limits.clockSkew { lastSeen = moment }
     }
 
-    /// Until the first beat, keeps the earliest `awaitedSince` in the log. A node that restarted without a
-    /// journal and found no peer may have written a later one.
+    /// Until the first beat arrives, makes the nodes agree on the earliest `awaitedSince`. A node that
+    /// restarted without a journal and found no peer may have logged a later time. That entry is replaced, or
+    /// it would postpone the alert.
     private mutating func agreeOnStart(
         hasPeerState: Bool, _ tables: Tables, at moment: Timestamp, _ limits: Limits
     ) -> [HeartbeatAction] {

@@ -20,8 +20,8 @@ enum LogRecord: Sendable, Equatable {
     case advances([Escalation.Advance], groupKey: String, route: Int)
     /// Hashes of the silenced alerts in the last notice of a silence.
     case silenced([UInt64], groupKey: String, IntegrationID)
-    /// Whether a node has given up fetching the presses of message buttons, such as Acknowledge, from a
-    /// source.
+    /// Messages may have buttons, such as Acknowledge, whose presses a node fetches from a service
+    /// (`source`). This records whether the node has given up doing so.
     case fetching(hasFailed: Bool, source: String, node: String)
     case inboundAlert(Fingerprint, InboundOrigin)
     /// The last event that an inbound webhook received about one problem. The entry's timestamp is the time
@@ -39,7 +39,8 @@ private enum Name {
     static let inbound = "inbound/"
     static let silenced = "silenced/"
     static let statusSuffix = "_status"
-    /// The suffix keeps version 0.3.0 from treating this record as a notification.
+    /// A peer that still runs AMServer 0.3.0 does not know this record. The suffix keeps it from treating the
+    /// record as a notification.
     static let advances = "steps" + statusSuffix
 }
 
@@ -187,8 +188,8 @@ extension LogRecord {
         }
     }
 
-    /// Encodes the record into a log entry. Only the records of notices list alerts, so that no node mistakes
-    /// another record for a notification.
+    /// Encodes the record into a log entry. Only the `handover` and `silenced` records fill `firing`. The
+    /// others leave it empty, so that no node mistakes them for a notification.
     fileprivate func write(into entry: inout LogEntry) {
         switch self {
         case .beat: break

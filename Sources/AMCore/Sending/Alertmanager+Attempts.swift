@@ -19,8 +19,8 @@ extension Alertmanager {
 
     mutating func send(_ notification: Notification) { pending.add(.effect(.deliver(notification))) }
 
-    /// Sends notifications as one message. The token that acknowledges such a message refers to a log record
-    /// that lists its groups, and that record is on disk before the message is sent.
+    /// Sends notifications as one message. Acknowledging that message must cover all of its groups. So a log
+    /// record lists the groups, and is on disk before the message is sent.
     mutating func sendTogether(_ parts: [Notification]) {
         guard parts.count > 1, var message = Notification(bundling: parts) else {
             for one in parts { send(one) }

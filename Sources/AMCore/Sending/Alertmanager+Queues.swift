@@ -61,9 +61,9 @@ extension Alertmanager {
         for index in queues.all.indices { sendToQueue(index, .changed) }
     }
 
-    /// Removes a group from an integration's queue. Also removes the integration from `Group.missed`, where
-    /// queueing has put it, unless it has `notify_missed`. Queues are not stored, so after a restart only the
-    /// entry in `missed` may be left.
+    /// Removes a group from an integration's queue. Queueing has also added the integration to
+    /// `Group.missed`, so this is undone, unless the integration has `notify_missed`. That is needed even if
+    /// the queue has no such item: `missed` survives a restart, but queues do not.
     mutating func withdraw(_ integration: IntegrationID, of group: GroupIndex) {
         sendToQueue(of: integration, .withdrawn(tables.groups[group].itemID(integration, in: group)))
         let receiver = tables.route(of: group).recipient(named: integration.receiver)

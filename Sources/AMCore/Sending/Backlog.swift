@@ -6,8 +6,8 @@ internal import AMText
 /// here while its integration is at capacity, and a due group waits while all integrations of its receiver
 /// are. Only the timer is stored, in a few bytes, and `next` returns it to be fired again.
 ///
-/// The wait ends after `Limits.backlogWait`, and is extended only while attempts keep ending quickly. This is
-/// because one integration may send to several hosts, and one that hangs must not block the others.
+/// One integration may send to several hosts, and a host that hangs must not block the others. So the wait
+/// ends after `Limits.backlogWait`. It is extended only while attempts keep ending quickly.
 struct Backlog: Sendable {
     /// The postponed timers of one receiver's groups, or of one integration's deliveries.
     private struct Queue: Sendable {

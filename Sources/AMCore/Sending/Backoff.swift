@@ -2,8 +2,9 @@ package import AMText
 
 /// How long it takes until a failed attempt is followed by the next.
 package enum Backoff {
-    /// The delay of a delivery without a queue: none before its first attempt, then half a second, and 1.5 times as
-    /// long after each failure, up to a minute. Each is randomised by up to half of it in both directions.
+    /// The delay before an attempt of a delivery that has no queue. The first attempt has no delay, and the
+    /// second waits half a second. Each further delay is 1.5 times as long, up to a minute. Random jitter
+    /// changes each delay by up to 50%.
     /// Source: notify/notify.go RetryStage over cenkalti/backoff's ExponentialBackOff.
     /// - Parameters:
     ///   - attempt: Counted from 1.

@@ -130,7 +130,7 @@ struct DeliveryQueue: Sendable {
     }
 
     mutating func advancePeerSentAt(to sentAt: Timestamp, _ now: Now) {
-        // The peer's clock may be ahead.
+        // The peer's clock may be ahead. Treat a time in the future as now, or the queue would wait too long.
         let moment = now.steady + min(sentAt - now.wall, .zero)
         peerSentAt = max(peerSentAt ?? moment, moment)
     }
@@ -185,8 +185,8 @@ struct DeliveryQueue: Sendable {
     private mutating func backOff(
         _ fault: DeliveryFault, begin: SteadyTime, retryAt next: SteadyTime, _ now: Now
     ) {
-        // If another attempt has begun since the failed one, the interval after it still applies. So does an
-        // earlier backoff that ends later.
+        // Do not shorten a wait that is already running. That is the backoff of an earlier failure, or the
+        // interval after a newer attempt.
         let intervalEnd = startedAt.flatMap { $0 > begin ? $0 + interval : nil }
         retryAt = max(next, retryAt ?? intervalEnd ?? next)
         health.unansweredSince = nil
