@@ -57,7 +57,8 @@ extension EventReporter {
         return NotifiedAlert.list(listed, of: alerts, tables)
     }
 
-    /// Keeps the index of keys complete, or discards it when most of its groups are gone.
+    /// Adds a new group to `groupsByKey`. Removed groups stay in that index, so it is discarded when they are
+    /// the majority. The next search rebuilds it.
     mutating func groupCreated(_ group: GroupIndex, groupCount: Int) {
         guard let size = groupsByKey.map({ $0.groups.count + $0.added.count }) else { return }
         if size > 2 * groupCount {

@@ -123,8 +123,8 @@ struct EventReporter: Sendable {
     }
 
     /// Whether the alert's resolution has already been reported. A resolution from the sender is reported at
-    /// once, and a timeout by the next flush. So the result mostly follows from data that is in the journal,
-    /// and is the same after a restart.
+    /// once. A timeout is reported by the next flush, before the alert leaves its groups. The journal stores
+    /// the alert's times and groups, so the result is usually the same after a restart.
     private func isEndReported(_ slot: AlertSlot, _ tables: Tables, at now: Timestamp) -> Bool {
         let times = tables.alerts[slot].times
         return times.isResolved(at: now)

@@ -81,8 +81,8 @@ package struct HistoryQuery: Sendable {
             || silence.matcherSets.contains { set in matchers.allSatisfy { Self.selects($0, set) } }
     }
 
-    /// Whether a matcher accepts the value that a silence gives its label, or asks for a value that a regular
-    /// expression of the silence accepts.
+    /// Whether the query's matcher `wanted` selects a matcher set of a silence. For example, `job=~"a|b"`
+    /// selects a silence with `job="a"`, and `job="a"` selects a silence with `job=~"a|b"`.
     private static func selects(_ wanted: Matcher, _ set: [SilenceMatcher]) -> Bool {
         let named = (set.allUsable ?? []).filter { $0.name.sameBytes(as: wanted.name) }
         if wanted.op == .equal, named.contains(where: { $0.op == .regexp }) {

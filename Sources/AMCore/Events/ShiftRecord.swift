@@ -30,7 +30,8 @@ package struct ShiftRecord: Sendable, Equatable {
     package static let renewal = GoDuration.hours(1)
     /// The maximum time for which one record is valid.
     package static let maxValidity = GoDuration.minutes(75)
-    /// The history keeps shifts at least this long, since people are paid and taxed by the year.
+    /// The history keeps shifts at least this long, so that on-call pay and taxes can be computed for a whole
+    /// year.
     package static let retention = GoDuration.hours(400 * 24)
 
     /// The on-call receiver.

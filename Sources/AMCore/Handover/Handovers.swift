@@ -91,8 +91,9 @@ struct Handovers: Sendable {
         update(one, reviewBy: now.steady)
     }
 
-    /// The undelivered notices: for the current shift, if it began within `Limits.handoverNotice`, and the
-    /// reminders for the shifts that begin within `remind_before`.
+    /// Returns the notices of a schedule that are not delivered yet. The current shift gets a notice if it
+    /// began less than `Limits.handoverNotice` ago. Each shift that begins within `remind_before` gets a
+    /// reminder.
     private func notices(of schedule: Schedule, to noticeReceivers: [Receiver], _ tables: Tables, _ now: Now)
         -> [OwedNotice]
     {

@@ -57,7 +57,8 @@ extension Alertmanager {
             && tables.notificationLog.origin(of: body.fingerprint) != nil && inbound.reserve.admits(body)
     }
 
-    /// Ends what an event at another node has ended or replaced. That node may have lacked the alerts.
+    /// Applies an inbound event that a peer has received: resolves the local alerts that the event ends or
+    /// replaces. The peer may not have had these alerts, so it cannot be relied on to resolve them.
     mutating func applyPeerInboundEvent(_ entry: LogEntry) {
         guard entry.key.isInbound, case .inboundState(let state) = LogRecord(entry) else { return }
         let moment = min(entry.timestamp, now.wall)

@@ -12,8 +12,9 @@ struct InboundEviction: Sendable {
 
     init(_ limits: Limits) { (limit, pause) = (limits.inbound.records, limits.overload.searchPause) }
 
-    /// Call when a request has resolved an alert. After a search that found too few records, `choose` waits
-    /// for `pause`, unless many alerts have been resolved since.
+    /// Call when a request has resolved an alert, whose record can then be evicted. After a search that found
+    /// too few such records, `choose` waits for `pause`. It searches earlier if many alerts have been
+    /// resolved since.
     mutating func countEnd() { endsSinceSearch += 1 }
 
     /// Returns the records to remove so that `needed` more fit. It frees an extra tenth of the limit, so that

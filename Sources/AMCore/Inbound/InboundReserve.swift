@@ -2,8 +2,8 @@ package import AMText
 
 /// The limits of inbound alerts in the engine.
 package struct InboundAlertLimits: Sendable {
-    /// How many inbound alerts are accepted beyond the limits on alerts. As many are kept by a safe start,
-    /// which drops the other alerts after repeated crashes.
+    /// How many inbound alerts are accepted beyond the limits on alerts. After repeated crashes the node may
+    /// drop its stored alerts at startup (a *safe start*), but it keeps up to this many inbound alerts.
     package var reserve = 2_000
     /// The maximum number of records about inbound alerts in the notification log: one `InboundOrigin` for
     /// each alert, and one `InboundState` for each set of `identified_by` values.

@@ -12,11 +12,11 @@ struct AlertMarks: Sendable {
     /// When somebody last escalated the alert while it was acknowledged, and when that acknowledgement ends.
     private(set) var escalatedAt = Timestamp.zero
     private(set) var escalatedAckEndsAt = Timestamp.zero
-    /// When the acknowledgement that the escalation ended had begun. Nil if there is none, or if integrations
-    /// with `notify_acknowledged` must not be notified of the escalation yet.
+    /// When that acknowledgement began. Nil if nobody has escalated the alert. Also nil while integrations
+    /// with `notify_acknowledged` must not yet be notified that the acknowledgement is over.
     var escalatedAckStartedAt: Timestamp?
-    /// If the alert began too late to be covered by an acknowledgement that matches it: when it began, but no
-    /// later than the end of that acknowledgement.
+    /// Set if an acknowledgement matches the alert but does not cover it, because the alert began too late.
+    /// The value is the alert's start or the acknowledgement's end, whichever is earlier.
     private(set) var refiredAt = Timestamp.zero
     /// Whether the alert's resolution is sent only to integrations that were notified that it fires.
     var endsQuietly = false

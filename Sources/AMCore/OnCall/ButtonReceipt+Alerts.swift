@@ -31,9 +31,9 @@ extension ButtonReceipt {
 }
 
 extension ButtonReceipt {
-    /// Whether the message should keep sounding: its receiver is still being paged, and one of its alerts
-    /// still needs attention or may need it again without a new message. Also true if this node does not know
-    /// the alerts, for example after a restart without a journal.
+    /// Whether the message should keep sounding. Its receiver must still be paged for the group, and one of
+    /// its alerts must still wait for a response (see `LinkedAlerts.hasUnanswered`). Also true if this node
+    /// does not know the alerts, for example after a restart without a journal.
     package func isWanted(in view: AlertmanagerView, at now: Timestamp) -> Bool {
         let linked = LinkedAlerts(link, in: view, at: now, freeSince: now)
         if linked.absence == .unknown { return true }

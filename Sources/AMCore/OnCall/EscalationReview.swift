@@ -48,7 +48,8 @@ struct EscalationReview {
     var schedule: Schedule?
     var sent: [Sent]
     var attempts: [Attempt]
-    /// Hashes of the alerts of the last flush, if the receiver has a failure or the group waits in a queue.
+    /// Hashes of the alerts that the last flush may not have delivered. Empty unless an integration of the
+    /// receiver is failing, or the group's notification waits in a queue.
     var failedAlerts: [UInt64]
     /// When the configuration was loaded. An older log entry that records no escalation does not start one,
     /// because the route may have had no steps then.
@@ -67,8 +68,9 @@ struct EscalationReview {
         guard let firstFreed = freeAlerts.map(\.muteEndedAt).min(),
             let lastFreed = freeAlerts.map(\.muteEndedAt).max()
         else { return stop(&escalation) }
-        // If every free alert was acknowledged during this escalation and is free again, end it, so that a
-        // new one begins. A node that was down learns of an acknowledgement only after it has ended.
+        // An acknowledgement normally stops the escalation at once. But a node that was down may learn of it
+        // only after it has ended. So if every free alert was acknowledged during this escalation, end the
+        // escalation now, and a new one begins.
         if let since = escalation.unacknowledgedSince, max(since, escalation.interruptedAt) < firstFreed {
             escalation.end()
         }
@@ -139,18 +141,19 @@ struct EscalationReview {
         }
     }
 
-    /// Whether this node's escalation, which began at `own`, had ended before a peer began another at
-    /// `later`. That is so if all free alerts became free after `own`. It is also assumed if `later` is in
-    /// one of `longGaps`, because an alert that is posted again after such an outage keeps its old start
-    /// time.
+    /// Whether this node has missed the end of its escalation, which began at `own`, before a peer began a
+    /// new one at `later`. That is so if all free alerts became free after `own`.
+    ///
+    /// It is also assumed if `later` is in one of `longGaps`. An alert may have resolved and fired again
+    /// during that gap. This node cannot detect that, because it keeps the alert's old start time.
     private func hasMissedEnd(ofCountSince own: Timestamp, before later: Timestamp) -> Bool {
         freeAlerts.allSatisfy { own < $0.freeSince }
             || longGaps.contains { own <= $0.begin && $0.begin < later && later <= $0.end }
     }
 
-    /// The start of an escalation that no log entry records, or nil if the receiver has not been notified
-    /// yet. Alerts that return after a short resolution or mute cause no notification, but must still
-    /// escalate.
+    /// Returns the start of an escalation that no log entry records, or nil if the receiver has not been
+    /// notified yet. This is needed when an alert fires again after a short resolution or mute. The receiver
+    /// still knows it as firing, so no notification starts an escalation, but the alert must escalate.
     private func beginning(after escalation: Escalation) -> Timestamp? {
         if let escalatedAt = freeAlerts.filter(\.isEscalated).map(\.muteEndedAt).min() { return escalatedAt }
         // Ignore integrations with `after`: their entries may still list an alert that the other integrations
@@ -196,8 +199,9 @@ struct EscalationReview {
         }
     }
 
-    /// Whether the entry is a real notification to the receiver. An entry that was copied from the receiver's
-    /// former name is not, and lists only the acknowledged alerts.
+    /// Whether the entry records a notification that was really sent to the receiver. After a receiver is
+    /// renamed, its old entry is copied to the new name without a notification. Such a copy lists only the
+    /// acknowledged alerts, and does not count.
     private func isOwn(_ one: Sent) -> Bool {
         one.entry.key.receiver.sameBytes(as: receiver.name)
             && (one.entry.timestamp >= configuredAt || one.entry.reason != nil)

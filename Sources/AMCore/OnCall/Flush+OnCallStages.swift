@@ -2,7 +2,8 @@ internal import AMText
 
 /// The stages that apply only to the deliveries of watched groups.
 extension Flush {
-    /// Drops the notification of a step's or a former receiver if the group of another route sends it.
+    /// Drops a notification if the group of another route sends the same one. Notifications to the route's
+    /// own receiver are never dropped.
     func dropIfLeftToOtherRoute(_ i: Int, _ tables: Tables, at now: Now) -> StageResult {
         guard deliveries[i].role != .own else { return .pass }
         return isLeftToOtherGroup(i, tables, at: now.wall) ? .drop : .pass

@@ -13,9 +13,9 @@ package struct GroupWatch: Sendable, Hashable {
     /// fingerprints of the alerts that were inhibited at that review.
     package var wasInMuteTime = false
     package var inhibitedAlerts: [UInt64] = []
-    /// After a time interval or an inhibition has ended, the time of the last review that still found it in
-    /// effect. This stands for the end of the mute, because it is earlier than every notification after the
-    /// mute, whichever node sends it. The time at which this node noticed the end may not be.
+    /// When a time interval or an inhibition last stopped muting the group. The exact time is unknown, so
+    /// this is the time of the last review that still found the mute. The time of the next review could be
+    /// too late: a peer may have notified before it, and this node would then notify again.
     package var unmutedAt = Timestamp.zero
     /// Hashes of resolved alerts that stay in the group only for integrations that still wait for the
     /// resolved notification.
@@ -40,7 +40,7 @@ package struct WatchTable: Sendable {
     private(set) var keyHashes: [GroupIndex: UInt64] = [:]
     /// When each group is reviewed next.
     var reviewTimes: [GroupIndex: SteadyTime] = [:]
-    /// Groups whose next flush does not wait for the running one.
+    /// Groups whose next flush begins at once, even if their previous flush is still running.
     var urgentGroups: Set<GroupIndex> = []
     var suspended: [GroupIndex: SuspendedEscalation] = [:]
     /// When the configuration was loaded. Notifications before that start no escalation, because their route

@@ -37,8 +37,9 @@ extension LinkedAlerts {
         by author: String, via channel: AckChannel?, from now: Timestamp, until end: Timestamp,
         comment: String, sizeLimit: Int
     ) -> [SilenceDraft] {
-        // If an alert's start moves with each update, the link's time may not cover it, so post `end`. The
-        // engine lowers the limit to the latest start that it finds.
+        // An acknowledgement covers the alerts that began up to `limit`. If an alert was posted without
+        // `startsAt`, its start may have moved past the link's time. So post `end` in that case; the engine
+        // lowers it to the latest start among the alerts.
         let limit = alerts.contains(where: \.times.hasMovingStart) ? end : link.latestStart
         var blank = SilenceDraft(
             matchers: matchers, startsAt: now, endsAt: end, createdBy: author,

@@ -37,8 +37,8 @@ package struct LinkedAlerts: Sendable {
     package var absence: Absence?
 
     /// Whether the group still has an alert that was reported to the receiver as firing, and that nobody has
-    /// acknowledged or silenced. The alert may be inhibited now, or resolved since the last flush. If it
-    /// fires unmuted again soon, no new message is sent.
+    /// acknowledged or silenced. This includes an alert that is inhibited now, or was resolved since the last
+    /// flush. Such an alert may need attention again soon, and no new message would announce that.
     private(set) var hasUnanswered = false
     /// The linked alerts, in the same order as `labelSets`.
     private(set) var alerts: [Alert] = []
@@ -179,10 +179,12 @@ package struct LinkedAlerts: Sendable {
         }
         let own = Set(alerts.map(\.fingerprint))
         let hasMovingStart = alerts.contains(where: \.times.hasMovingStart)
-        // Extending an acknowledgement must not make it cover more alerts than the link's. So each other
-        // alert in its list must be resolved and already covered, because another sender may repeat it. If
-        // this node lacks such an alert, it may have begun a new incident, so extend only if the
-        // acknowledgement's latest start stays the same.
+        // Extending an acknowledgement must not acknowledge alerts other than the link's. So check the other
+        // alerts in its list:
+        // - A known alert must be resolved, and the acknowledgement must already cover it. Another sender may
+        //   still repeat it as firing.
+        // - An unknown alert may have begun a new incident. So the extension must not raise the time up to
+        //   which the acknowledgement covers alerts.
         extendableAcknowledgements = ofLinks.filter { [link] _, silence in
             let keepsLimit = !hasMovingStart && link.latestStart <= silence.acknowledgesUpTo ?? .zero
             return silence.terms.listedAlerts?.filter { !own.contains($0) }.allSatisfy { listed in
@@ -286,9 +288,10 @@ extension AlertmanagerView {
         return found
     }
 
-    /// Whether a reload or a restart may have moved alerts of the link's notification to other groups: the
-    /// routes may have changed since, and an alert fires that is old enough. The log cannot tell, because the
-    /// old group's next notification overwrites the entry that listed the alert.
+    /// Whether a reload or a restart may have moved alerts of the link's notification to other groups. This
+    /// is assumed if the routes may have changed since the notification, and some firing alert is old enough
+    /// to have been in it. The notification log cannot confirm a move, because the old group's next
+    /// notification overwrites the entry that listed the alert.
     fileprivate func mayHaveMovedAlerts(of link: AckLink, at now: Timestamp) -> Bool {
         guard routedAt.seconds > link.sentAt.seconds else { return false }
         return alerts.indices.contains { slot in

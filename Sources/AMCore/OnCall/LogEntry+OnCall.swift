@@ -1,11 +1,12 @@
 internal import AMText
 
-/// The state of an escalation when a notification was logged. From it every node, a new one too, counts the
-/// steps from the same time.
+/// The state of an escalation, as a log entry stores it. The entry reaches all nodes, including those that
+/// join later, so they all count the steps from the same time.
 struct LoggedEscalation: Sendable, Equatable {
     /// Distinguishes routes with equal matchers. See `RouteTable.Entry.escalationNumber`.
     var route: Int
-    /// When the notification had arrived. The entry's timestamp may be the beginning of a slow attempt.
+    /// When the notification was delivered. The entry's own timestamp can be earlier, because it may be the
+    /// time at which a slow attempt began.
     var deliveredAt: Timestamp
     var since: Timestamp
     /// The failure from which the steps with `if: failed` are counted.
@@ -75,9 +76,9 @@ extension LogEntry {
         set { self[bound: Self.newKey] = newValue?.rfc3339Nano() }
     }
 
-    /// The time of the latest request to escalate after which this receiver must not be paged (see
-    /// `Sparing`). It shows that the receiver had the alert before the request, even if this entry is from a
-    /// later notice.
+    /// The time of the latest request to escalate that must not page this receiver, because the receiver
+    /// already had the alert (see `Sparing`). Normally the entry shows this by being older than the request.
+    /// A later notice replaces that entry, so the new entry stores the request's time.
     var sparedFor: Timestamp? {
         get { self[bound: Self.sparedKey].flatMap(Timestamp.init(rfc3339:)) }
         set { self[bound: Self.sparedKey] = newValue?.rfc3339Nano() }

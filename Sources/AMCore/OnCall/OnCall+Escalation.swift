@@ -91,7 +91,8 @@ extension OnCall {
 
     /// The alerts of the last flush.
     private func flushedAlerts(of group: Group, _ tables: Tables) -> [UInt64] {
-        // After a restart or a rename of the receiver, the alerts of the last flush are unknown.
+        // After a restart or a rename of the receiver, the alerts of the last flush are unknown, so assume
+        // that it had all of them.
         if group.states.allSatisfy({ $0 == .unprocessed }) { return group.alerts.map(tables.hash) }
         return zip(group.alerts, group.states).filter { $1 == .active }.map { tables.hash(of: $0.0) }
     }

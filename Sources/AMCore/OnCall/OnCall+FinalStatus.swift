@@ -35,8 +35,8 @@ extension OnCall {
             for: .status(logged, groupKey: sent.groupKey, id), at: moment, life: life)
     }
 
-    /// A lower limit for the repeat interval from which a status record's lifetime is computed. If an
-    /// integration has `pause`, its repeats may be further apart than `repeat_interval`.
+    /// A status record is kept for twice `repeat_interval`, or for twice this time if that is longer. A short
+    /// `repeat_interval` is not enough, because an integration with `pause` may repeat less often.
     private static let minStatusLifetime = GoDuration.hours(1)
 
     /// Adds the failures that the final statuses of the route's receiver report, and removes those that they

@@ -45,8 +45,9 @@ extension OnCall {
         return flush.snapshot.map { one in
             var marks = AlertMarks(of: one.slot, notifiesUnmuted: notifiesUnmuted, tables, at: now.wall)
             marks.muteEndedAt = max(marks.muteEndedAt, unmutedAt)
-            // Do not report the end of the acknowledgement before the requested step is due. For the step's
-            // receiver, the log entry of that notice would be mistaken for the step's.
+            // Escalating an alert ends its acknowledgement. Do not report that before the requested step is
+            // due. The step's receiver could get the report first, and its log entry would make the step
+            // count as sent.
             if now.wall < marks.escalatedAt + limits.advanceDelay { marks.escalatedAckStartedAt = nil }
             if one.isResolved, ended.contains(one.hash) { marks.endsQuietly = true }
             return marks

@@ -16,9 +16,9 @@ extension OnCall {
             entry.sparedFor = flush.plan.sparing(of: flush.deliveries[i].receiver).latestRequest
             entry.escalation = watches[flush.group].flatMap { watch in
                 guard let since = watch.escalation.unacknowledgedSince else { return nil }
-                // Record the failure of an integration with `pause` only in the entry of a step that it has
-                // caused. Such a failure ends when the integration delivers for any group, which this group's
-                // entries cannot show.
+                // An integration with `pause` recovers when it delivers for any group. This group's entries
+                // cannot show that, so the peers would keep the failure for too long. So record such a
+                // failure only if this notification is a step with `if: failed`.
                 let failure = watch.escalation.failures.first {
                     let id = $0.integration
                     return id != flush.deliveries[i].id

@@ -83,8 +83,9 @@ extension OnCall {
         let heedsAcknowledgements = entry.recipients.contains {
             $0.integrations.contains(where: \.notifyAcknowledged)
         }
-        // Escalating an acknowledged alert ends its acknowledgement. Report that to integrations with
-        // `notify_acknowledged` only after `advanceDelay`, when the requested step is known.
+        // Escalating an acknowledged alert ends its acknowledgement, and integrations with
+        // `notify_acknowledged` are notified of that. The requested step may take `advanceDelay` to reach
+        // this node, so that notification waits as long.
         let lifted = survey.freeAlerts.filter { heedsAcknowledgements && $0.marks.isEscalated }
         let steps =
             watch.escalation.running(of: entry.route, tables.settings).map(\.dueAt)
@@ -108,8 +109,9 @@ extension OnCall {
         return (hasEvent || isUnmuted, !survey.freeAlerts.isEmpty)
     }
 
-    /// For a route that has integrations with `after`, the times that need a review: the `events` of each
-    /// paged receiver, and the next time at which its schedule may change who is on call.
+    /// Returns the times at which to review a group whose route has integrations with `after`. A review is
+    /// needed when such an integration is due, and when a paged schedule changes, or may change, who is on
+    /// call.
     private func delayedIntegrationTimes(
         of escalation: Escalation, _ route: RouteTable.Entry, _ settings: Settings
     )

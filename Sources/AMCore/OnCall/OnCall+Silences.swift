@@ -66,8 +66,8 @@ extension OnCall {
         }
     }
 
-    /// Changes a silence at most once. The next review, which follows at once, finds the change in the
-    /// tables.
+    /// Checks whether a silence must repeat or end itself. It changes the silence at most once, because the
+    /// tables show a change only after this call. Another review then follows at once.
     /// - Returns: The time until the next review, or nil if none is needed.
     private mutating func review(silence number: SilenceNumber, _ node: NodeCondition, _ tables: Tables)
         -> GoDuration?

@@ -25,7 +25,8 @@ enum OnCallInput {
     case groupDropped(GroupIndex)
     /// There is a new configuration.
     case reloaded
-    /// A reload has removed the route with this identity, and so the group with these labels and this watch.
+    /// A reload has removed a route, and with it a group. The values are the route's identity, and the
+    /// group's labels and watch.
     case routeRemoved(String, LabelSet, GroupWatch)
     /// After a reload or a restart, all alerts are in their groups.
     case regrouped

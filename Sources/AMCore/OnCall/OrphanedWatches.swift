@@ -13,8 +13,9 @@ struct OrphanedWatches: Sendable {
         watches[Self.key(labels), default: []].append((identity, watch))
     }
 
-    /// Removes and returns the watch of a former group with the same key. Among routes with equal matchers, a
-    /// running escalation goes to a route that has steps or an integration with `after`.
+    /// Removes and returns the watch of a former group with the same key. Routes with equal matchers share
+    /// keys, so there may be several such watches. A watch with a running escalation goes only to a route
+    /// that can continue it, with steps or with an integration that has `after`.
     mutating func removeWatch(for route: RouteTable.Entry, labels: LabelSet) -> GroupWatch? {
         let key = Self.key(labels)
         guard let former = watches[key] else { return nil }

@@ -13,7 +13,7 @@ package struct ReceiptPollSchedule: Sendable {
         case answered
         /// The press has been dealt with, the message has expired, or the service does not know it.
         case over
-        /// Somebody has pressed, and that could not be recorded yet.
+        /// Somebody has pressed the button, but the acknowledgement could not be stored yet.
         case pressWaits
         /// With the retry delay that the service asked for, or zero.
         case failed(retryAfter: GoDuration)

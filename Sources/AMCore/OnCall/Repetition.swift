@@ -31,8 +31,8 @@ package struct Repetition {
         }
     }
 
-    /// Expands `daily` and ranges into lists of days, the only form that version 0.1 reads. A string without
-    /// them is returned unchanged.
+    /// Expands `daily` and ranges into lists of days, because older peers (AMServer 0.1) can read only such
+    /// lists. A string without `daily` or a range is returned unchanged.
     package static func withSingleDays(_ text: String) -> String {
         let words = Self.words(of: text)
         let entries = words.first?.split(separator: ",", omittingEmptySubsequences: false) ?? []

@@ -115,7 +115,8 @@ extension SilenceDraft {
             return times.hasMovingStart ? max(times.beganAt, min(now, limit ?? now)) : times.beganAt
         }
         if let latest = starts.max() { return max(latest, before ?? latest) }
-        // An acknowledgement can be extended even while one of two senders reports its alerts as resolved.
+        // No matching alert fires, but a running acknowledgement may still be extended. One sender may have
+        // resolved an alert that another sender still reports as firing.
         guard let before, limit != nil, running?.matcherSets == posted.matcherSets else {
             throw .invalid(Alertmanager.nothingToAcknowledge)
         }

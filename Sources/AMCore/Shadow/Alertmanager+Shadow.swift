@@ -41,9 +41,9 @@ extension Alertmanager {
     mutating func restoreShadow() {
         shadow?.peersLog = tables.notificationLog
         guard options.isPromoted else { return }
-        // A shadow that is promoted has removed resolved alerts from their groups after notifications that
-        // were only simulated. Put those that the peers' log still lists as firing back, as if their senders
-        // had repeated them, so that the resolution is really sent.
+        // This node was a shadow until now. It has removed resolved alerts from their groups, although it
+        // only simulated their resolved notifications. If the peers' log still lists such an alert as firing,
+        // put it back into its groups, so that the notification is really sent.
         for slot in tables.alerts.slots.indices {
             guard let times = tables.alerts.slots[slot]?.times, times.isResolved(at: now.wall) else {
                 continue

@@ -70,8 +70,9 @@ struct ComparedNotification: Sendable {
         self.timing.repeatInterval = min(timing.repeatInterval, max(halfLife, time - previous.timestamp))
     }
 
-    /// For the first notification of a group, moves `flushedAfter` forward to the oldest alert's start plus
-    /// half of `group_wait`. Only half is counted, to allow for delays of the senders.
+    /// Improves the estimate `flushedAfter` for the first notification of a group. That flush had to wait for
+    /// `group_wait` after the oldest alert began. Only half of `group_wait` is counted, to allow for delays
+    /// of the senders.
     mutating func estimateFlush(_ known: KnownAlerts, _ tables: Tables) {
         guard beginsGroup,
             let oldest = firing.compactMap({ known.start(of: $0, tables) }).min()
@@ -95,8 +96,8 @@ struct ComparedNotification: Sendable {
         return !group.wasFlushed && group.dueWall > time + timing.tolerance
     }
 
-    /// Whether this side has notified more often within one `group_interval` than is possible with the
-    /// shadow's timers, which allow one flush for each peer.
+    /// Whether this side has notified more often than the shadow's configuration allows. With that
+    /// configuration, each peer would notify at most once per `group_interval`.
     /// - Parameter earlier: In the order of their arrival.
     func isTooFrequent(after earlier: [Self]) -> Bool {
         let begin = time - (timing.groupInterval - timing.tolerance)

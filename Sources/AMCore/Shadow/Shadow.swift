@@ -30,7 +30,8 @@ struct Shadow: Sendable {
     private let peerTimeout: GoDuration
     private var peers: [ClusterView.Peer] = []
     private var restarts = PeerRestarts()
-    /// The highest number of peers seen. A peer that has just left may still have delayed the others.
+    /// The highest number of peers seen, from which the longest wait for a cluster position is computed. The
+    /// current number could be too low, because a peer that has just left may still have delayed the others.
     private var maxPeers = 0
     /// When the warm-up ends, or nil if it has not begun. It begins when the whole state of a peer arrives.
     private var warmUntil: Timestamp?

@@ -1,7 +1,8 @@
 package import AMText
 
 extension ContentDigest {
-    /// Adds everything that the API shows of an alert, as long as the configuration stays the same.
+    /// Adds everything that the API shows of an alert. Its receivers are added only as an index, so digests
+    /// are comparable only while the configuration stays the same.
     mutating func add(_ alert: ShownAlert, _ status: AlertStatus) {
         add(alert.fingerprint.rawValue)
         add(alert.times.startsAt)

@@ -12,8 +12,8 @@ package struct AlertTimes: Sendable, Hashable {
     @usableFromInline package var endOffset: Int16
     /// Whether `endsAt` was set by `resolve_timeout` and not by the sender.
     @usableFromInline package var isTimeout: Bool
-    /// Set only for an alert that was loaded from a journal of version 0.3.0. It means that the alert had
-    /// expired at startup and was waiting for its sender, so that version may have postponed its `endsAt`.
+    /// Set only for an alert from a journal that AMServer 0.3.0 wrote, if the alert was unconfirmed then.
+    /// That version postponed the `endsAt` of such alerts at startup. The flag lets this version undo that.
     @usableFromInline package var hasFormat6Flag = false
     /// When it was last received.
     @usableFromInline package var updatedAt: Timestamp

@@ -13,7 +13,8 @@ package struct MatcherParser: Sendable {
         if dialect == .classic {
             return (Self.caught { () throws(MatcherError) in try ClassicMatcherParser.one(input) }, nil)
         }
-        // This checks the raw bytes, so a value such as a{2} must be quoted.
+        // Reject a brace at either end, even if it is part of the value. So a value such as `a{2}` must be
+        // quoted.
         if input.utf8.first == 0x7B || input.utf8.last == 0x7D {
             return (.failure(MatcherError(text: "unexpected open or close brace: \(input)")), nil)
         }
@@ -41,8 +42,8 @@ package struct MatcherParser: Sendable {
         let classic = Self.caught { () throws(MatcherError) in
             try ClassicMatcherParser.list(input, known: known)
         }
-        // If both parsers return an empty list, warn of a disagreement as Alertmanager does: there, one list
-        // is nil and the other is empty.
+        // If both parsers return an empty list, warn of a disagreement as Alertmanager does. In Go, one
+        // parser returns a nil slice and the other an empty slice, and these compare as different.
         let place = Place(input: input, origin: origin)
         return Self.choose(modern, classic, place, { $0 == $1 && !$0.isEmpty }, { $0 })
     }

@@ -56,8 +56,8 @@ package struct Notification: Sendable {
     package var repeatInterval: GoDuration
     /// What the integration stored at the last success, or empty for a first notification.
     package var receiverValues: [LogEntry.ReceiverPair]
-    /// For a message that combines several groups, all their notifications, including the one whose content
-    /// is used.
+    /// If this message combines several groups, the notification of each group. The message has the content
+    /// of one of them, which is listed too. Empty for a single group.
     package var bundled: [Notification] = []
 
     package init(

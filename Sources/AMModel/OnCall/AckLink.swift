@@ -58,8 +58,8 @@ package struct AckKeys: Sendable {
     private static let maxKeyCount = 16
     /// The sizes in bytes of the fields that follow the signature in a token: `groupHash`, `receiverHash`,
     /// the seconds and the nanoseconds of `latestStart`, and the seconds of `sentAt`, all little-endian.
-    /// Seconds are counted from the year 1, which makes the Base64 token end in a letter. That matters
-    /// because apps drop a trailing `-` or `_` from a link.
+    /// Seconds are counted from the year 1. The last byte is the highest byte of `sentAt`, so the Base64
+    /// token ends in a letter. That matters because apps drop a trailing `-` or `_` from a link.
     private static let widths = [8, 4, 5, 4, 5]
     package static let signatureLength = 16
     private static let linkPrefix = "amserver ack 1"

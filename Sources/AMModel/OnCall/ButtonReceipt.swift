@@ -33,9 +33,9 @@ package struct ButtonReceipt: Sendable, Hashable {
         -> [LogEntry.ReceiverPair]?
     {
         guard let link = AckLink(sent, sentAt: now) else { return nil }
-        // The stored time must not be before the flush, when the alerts were still unacknowledged.
-        // `flushedAt` can be later than `now`, because it comes from the cluster's clock, which may be ahead
-        // of this node's.
+        // A press skips alerts that were acknowledged or silenced after the stored time, so that time must
+        // not be before the flush. `now` can be before `flushedAt`, which comes from the cluster's clock,
+        // because that clock may be ahead of this node's.
         let text = "\(id) \(max(now, sent.flushedAt).rfc3339Nano()) \(link.latestStart.rfc3339Nano())"
         let replaced = sent.receiverValues.filter { $0.key == valueKey }.prefix(1)
         return [.init(key: valueKey, value: .text(text))]

@@ -11,9 +11,9 @@ package enum CallKey: String, Sendable {
         return "Press 1 to acknowledge." + (receivers.isEmpty ? "" : " Press 2 to escalate to \(names).")
     }
 
-    /// A call announces which escalation step is next; that is the first step due after the returned time.
-    /// The call's token stores only whole seconds, so this rounds `sentAt` up: a step that was due earlier in
-    /// the same second must not count as the next one.
+    /// A call says which escalation step is next. Returns the time after which a step must be due to count as
+    /// next. The call's token stores only whole seconds, so `sentAt` is rounded up. Otherwise a step that was
+    /// due earlier in the same second would count as next.
     package static func nextStepCutoff(ofCallAt sentAt: Timestamp) -> Timestamp {
         Timestamp(seconds: sentAt.seconds + 1)
     }

@@ -33,8 +33,8 @@ package struct Rotation: Sendable {
         LocalTime(day: start.day, second: start.second + shift * usualLength).moment(in: zone)
     }
 
-    /// The number of the last shift that has begun. Wall-clock time gives only an estimate, because daylight
-    /// saving changes repeat and skip times.
+    /// The number of the last shift that has begun. Dividing the local time by the shift length gives only an
+    /// estimate, because daylight saving changes repeat and skip times. The loops correct that estimate.
     private func shift(at moment: Timestamp) -> Int {
         let shown = LocalTime(moment, in: zone)
         let passed = (shown.day - start.day) * LocalTime.secondsPerDay + shown.second - start.second

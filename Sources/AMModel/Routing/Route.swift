@@ -33,8 +33,9 @@ package struct Route: Sendable {
 
     /// Whether the route has an escalation step that is notified if nobody acknowledges.
     package var awaitsAcknowledgement: Bool { escalation.contains { $0.condition == .unacknowledged } }
-    /// Whether the end of a mute causes a page. Escalation restarts when a mute ends, so without a page the
-    /// backup would be woken before the person on call had heard of the alert again.
+    /// Whether the end of a mute causes a page. This is always so if the route escalates unacknowledged
+    /// alerts, because the escalation restarts when a mute ends. Without the page, a step would wake its
+    /// receiver before the person on call had been notified again.
     package var pagesWhenUnmuted: Bool { notifyWhenUnmuted || awaitsAcknowledgement }
 
     /// A route with the root's defaults.

@@ -25,8 +25,9 @@ package struct RouteTable: Sendable {
         package var usesOnCall = false
         /// Whether one of its recipients has an integration with `after`.
         package var hasDelays = false
-        /// Distinguishes the escalations of routes with the same key, which share their entries in the
-        /// notification log. It numbers those of them for which `tracksUnacknowledgedTime` is true, from 0.
+        /// Routes with the same key share their entries in the notification log, and this number
+        /// distinguishes their escalations there. Only routes with `tracksUnacknowledgedTime` are numbered,
+        /// from 0.
         package var escalationNumber = 0
         /// The receivers that one route with this key notifies directly, and another route with this key
         /// notifies in an escalation step. Both routes then use the same entry in the notification log.
@@ -79,8 +80,9 @@ package struct RouteTable: Sendable {
         // any order, each route is in one list
         for alike in byKey.values where alike.count > 1 {
             var shared = Set<ByteKey>()
-            // Number the routes with escalation steps first. The others are included only because a recipient
-            // has `after`, which can change with an override, and that must not renumber the former.
+            // Number the routes with escalation steps first, so that overrides do not change their numbers.
+            // The other routes are numbered only because a recipient has `after`, and an override can add or
+            // remove such a recipient.
             let timed = alike.filter { entries[$0].tracksUnacknowledgedTime }
             let numbered =
                 timed.filter { !entries[$0].route.escalation.isEmpty }

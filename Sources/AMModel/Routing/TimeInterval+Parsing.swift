@@ -49,7 +49,8 @@ extension TimeInterval {
         if range.begin < 0 && range.end > 0 {
             throw TimeIntervalError("end day must be negative if start day is negative")
         }
-        // Compares the days as in the shortest month. In longer months `contains` limits the range.
+        // Negative days count from the end of the month, so the order of the two days depends on the month's
+        // length. Check it for the shortest month, which has 28 days.
         let begin = range.begin < 0 ? 28 + range.begin : range.begin
         let end = range.end < 0 ? 28 + range.end : range.end
         if begin > end {
@@ -160,7 +161,8 @@ extension TimeInterval {
     private static func lowercased(_ text: String) -> String {
         var out = ""
         for scalar in text.unicodeScalars {
-            // The only scalar whose full mapping is longer than its simple one.
+            // Swift lowercases `İ` to two scalars, and Go to a plain `i`. No other scalar differs in this
+            // way.
             if scalar == "\u{130}" { out += "i" } else { out += scalar.properties.lowercaseMapping }
         }
         return out

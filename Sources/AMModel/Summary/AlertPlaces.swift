@@ -23,7 +23,8 @@ package struct AlertPlaces: Sendable {
     /// How many characters the initially shown labels may take: `first` for the message's most urgent alert
     /// name, and `other` for each further name.
     private static let budget = (first: 120, other: 40)
-    /// A call always says the first of these that the alerts have.
+    /// The labels that name a host, the preferred one first. A call always says one of them, if the alerts
+    /// have any.
     private static let hostLabels: [String] = ["node", "host", "hostname", "instance"]
 
     private var columns: [Column] = []

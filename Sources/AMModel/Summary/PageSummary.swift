@@ -79,8 +79,9 @@ package struct PageSummary: Sendable {
     /// The labels that all alerts have.
     package var sharedLabels: LabelSet { LabelSet(commonTo: kinds.flatMap(\.alerts).map(\.labels)) }
 
-    /// Puts a string on one line and truncates it to `limit` Unicode scalars. It ends with three dots,
-    /// because `…` is not in the SMS alphabet and would double the price. A URL is kept whole or omitted.
+    /// Puts a string on one line and truncates it to `limit` Unicode scalars. A truncated string ends with
+    /// three dots, because `…` is not in the SMS alphabet and would double the price. A URL is kept whole or
+    /// omitted.
     /// - Parameter urlAllowance: How many scalars of URLs do not count toward the limit.
     package static func line(_ text: String, limit: Int = maxNameLength, urlAllowance: Int = 0) -> String {
         // Read only the start of a huge string. If the cut falls inside a word, read on for up to `length`

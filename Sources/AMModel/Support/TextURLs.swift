@@ -25,8 +25,8 @@ package enum TextURLs {
             case 0xE3 where next == 0x80, 0xEF where next == 0xBC: break scan
             case UInt8(ascii: "["): openBrackets += 1
             case UInt8(ascii: "]"):
-                // Stop before `](`: in the Markdown link `[http://a](http://b)`, the second URL would be a
-                // hidden target, so the brackets must stay outside the URL and be escaped.
+                // Stop before `](`. Otherwise all of `[http://a](http://b)` would be left unescaped, and
+                // Markdown would show it as a link to `a` that leads to `b`.
                 if openBrackets == 0 || next == UInt8(ascii: "(") { break scan }
                 openBrackets -= 1
             default: break

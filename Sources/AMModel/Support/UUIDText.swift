@@ -26,9 +26,9 @@ package enum UUIDText {
         return make(high: high, low: random.next())
     }
 
-    /// Whether the API accepts a string as a UUID in a path: 36 characters with dashes, also after
-    /// `urn:uuid:` or in braces, or 32 digits; upper or lower case, any version. The silence is then looked
-    /// up by the text as given.
+    /// Whether the API accepts a string as a UUID in a path. The usual form has 36 characters with dashes,
+    /// and may follow `urn:uuid:` or be in braces. 32 digits without dashes are also valid, as are both cases
+    /// and any version. The string is not normalized, so a silence is found only by its exact ID.
     /// Source: google/uuid Parse, which go-openapi/strfmt calls.
     package static func isValid(_ text: String) -> Bool {
         let bytes = Array(text.utf8)

@@ -5,8 +5,9 @@ internal import AMText
 /// (`Sparing`).
 ///
 /// The list is an annotation of the acknowledgement, so a node always learns both facts together: that an
-/// alert is no longer acknowledged, and that earlier receivers must not be paged. Version 0.4.0 forwards the
-/// annotation, and treats the alerts as acknowledged.
+/// alert is no longer acknowledged, and that earlier receivers must not be paged. An older peer (AMServer
+/// 0.4.0) does not understand the annotation. It forwards the annotation, but still treats the alerts as
+/// acknowledged.
 struct EscalatedAlerts: Sendable, Hashable {
     /// The maximum number of escalated alerts in one acknowledgement.
     static let maxCount = 10_000

@@ -14,8 +14,8 @@ package struct EscalationRequest: Sendable {
         var sparedCount: Int
     }
 
-    /// What the author is told about one group: whom the request pages, or who was already paged after the
-    /// author last saw the group.
+    /// What the author is told about one group. Usually it says whom the request pages. If the next step was
+    /// already paged after the author last saw the group, it reports that step instead.
     package struct Outcome: Sendable {
         package var groupLabels: LabelSet
         package var receivers: [String]

@@ -7,9 +7,9 @@ extension OnCall {
     /// Stores a request, unless somebody else has already made the same one.
     mutating func escalate(_ request: EscalationRequest, hasPeers: Bool, _ tables: Tables) {
         let moment = now.wall
-        // If the request has several records, delay the step, because the peers receive the records one by
-        // one. Do not delay a single record: an acknowledgement right after it would stop a page that the
-        // user was promised.
+        // A request may consist of several records, which reach the peers one by one. Delay its step, so that
+        // the node that notifies has all records by then. Do not delay a request with a single record: an
+        // acknowledgement during the delay would cancel a page that the user was promised.
         let awaitsPeers = hasPeers && request.steps.count + request.heldAlerts.count > 1
         // The requested step must be due after `moment`, because `Sparing` does not page the receivers of
         // steps that were due by the time of the request.

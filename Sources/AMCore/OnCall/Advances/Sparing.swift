@@ -30,7 +30,7 @@ struct Sparing: Sendable {
 
     init() {}
 
-    /// - Parameter delay: How long after a request to escalate this node may still lack the requested step.
+    /// - Parameter delay: How long the step that somebody has requested may take to reach this node.
     init(
         of receiver: Receiver, in flush: Flush, _ marks: [AlertMarks], targets: [Target], delay: GoDuration,
         _ tables: Tables

@@ -1,6 +1,7 @@
 internal import AMText
 
-/// How far the steps with `if: unacknowledged` of a group have come, and whom escalating would wake.
+/// Says which of a group's escalation steps are already due, and whom "escalate now" would page next. It
+/// covers only the steps with `if: unacknowledged`.
 struct StepProgress {
     struct Step {
         /// The step's receiver or, if that is a schedule, the participant who is on call.
@@ -67,8 +68,9 @@ struct StepProgress {
         return first(beyond: askers.union([onCall] + pagedForFailure + seen.map(\.person)))
     }
 
-    /// Returns the last step so that it can be sent again, or nil if it pages one of `askers`. This is for
-    /// alerts that were acknowledged after all steps had run, when the backup may have gone back to sleep.
+    /// Returns the last step so that it can be sent again, or nil if it pages one of `askers`. Use this if
+    /// alerts are escalated that were acknowledged after all steps had run. No further step exists then, but
+    /// the last step's person may have stopped paying attention.
     func last(for askers: Set<String>) -> Next? {
         let earlier = Set([onCall] + steps.filter { $0.after != steps.last?.after }.map(\.person))
         guard var next = first(beyond: earlier.union(askers)) else { return nil }

@@ -24,8 +24,9 @@ extension Escalation {
 extension Settings {
     var hasOverrides: Bool { schedules.contains { !$0.overrides.isEmpty } }
 
-    /// Whether a step reaches somebody whom the route or an earlier step has already reached, only because of
-    /// overrides. It uses the time at which the step is due, so the result does not change later.
+    /// Whether overrides make a step redundant. That is so if the route or an earlier step has already paged
+    /// the step's person, and without overrides the step would page somebody new. The check uses the time at
+    /// which the step is due, so the result does not change later.
     func isRedundantByOverride(
         _ step: Escalation.RunningStep, after earlier: ArraySlice<Escalation.RunningStep>, of route: Route
     ) -> Bool {

@@ -30,8 +30,8 @@ extension Override {
 }
 
 extension Schedule {
-    /// Returns a warning for the first of `moments` at which another override takes the shift from the posted
-    /// stand-in, or keeps the replaced person on call.
+    /// Returns a warning if another override changes the effect of `posted` at one of `moments`. The other
+    /// override may pass the shift on to a third person, or keep the replaced person on call.
     fileprivate func redirectionWarning(of posted: Override, at moments: [Timestamp]) -> String? {
         for moment in moments {
             let chain = chain(at: moment)

@@ -69,9 +69,9 @@ package struct ShiftSwap: Sendable {
         (self.draft, self.result) = (draft, result)
     }
 
-    /// Temporary IDs for the two planned overrides. Of two overrides with the same start the greater ID wins,
-    /// and these sort before every real ID. So a plan that works with them also works with the IDs that the
-    /// engine chooses.
+    /// Temporary IDs for the two planned overrides. If two overrides have the same start, the greater ID
+    /// wins. These IDs sort before every real ID, so they lose every tie. A plan that works despite that also
+    /// works with the real IDs.
     private static let provisionalIDs = ["!", "!!"]
 
     /// The part of a shift that is still to come.

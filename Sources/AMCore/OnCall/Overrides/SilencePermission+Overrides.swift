@@ -13,8 +13,9 @@ extension SilencePermission {
             "the right silence is confined to \(scopes.map(\.listText).joined(separator: " or ")): "
         let paths = paths(of: settings)
         var concerned = settings.schedules.filter { schedule in
-            // For a stored override, check only the schedules in which the replaced person is a participant.
-            // Otherwise a team could not end its override after another team has made that person a stand-in.
+            // Another team may make the replaced person a stand-in in its own schedule. A stored override
+            // then concerns that schedule too, and its author could no longer end it. So check only the
+            // schedules in which the replaced person is a participant.
             candidate.concerns(schedule)
                 && (!isStored || candidate.replaced.map(schedule.hasParticipant) != false)
         }.map(\.name)
@@ -76,8 +77,9 @@ extension SilencePermission {
         return Set(named + own.flatMap(\.participants).map(ByteKey.init))
     }
 
-    /// Whether the client may silence all that a route with these matchers sends to a receiver. A scope can
-    /// also name the receiver, as an override does.
+    /// Whether the client may silence every alert that a route with these matchers sends to `receiver`. The
+    /// client's grant may allow that by the labels of the alerts, or by naming the receiver with the label
+    /// `amserver_on_call`.
     private func allows(_ matchers: [Matcher], to receiver: String) -> Bool {
         let named = SilenceMatcher(name: Override.receiverLabel, op: .equal, value: receiver)
         return (matchers.map(SilenceMatcher.matcher) + [named]).lies(within: scopes)

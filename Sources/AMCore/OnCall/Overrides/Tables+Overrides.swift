@@ -18,9 +18,10 @@ extension Tables {
 extension SilenceTable {
     var overrides: [Override] { slots.indices.compactMap { slots[$0].flatMap(Override.init) } }
 
-    /// Repairs an override that lost its annotation because it was edited on a peer, by a client that does
-    /// not support annotations. Every node that knew the override repairs it in the same way, so a node that
-    /// restarts without a journal also receives the repaired version.
+    /// Restores the annotation of an override that was edited on a peer. A client that does not support
+    /// annotations drops it, and the silence would no longer be an override. Every node that knew the
+    /// override makes the same repair, so a node that has lost its journal gets the repaired version from its
+    /// peers.
     /// - Parameter before: The version before the peer's edit.
     /// - Returns: The repaired silence, or nil if it has lost nothing.
     func restoringAnnotation(of before: Silence) -> Silence? {
