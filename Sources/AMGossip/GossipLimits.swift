@@ -38,8 +38,8 @@ package enum GossipLimits {
     /// nodes. AMServer only.
     package static let nameChecks = 64
     package static let formerAddresses = 64
-    /// Application messages that wait for gossip. If there are more, those sent most often are dropped at
-    /// once, without waiting for the periodic pruning to `GossipSettings.prunedLength`. AMServer only.
+    /// Application messages that wait for gossip. If there are more, those that were already sent most often
+    /// are dropped at once. memberlist only prunes its queue periodically. AMServer only.
     package static let userQueue = 65536
     /// Node names for which `GossipCounts.aliveMessages` has a counter. AMServer only.
     package static let countedNames = 4096

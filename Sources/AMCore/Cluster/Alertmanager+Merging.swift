@@ -46,8 +46,8 @@ extension Alertmanager {
             let fields = [LogField("err", failure)]
             log(LogLine(.warn, "merge state", component: "cluster", fields))
         }
-        // The received bytes are what gets forwarded. A shadow passes none, because it forwards only gossip
-        // messages and never full states.
+        // `merge` forwards the bytes in its second argument to other nodes. A shadow never forwards a full
+        // state, so it passes an empty array.
         merge(silences: state.silences, shadow == nil ? state.silenceBytes : [])
         merge(entries: state.entries, shadow == nil ? state.entryBytes : [])
         if shadow == nil, tables.gapTracker.awaitsSenders(at: now.wall) {
@@ -139,8 +139,8 @@ extension Alertmanager {
         }
     }
 
-    /// Stores a peer's log entry if it is newer than the known one. First adds to it the alerts that it does
-    /// not list, but that the receiver still considers firing, such as muted ones.
+    /// Stores a peer's log entry if it is newer than the known one. The entry may omit alerts that the
+    /// receiver still considers firing, such as muted ones. These alerts are added to the entry first.
     /// - Returns: Whether the entry was stored.
     mutating func adopt(_ entry: inout LogEntry) -> Bool {
         guard LogMerge.isNews(entry, known: tables.notificationLog[entry.key], now: now.wall) else {

@@ -105,8 +105,9 @@ extension Cluster {
     /// Retries the first join after a DNS timeout if the node started without a journal, and otherwise ends
     /// it.
     ///
-    /// Without its peers, an empty node would page for everything that they have silenced or already sent. A
-    /// node with a journal knows most of that, and must not page later than Alertmanager would.
+    /// A node without a journal has no silences and no notification log, so it must wait for its peers.
+    /// Otherwise it would page for everything that they have silenced or already sent. A node with a journal
+    /// knows most of that, so it does not wait: it must not page later than Alertmanager would.
     private mutating func endOrRepeatFirstJoin() {
         guard mayHaveUnseenPeers, firstJoin.isEmpty, !readiness.hasState else { return firstJoinEnded() }
         log(

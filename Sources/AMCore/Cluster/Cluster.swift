@@ -12,7 +12,8 @@ internal import AMText
 struct Cluster: Sendable {
     let settings: ClusterSettings
     let limits: Limits
-    /// A shadow looks like an Alertmanager without state, sends no change of its own, and waits for no node.
+    /// Whether this node is a shadow, which only observes the cluster. To its peers it looks like an
+    /// Alertmanager without silences or log entries. It sends no changes of its own and waits for no node.
     let isShadow: Bool
     private(set) var membership: Membership
     var counters = ClusterCounters()
@@ -216,7 +217,8 @@ struct Cluster: Sendable {
         actions.append(.membersChanged)
     }
 
-    /// Whether this node and all of the named nodes have `PeerMetadata.knowsOffers`.
+    /// Whether this node and all named nodes support offers. An offer has only the hash of an alert's new
+    /// annotations, and a peer requests them if it needs them. Older versions lack this feature.
     func allSupportOffers(_ names: [NodeName]) -> Bool {
         settings.knowsOffers
             && metadata.allSatisfy { $0.peerMetadata.knowsOffers || !names.contains($0.name) }

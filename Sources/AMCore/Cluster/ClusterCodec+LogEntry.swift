@@ -40,7 +40,7 @@ extension ClusterCodec {
     }
 
     private static func write(_ value: ReceiverValue, to out: inout ProtobufWriter) {
-        // A member of a oneof is written even when it is a default.
+        // These fields form a protobuf `oneof`, so even 0 or an empty string must be written.
         switch value {
         case .text(let text): out.text(1, text, .always)
         case .int(let number): out.int(2, number, .always)

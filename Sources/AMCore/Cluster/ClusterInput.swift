@@ -12,13 +12,13 @@ enum ClusterInput: Sendable {
     case lookedUp(PeerAddresses)
     /// Send a change of this node, which is on disk, to all nodes.
     case publish(ClusterUpdate)
-    /// Gossip received silences or log entries on to other nodes, because some of them were new here.
-    /// `subject` identifies the silence or entry, and is nil if there are several.
+    /// Forward received silences or log entries to other nodes, because some of them were new here. `subject`
+    /// identifies the silence or entry, and is nil if there are several.
     case forward([UInt8], kind: ClusterUpdate.Kind, subject: String?)
     /// Pass records on to the node with this name, which their sender cannot reach.
     case relay([UInt8], kind: ClusterUpdate.Kind, to: String)
-    /// Send a message with `alerts` alerts to AMServer nodes, each on its own stream. `isCompact` means that
-    /// it is mostly hashes and deltas, so it is not worth compressing.
+    /// Send a message about alerts to AMServer nodes, each on its own stream. `alerts` is the number of
+    /// alerts in it. `isCompact` means that it is mostly hashes and deltas, so it is not worth compressing.
     case share([UInt8], alerts: Int, to: [NodeName], isCompact: Bool)
     /// Exchange the whole state with one node.
     case exchangeStates

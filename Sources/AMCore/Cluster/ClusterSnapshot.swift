@@ -14,12 +14,13 @@ package struct ClusterSnapshot: Sendable {
 package struct PeerState: Sendable {
     package var silences: [SilenceRecord]
     package var entries: [LogEntry]
-    /// The bytes of each part as received. If a part contains something new and is short, it is forwarded
-    /// unchanged.
+    /// The silences and the log entries as they were received. If these bytes are short and contain something
+    /// new, they are forwarded to other nodes unchanged.
     package var silenceBytes: [UInt8]
     package var entryBytes: [UInt8]
-    /// Unknown keys in the order of the parts, and why a part could not be read; for the log.
+    /// The keys of the received parts that are neither silences nor log entries. They are only logged.
     package var unknownKeys: [String]
+    /// Why decoding stopped early, or nil if it succeeded. It is only logged.
     package var failure: String?
 
     package init() {

@@ -55,8 +55,8 @@ extension Alertmanager {
         if let replaced, !isOwn { checkCrossing(replaced) }
     }
 
-    /// Checks whether the notification of another node's log entry crossed one of this node, and if so moves
-    /// the group's timer.
+    /// Handles a log entry of another node. If this node sent the same notification at the same time, it
+    /// delays the group's next flush, so that this does not happen again.
     mutating func checkCrossing(_ entry: LogEntry) {
         let limit = options.limits.crossing
         guard let position, position > 0,

@@ -3,7 +3,7 @@
 struct InhibitionRules {
     private var sources: MatcherLists
     private var targets: MatcherLists
-    /// The alerts that can inhibit others. Views copy it.
+    /// The alerts that can inhibit others. Each view of the engine has a copy of this table.
     private(set) var table: InhibitionTable
 
     init(_ rules: [InhibitRule], labels: inout LabelTable) {
@@ -29,8 +29,9 @@ struct InhibitionRules {
     ) {
         alert.inhibitedAs = table.retainTargets(targets.matching(probe, labels))
         for side in sources.matching(probe, labels) {
-            // A manual page never inhibits, so it is not added to the table. Still record that it matches the
-            // source side, because two alerts that match both sides of a rule do not inhibit each other.
+            // A manual page never inhibits, so it is not added to the table. But record that it matches the
+            // source side. If it matches the target side too, other alerts that match both sides must not
+            // inhibit it.
             guard !labels.texts.isManualPage(probe.run) else {
                 alert.inhibits.append(.inactive(side: side))
                 continue

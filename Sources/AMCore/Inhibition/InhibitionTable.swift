@@ -1,6 +1,7 @@
 internal import AMText
 
-/// Finds the alert that inhibits another alert now. Views copy it.
+/// Finds the alert that inhibits another alert now. It must be cheap to copy, because each view of the engine
+/// has a copy.
 ///
 /// An inhibition rule has two *sides*: its source matchers and its target matchers. A *source* is an alert
 /// that matches a source side. The table keeps the sources in *buckets*, one for each combination of values
@@ -9,8 +10,8 @@ package struct InhibitionTable: Sendable {
     /// The target sides that an alert matches, and thus the rules that can inhibit it. Alerts that match the
     /// same sides share one set.
     struct TargetSet: Sendable {
-        /// Those rules of the set that have the same list of `equal` names. `equal` is the number of that
-        /// list.
+        /// The rules in this set that have the same `equal` label names. `equal` is the index of these names
+        /// in `InhibitionPlan.equalNames`.
         struct Part: Sendable {
             var equal: UInt32
             /// In ascending order.

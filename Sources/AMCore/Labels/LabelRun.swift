@@ -18,7 +18,8 @@ package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLit
         shape = UInt32(2 * elements.count + (width == 8 ? 1 : 0))
         // Each label is written as 8 bytes. With a width of 5, the next label overwrites the 3 extra bytes.
         let capacity = width * elements.count + Swift.max(rest.count, 3)
-        // Filling an uninitialised array would look up its type at run time, which costs more than a copy.
+        // Fill a temporary buffer and copy it. Filling an uninitialized array directly is slower, because
+        // Swift then looks up the array's type metadata at run time.
         bytes = withUnsafeTemporaryAllocation(of: UInt8.self, capacity: capacity) { buffer in
             let raw = UnsafeMutableRawBufferPointer(buffer)
             var count = 0

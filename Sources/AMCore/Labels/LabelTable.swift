@@ -5,10 +5,11 @@ internal import CXXHash
 ///
 /// A label set is stored as a *run* (`LabelRun`), whose *elements* are `nameID << 32 | labelID`.
 ///
-/// Numbers are reused only in bulk, and `generation` then changes, so that match results stored by number can
-/// be discarded together. Do not sort or hash by number.
+/// The numbers of unused labels are freed in bulk, and `generation` then changes. A cache that is keyed by
+/// number must be cleared at that point. Numbers depend on the order in which labels arrived, so they must
+/// not decide any order or hash that is visible outside the engine.
 package struct LabelTable: Sendable {
-    /// Views copy it.
+    /// The names and values by number. Each view of the engine has a copy of this part.
     package private(set) var texts = LabelTexts()
     /// Increases whenever numbers become free for reuse.
     package private(set) var generation = 0

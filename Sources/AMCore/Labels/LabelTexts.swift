@@ -140,7 +140,8 @@ package struct LabelTexts: Sendable {
     func compare(_ a: LabelRun, _ b: LabelRun) -> Int {
         if a.count != b.count { return a.count - b.count }
         for (x, y) in zip(a, b) where x != y {
-            // Both are sorted, so the greater of two different names is missing in the other set.
+            // Both sets are sorted by name, so the set with the greater name here lacks the smaller name. A
+            // set that lacks a name comes first, which is why the arguments are swapped.
             if x >> 32 != y >> 32 { return compareTexts(name(y), name(x)) }
             return compare(LabelID(truncatingIfNeeded: x), LabelID(truncatingIfNeeded: y))
         }

@@ -2,10 +2,12 @@ internal import AMText
 
 /// The limit on all alerts, which keeps a storm from using up the memory.
 ///
-/// Below the limit every alert is accepted. Above it there is a reserve of a quarter of the limit. An
-/// alertname may use the reserve only while it has fewer alerts than a quarter of the free reserve, so the
-/// names with the most alerts are rejected first. Several storms in a row would still use up the reserve, so
-/// its last quarter is kept for names that have no alert yet.
+/// Below the limit every alert is accepted. Above it there is a reserve of 25 % of the limit, so that a storm
+/// of one alertname does not block the others.
+///
+/// An alertname may use the reserve only while its number of alerts is below a quarter of the free reserve.
+/// So the names with the most alerts are rejected first. Several storms in a row could still use up the
+/// reserve, so its last part is kept for names that have no alert yet.
 struct AlertLimit: Sendable {
     /// An alert counts against the limit with its *weight*: 1, plus 1 for every this many bytes of labels,
     /// annotations and URL.
@@ -60,8 +62,8 @@ struct AlertLimit: Sendable {
     /// searches are rare.
     var evictionBatchSize: Int { (limit - 1) / 10 + 1 }
 
-    /// The total weight without the alerts in `leaving`. At most `limit` is subtracted, to bound the memory:
-    /// those alerts stay for as long as their receiver is down.
+    /// The total weight without the alerts in `leaving`. Those alerts stay in memory for as long as their
+    /// receiver is down. So at most `limit` is subtracted, or memory could grow without bound.
     private var used: Int { total - min(leavingWeight, limit) }
 
     /// Adds an alert to `leaving`, so that it stops counting against the limit, or takes it out when it fires

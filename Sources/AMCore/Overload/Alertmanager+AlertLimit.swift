@@ -8,12 +8,13 @@ extension Alertmanager {
         if alertLimit.isReached { _ = collectSlice() }
     }
 
-    /// At the limit, frees capacity before a new alert is rejected: removes resolved alerts, and resolves
-    /// early some whose `endsAt` has passed.
+    /// At the limit, tries to free capacity for a new alert. It removes resolved alerts. If that is not
+    /// enough, it resolves alerts that still count as firing although their `endsAt` has passed.
     mutating func makeRoomForAlert() {
         if alertLimit.isReached, now.steady >= alertLimit.nextSearch {
-            // Finish the search in progress first, then start anew: alerts that it has passed may have
-            // resolved since.
+            // The search for resolved alerts may be partway through the table, so continue it first. If that
+            // frees too little, search again, because alerts that were already checked may have resolved
+            // since.
             if collectFrom > .lowest { _ = collectSlice() }
             if alertLimit.isReached, collectSlice() {
                 alertLimit.nextSearch = now.steady + options.limits.overload.searchPause

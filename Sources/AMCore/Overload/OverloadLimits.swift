@@ -9,7 +9,8 @@ package struct OverloadLimits: Sendable {
     /// The minimum time between two searches for resolved alerts while the limit is reached. Without it, each
     /// new alert of a storm would start a search.
     package var searchPause: GoDuration = .seconds(1)
-    /// How long the status warns after the last rejection. Prometheus resends an alert sooner than this.
+    /// How long the status shows a warning after the last rejection. Prometheus resends an alert sooner than
+    /// this, so the warning stays for as long as the alert is rejected.
     package var warningKept: GoDuration = .minutes(5)
 
     /// A run of the server counts as successful if it lasted this long or ended with a clean shutdown.
@@ -20,7 +21,7 @@ package struct OverloadLimits: Sendable {
     /// A safe start keeps the stored state if it has at most this many alerts and this many groups, because
     /// so few cannot have caused the crashes.
     package var harmlessStateSize = 10_000
-    /// How long the lower limit applies after a safe start.
+    /// A safe start may lower the limit on all alerts. This is how long it stays lowered.
     package var safeTime: GoDuration = .minutes(30)
 
     package init() {}

@@ -10,9 +10,9 @@ package struct AlertRegister: Sendable, Hashable {
     package var stamp: HybridStamp
     /// The node, as its number in `OriginTable`.
     package var origin: UInt16
-    /// Whether this register begins a new incident: the node knew that the alert was resolved before this
-    /// `startsAt`. The register with that resolution may have been replaced since, and without this flag an
-    /// older one that still fires would pass on its earlier `startsAt`.
+    /// Whether this register begins a new incident, because the node knew that the alert was resolved before
+    /// this `startsAt`. Merging then ignores the `startsAt` of older registers. The flag is needed because
+    /// the register that had the resolution may have been replaced since.
     package var followsResolution: Bool
     /// A hash of annotations and generator URL. It shows whether a node has the right ones.
     package var details: UInt64
@@ -30,9 +30,11 @@ package struct AlertRegister: Sendable, Hashable {
         self.followsResolution = followsResolution
     }
 
-    /// Whether the alert must have been resolved between this register and a later update, whose `startsAt`
-    /// after merging is `start`. That is also the case if this register still fires at `start`: without a
-    /// resolution in between, merging would have given the update this register's earlier `startsAt`.
+    /// Whether the alert must have been resolved between this register and a later update. `start` is the
+    /// update's `startsAt` after merging.
+    ///
+    /// Merging keeps the earlier `startsAt` while an alert fires. So if this register began before `start`
+    /// and still fires then, there must have been a resolution in between.
     func showsResolution(before start: Timestamp) -> Bool {
         guard times.startsAt < start else { return followsResolution && times.startsAt == start }
         return start < times.endsAt || times.isEndedBySender

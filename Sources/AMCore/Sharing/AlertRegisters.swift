@@ -3,9 +3,9 @@ internal import AMText
 /// Everything known about one alert: the newest register of each node. A *register* is one node's version of
 /// the alert, its *origin* is that node, and its *stamp* is the time of its last update.
 ///
-/// Two nodes with the same registers show the same alert, in whatever order they received them. That is
-/// because only the newest register of each origin counts, old registers are dropped by a rule that depends
-/// on the registers alone, and the times are merged in the order of the stamps.
+/// Two nodes with the same registers show the same alert, in whatever order they received them. Three rules
+/// ensure this. Only the newest register of each origin counts. Old registers are dropped by their stamps,
+/// not by the clock. The times are merged in the order of the stamps.
 package struct AlertRegisters: Sendable, Hashable {
     /// Sorted by stamp, then by the origin's name; one for each origin.
     package private(set) var all: ContiguousArray<AlertRegister> = []

@@ -31,8 +31,9 @@ extension AlertSharing {
         return heard.isEmpty ? peers : heard
     }
 
-    /// Redirects the first comparison of a new node to the first peer that sends its status. The randomly
-    /// chosen peer may be this node's own previous process, which is gone.
+    /// Cancels the scheduled comparisons and schedules one with `name`, the first peer that has sent its
+    /// status. After startup a node picks a random peer to compare with. But that peer may be gone: after a
+    /// restart, the node's own previous process can still be listed as a peer.
     mutating func compareFirst(with name: NodeName) {
         guard peers.contains(name) else { return }
         for peer in peers { known[peer]?.steps = nil }
@@ -58,7 +59,7 @@ extension AlertSharing {
         let own = digest
         let differing = other.indices.filter { other[$0] != own[$0] }
         guard !differing.isEmpty else { return }
-        // The next comparison begins after the buckets that fit into this one.
+        // Not all buckets may fit into one message, so continue after the last bucket that was listed before.
         let first = differing.firstIndex { $0 >= nextBucket } ?? 0
         let ordered = differing[first...] + differing[..<first]
         var sizes = [Int](repeating: 0, count: PeerMessage.buckets)

@@ -52,8 +52,9 @@ extension AlertSharing {
         let hash = AlertRegister.hash(details: alert.details)
         let stamp = HybridStamp(min(times.updatedAt, now.wall) + (isRestored ? .zero : clock.shift))
         var entry = SharedAlert(alert.fingerprint, details: hash, at: now.steady)
-        // The journal's `startsAt` already includes what the peers knew. So a restored register sets
-        // `followsResolution`: a peer's older register with an earlier start belongs to a previous incident.
+        // The `startsAt` in the journal was already merged with the peers' versions. So if a peer has an
+        // older register with an earlier start, it belongs to a previous incident. `followsResolution` makes
+        // merging ignore that start.
         let own = AlertRegister(
             origin: OriginTable.own, stamp: stamp, details: hash, times: times, followsResolution: isRestored)
         _ = entry.registers.put(own, origins)

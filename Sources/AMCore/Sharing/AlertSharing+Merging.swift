@@ -60,9 +60,11 @@ extension AlertSharing {
         alignClock()
     }
 
-    /// How far the clocks of the other nodes are ahead, in no particular order. A machine that returns under
-    /// a new name must not count twice, so a new peer is left out until each peer with a similar clock has
-    /// sent another message.
+    /// How far the clocks of the other nodes are ahead, in no particular order.
+    ///
+    /// A peer that restarts under a new name is known under both names for a while, and its clock must not
+    /// count twice. So a new peer is left out until all peers with a similar clock have sent another message,
+    /// which shows that they are different nodes.
     var otherClocks: [(name: NodeName, ahead: GoDuration)] {
         let all = known.compactMap { name, peer in
             peer.ahead(at: now.steady).map { (name: name, peer: peer, ahead: $0) }
@@ -186,9 +188,9 @@ extension AlertSharing {
         let effective = entry.registers.effective(pending: entry.pending, origins)
         let isAdopted = effective.map { mergeDetails(of: record, newest: $0.details, into: &entry) } ?? false
         entry.updateMarkAndEnd(origins, makesOffers: makesOffers)
-        // The first node has announced the alert if this node was waiting for that, or if the peers did not
-        // know the alert. The latter covers a storm, in which a new alert is still queued here after the wait
-        // has ended.
+        // The cluster's first node sends (announces) new alerts for all nodes. Its record counts as the
+        // announcement if this node was waiting for one. It also counts if the peers did not know the alert
+        // yet: in a storm, the alert can still be queued here after the wait has ended.
         let isAnnouncement = isFromFirstNode && (announcements.confirm(slot) || wasUnknown)
         let isAnnounced = makesOffers && isAnnouncement && entry.isQueued && peersKnowState(of: entry)
         if isAnnounced { (entry.isQueued, entry.isChanged) = (false, false) }
@@ -219,8 +221,8 @@ extension AlertSharing {
         return hasSameEnd && shared.startsAt <= own.startsAt
     }
 
-    /// Whether the peers have a different `startsAt` for a firing alert. They use it to decide which
-    /// acknowledgements apply.
+    /// Whether the peers have a different `startsAt` for a firing alert. That matters because `startsAt`
+    /// decides which acknowledgements apply to the alert.
     private func hasUnsharedStart(_ effective: AlertTimes, _ entry: borrowing SharedAlert) -> Bool {
         guard effective.endsAt > now.wall, !effective.hasMovingStart else { return false }
         return entry.registers.effective(pending: nil, origins)?.times.startsAt != effective.startsAt

@@ -106,8 +106,8 @@ extension AlertSharing {
         scheduleBatch()
     }
 
-    /// The stamp of the current time. It is the upper limit for the time of received details, unless a
-    /// register has a later stamp. Other nodes would not know of a stamp in the future, so their next updates
-    /// would look older than it.
+    /// The stamp of the current time. A peer may report that details were posted in the future. That time is
+    /// then lowered to this stamp, or to the alert's newest register if that is later. Otherwise the next
+    /// updates on other nodes would look older than these details.
     var currentStamp: HybridStamp { HybridStamp(now.wall + clock.shift) }
 }

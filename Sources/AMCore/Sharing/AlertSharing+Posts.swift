@@ -34,9 +34,9 @@ extension AlertSharing {
         // been posted to a peer since the last update.
         if makesOffers, !merged.isResolved(at: now.wall) { entry.needsBody = true }
         if makesOffers, !hadNewest { entry.updateMarkAndEnd(origins, makesOffers: true) }
-        // If the alert was resolved before this update began, say so in the new register. Otherwise an old
-        // firing register that this node lacks, as after a restart, would give the new incident its earlier
-        // `startsAt`.
+        // If the alert was resolved before this update began, the update starts a new incident. Record that
+        // in the register, because a peer may still have a firing register of the old incident. Merging with
+        // that register would otherwise give the new incident the old `startsAt`.
         let followsResolution =
             entry.pending?.showsResolution(before: merged.startsAt) == true
             || entry.registers.all.contains { $0.showsResolution(before: merged.startsAt) }
@@ -84,10 +84,13 @@ extension AlertSharing {
 
     // MARK: Refreshes that can wait
 
-    /// Sends or schedules a refresh, which tells the peers the alert's new `endsAt` (`end`). It is due when
-    /// the `endsAt` that they know is half as far away as the new one, and at the latest shortly before that
-    /// `endsAt`. Each node waits longer than the one before it, so if all nodes get the same updates, only
-    /// the first sends it.
+    /// Sends or schedules a refresh, which tells the peers the alert's new `endsAt` (`end`).
+    ///
+    /// The refresh can wait while the peers' `endsAt` is far away. If the new `endsAt` is 4 minutes away, it
+    /// is due when theirs is 2 minutes away (half as far). It is always sent before theirs passes.
+    ///
+    /// Each node waits a little longer than the one before it (the *stagger*). So if all nodes get the same
+    /// updates, only the first sends the refresh.
     private mutating func refresh(_ slot: AlertSlot, until end: Timestamp, hasWaited: Bool) {
         guard let shared = entries[slot]?.sharedEndsAt, end != shared,
             end > decisionTime || shared > decisionTime
@@ -104,8 +107,8 @@ extension AlertSharing {
         // all nodes that got the update would send at once.
         let waitTime = min((hasWaited ? untilHalf : max(untilHalf, .zero)) + stagger, maxWait)
         if waitTime > limits.sweepSpacing {
-            // If only the stagger is left to wait, schedule a check even if there is one already. That one
-            // may be too late, because it was for an earlier update that extended `endsAt` by less.
+            // A check may already be scheduled for an earlier update, but it can be too late for this update.
+            // So if only the stagger is left to wait, schedule another check.
             let isOvertaken = untilHalf <= limits.sweepSpacing
             if isOvertaken || !entries[taken: slot].isDelayed { delay(slot, by: waitTime) }
             return

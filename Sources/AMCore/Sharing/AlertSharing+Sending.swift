@@ -3,8 +3,8 @@ import AMText
 
 /// Sends alerts to the other AMServer nodes.
 extension AlertSharing {
-    /// Schedules the next batch. It follows sooner after a full batch, and otherwise later if too many
-    /// batches wait for the disk.
+    /// Schedules the next batch. After a full batch, the pause is shorter than usual. Otherwise, if too many
+    /// batches wait for the disk, it is longer.
     mutating func scheduleBatch(afterFull: Bool = false) {
         guard sendAt == nil, !outbox.isEmpty else { return }
         let usual = isBlocked ? limits.sweepSpacing : limits.batchInterval
@@ -16,10 +16,10 @@ extension AlertSharing {
     mutating func sendBatch(_ reader: AlertReader) {
         sendAt = nil
         sentAt = now.steady
-        // A change is sent only once it is on disk. A refresh, which only extends `endsAt`, is sent at once,
-        // so that a slow disk does not make the peers believe that an alert ended. That is safe because the
-        // grace period after a crash covers a lost refresh. But a refresh waits if an earlier change of the
-        // same alert is still waiting for the disk.
+        // A change is sent only once it is on disk. A refresh only extends `endsAt`, and is sent at once, so
+        // that a slow disk does not make the peers believe that the alert ended. Losing the refresh in a
+        // crash is harmless, because the restarted node waits for senders to repeat their alerts. A refresh
+        // waits only if an earlier change of the same alert is still waiting for the disk.
         var changes = RecordPacker(header: plainHeader, size: limits.messageBytes)
         var refreshes = RecordPacker(header: plainHeader, size: limits.messageBytes)
         let maxBatchBytes = limits.batchMessages * limits.messageBytes

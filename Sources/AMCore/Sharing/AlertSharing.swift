@@ -172,9 +172,9 @@ struct AlertSharing: Sendable {
 
     /// When an alert counts as resolved in a notification. It changes with `begin` and `handle`.
     ///
-    /// A sender may post to any node, and this node then depends on that node's refresh. Refreshes are sent
-    /// when half of the time to `endsAt` is left, so one is late only if a peer cannot be reached. In that
-    /// case an alert whose `endsAt` has passed counts as firing a little longer.
+    /// If a sender posts only to a peer, this node learns each new `endsAt` from that peer's refreshes. They
+    /// normally arrive long before the old `endsAt`, but not while the peer is unreachable. So while any peer
+    /// is unreachable, an alert whose `endsAt` has passed counts as firing a little longer.
     var endRule: EndRule {
         EndRule(behind: time.behind, relayWait: hasUnreachablePeer ? limits.unreachablePeerGrace : .zero)
     }
@@ -223,9 +223,9 @@ struct AlertSharing: Sendable {
         }
         send(header(), to: fresh)
         offerAll(to: fresh)
-        // If most peers are new to this node, it is itself the new one, and compares alerts with one of them.
-        // The status message is sent first, so that each node knows the other's clock offset before the
-        // comparison.
+        // If at least half of the peers are new, it is probably this node that has just joined. So it fetches
+        // the alerts by a comparison with one of them. The status message above goes first, so that the peer
+        // knows this node's clock offset before the comparison.
         if 2 * fresh.count >= live.count, let chosen = fresh.randomElement(using: &random) {
             scheduleComparison(with: chosen, steps: limits.steps)
         }

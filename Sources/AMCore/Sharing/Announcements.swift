@@ -8,10 +8,12 @@ import AMText
 /// for the first node only while the score is at its maximum.
 struct Announcements: Sendable {
     private static let maxScore = 16
-    /// Subtracted from the score for each request that the first node did not announce in time; one that it
-    /// did adds 1. The penalty is larger because, behind a load balancer, two senders of the same alerts can
-    /// make up to half of the requests look as if they were posted to every node. The score must still fall
-    /// then.
+    /// The score falls by this much if the first node does not announce a request in time, and rises by 1 if
+    /// it does.
+    ///
+    /// Behind a load balancer, each request reaches only one node, so the score must fall. But if two senders
+    /// post the same alerts, the first node may still announce up to half of the requests. So a miss must
+    /// weigh more than a hit.
     private static let missPenalty = 2
 
     /// The alerts that the first node is expected to announce, each with its deadline, oldest first.

@@ -7,7 +7,7 @@ struct BodyDifferences: Sendable {
     private var wholeCount = 0
     private var remainingBytes = maxBytes
 
-    /// The limit on the bodies that a new one is compared with.
+    /// The maximum number of earlier bodies that a new body is compared with.
     private static let maxBases = 8
     /// The maximum total size in bytes of the bodies that the differences of one message expand to.
     static let maxBytes = 1 << 20

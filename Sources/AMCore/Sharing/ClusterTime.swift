@@ -10,7 +10,8 @@ package import AMText
 package struct ClusterTime: Sendable {
     /// What is added to this node's wall clock.
     package private(set) var correction = GoDuration.zero
-    /// With two nodes whose clocks disagree: the slower clock minus the one in use. Zero or negative.
+    /// If there are only two nodes and the peer's clock is too far behind, the (negative) difference.
+    /// Otherwise zero. It is added to the current time when deciding whether an alert is over.
     package private(set) var behind = GoDuration.zero
     /// This node's wall clock, without the correction.
     package private(set) var ownWall = Timestamp.epoch

@@ -110,17 +110,18 @@ struct Installation: Sendable {
         return (peers, greetings)
     }
 
-    /// Whether to accept a node with another ID and configuration. A new node that lists running nodes as its
-    /// peers is their replacement, so it accepts them. But a node that started later at a listed address may
-    /// be a stranger that reuses the address. Of two nodes that list each other, the one that started later
-    /// accepts.
+    /// Whether to accept a node with another ID and another configuration.
+    ///
+    /// It is accepted if `--cluster.peer` lists it and it was running before this node started: the operator
+    /// has then added this node to its cluster. If it started later, it may be a stranger that reuses the
+    /// address. It is also accepted if it has already accepted this node.
     private func isInvited(_ name: NodeName, _ claim: Claim) -> Bool {
         let isListed = nodes.contains { $0.name == name && listed.contains($0.endpoint) }
         return switch claim.greeting {
         case .accepts(let accepted): accepted != 0 && isOwn(accepted)
         case .running(let since): isListed && since <= startedAt
-        // Version 0.4.0 sends no start time. If its first message came right after this node's startup,
-        // assume that it was already running.
+        // Older peers (AMServer 0.4.0) do not send their start time. If the first message of such a peer came
+        // right after this node's startup, assume that the peer was already running.
         case .undated(let listsYou): isListed && (listsYou || claim.firstSentAt <= startedAt + .seconds(10))
         case nil: false
         }

@@ -38,8 +38,8 @@ struct PeerKnowledge: Sendable {
     /// Forgets the differences between the clocks, after this node's clock was set.
     mutating func forgetClock() { samples = [] }
 
-    /// How far the peer's clock is ahead of this node's, or nil if unknown. Messages are always read later
-    /// than they were written, so the largest of the last differences is the most accurate.
+    /// How far the peer's clock is ahead of this node's, or nil if unknown. Each sample is too small by the
+    /// time that its message took to arrive. So the largest recent sample is the most accurate.
     func ahead(at now: SteadyTime) -> GoDuration? {
         samples.filter { now - $0.at < .minutes(1) }.map(\.ahead).max()
     }

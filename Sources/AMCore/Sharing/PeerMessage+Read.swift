@@ -55,7 +55,8 @@ extension PeerMessage {
         }
         records.removeAll { $0.registers.isEmpty }
         missingSenders.via.removeAll { $0 >= names.count }
-        // `via` lists the nodes that the counted alerts reach, so ignore it if the count is 0.
+        // `via` lists the nodes that get the alerts that the sending node misses. Ignore it if there are no
+        // such alerts.
         if missingSenders.alerts == 0 { missingSenders.via = [] }
     }
 

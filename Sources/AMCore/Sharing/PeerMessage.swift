@@ -90,7 +90,8 @@ package struct PeerMessage: Sendable, Hashable {
     package enum Greeting: Sendable, Hashable {
         /// The sender has run since this time.
         case running(since: Timestamp)
-        /// Sent by version 0.4.0, which only says whether its `--cluster.peer` names the recipient.
+        /// Sent by older peers (AMServer 0.4.0), which do not report their start time. `listsYou` says
+        /// whether the sender's `--cluster.peer` names the recipient.
         case undated(listsYou: Bool)
         /// The sender accepts the installation with this ID as its own.
         case accepts(UInt64)

@@ -21,8 +21,8 @@ struct SharedAlert: Sendable {
     /// When the alert became known, in seconds of the steady clock. `postedAt`, in the same unit, is when a
     /// sender last posted it to this node.
     var knownSince: Int32
-    /// The `endsAt` that results from `registers`. For a withheld alert, the time until which peers are asked
-    /// for their copy.
+    /// The `endsAt` that results from `registers`. If `isWithheld` is set, it is instead the time until which
+    /// this node asks the peers for their copy of the alert.
     var sharedEndsAt = Timestamp.zero
     var postedAt: Int32
     /// Whether the alert is withheld from the peers, because this node's copy may be outdated after a restart
@@ -63,8 +63,9 @@ struct SharedAlert: Sendable {
     /// Whether nodes include the alert when they compare their alerts. Resolved alerts are left out.
     func isCompared(at moment: Timestamp) -> Bool { mark != 0 && sharedEndsAt > moment }
 
-    /// Marks a new entry as withheld. Its `mark` depends only on the fingerprint, so two nodes that both
-    /// withhold the alert see no difference, and a node that has registers for it does.
+    /// Withholds a new entry from the peers (see `isWithheld`). Its `mark` is then a hash of the fingerprint
+    /// alone. So a comparison finds no difference if the peer withholds the alert too, but fetches the peer's
+    /// copy if it has a normal one.
     mutating func withhold(lastPost: HybridStamp, askingUntil end: Timestamp) {
         (isWithheld, isRestored) = (true, true)
         (detailsAt, sharedEndsAt) = (lastPost, end)
@@ -75,10 +76,9 @@ struct SharedAlert: Sendable {
     mutating func confirm() { (isWithheld, mark, sharedEndsAt) = (false, 0, .zero) }
 
     /// Updates `mark` and `sharedEndsAt` after `registers` changed.
-    /// - Parameter makesOffers: Whether new details are sent only on request. If so, nodes usually have
-    ///   different details, which must not make their marks differ. So the mark then uses the newest
-    /// register's
-    ///   hash of the details, unless this node's details are older than that register.
+    /// - Parameter makesOffers: Whether new details are sent only on request. Nodes then often have different
+    ///   details, but their marks should still be equal. So the mark uses the details hash of the newest
+    ///   register, unless this node's details are older than that register.
     mutating func updateMarkAndEnd(_ origins: borrowing OriginTable, makesOffers: Bool) {
         guard !isWithheld else { return }
         let shared = registers.effective(pending: nil, origins)
@@ -95,9 +95,10 @@ struct SharedAlert: Sendable {
         updateMarkAndEnd(origins, makesOffers: makesOffers)
     }
 
-    /// If a peer got the alert as resolved after this node's unsent update, ends that update at the same
-    /// time. Otherwise the update would still fire when the next incident begins, and pass its old `startsAt`
-    /// on to it. The peers cannot prevent that, because they do not know the update.
+    /// Ends this node's unsent update if a peer has since received the alert's resolution.
+    ///
+    /// Otherwise the update would still be firing when the next incident begins, and merging would give that
+    /// incident the old `startsAt`. The peers cannot prevent this, because they do not know the update.
     mutating func endSupersededPost() {
         guard let own = pending, let last = registers.all.last, own.stamp < last.stamp,
             last.times.isEndedBySender, own.times.startsAt < last.times.endsAt
@@ -130,7 +131,7 @@ struct SharedAlert: Sendable {
         wasPosted = true
     }
 
-    /// Records that its details were still the newest ones at a time.
+    /// Records that the same details were posted again at `stamp`, to this node or to a peer.
     mutating func confirmDetails(at stamp: HybridStamp) { detailsAt = max(detailsAt, stamp) }
 
     /// Records that its details are replaced by a peer's.

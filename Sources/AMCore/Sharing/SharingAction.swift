@@ -5,7 +5,8 @@ import AMGossip
 enum SharingInput: Sendable {
     /// The other live AMServer nodes that share alerts.
     /// - nodes: sorted by name.
-    /// - makesOffers: whether this node and all of them have `PeerMetadata.knowsOffers`.
+    /// - makesOffers: whether this node and all of them support offers, which send only the hash of an
+    ///   alert's new annotations.
     case peers([Installation.Node], makesOffers: Bool)
     /// The current addresses of the configured peers, without this node's address.
     case listed([Endpoint])
@@ -22,7 +23,7 @@ enum SharingInput: Sendable {
 
 /// What the caller of `AlertSharing.handle` must do, in order.
 enum SharingAction: Sendable {
-    /// Send a message at once. It has no changes that are not on disk.
+    /// Send a message at once. It contains nothing that must be written to disk first.
     indirect case send(PeerMessage, to: [NodeName])
     /// Send a batch as soon as all changes so far are on disk, and call `recordBatchSent` then. A nil recipient
     /// means all peers.

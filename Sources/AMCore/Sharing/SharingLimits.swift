@@ -6,8 +6,8 @@ package struct SharingLimits: Sendable {
     package var batchInterval: GoDuration = .milliseconds(100)
     /// The approximate size of one message in bytes. The recipient handles it in one turn, so it is small.
     package var messageBytes = 128 << 10
-    /// The maximum number of messages in a batch, which is in memory several times over while it is encoded.
-    /// After a full batch the next one follows sooner.
+    /// The maximum number of messages in a batch. It is small because encoding makes several copies of the
+    /// batch in memory. After a full batch, the next one follows sooner (`fullBatchInterval`).
     package var batchMessages = 2
     package var fullBatchInterval: GoDuration = .milliseconds(25)
     /// The maximum number of batches that wait for the disk. Further changes wait until one of them is
@@ -48,8 +48,9 @@ package struct SharingLimits: Sendable {
     /// While a peer is unreachable, an alert whose `endsAt` has passed counts as firing for this much longer,
     /// because that peer may have received an update.
     package var unreachablePeerGrace: GoDuration = .seconds(30)
-    /// How long a resolved alert is kept for a peer that is missing. If that peer's copy would still fire
-    /// after this time, the alert is kept for the whole retention period.
+    /// How long a resolved alert is kept after a peer went missing. The peer may return with a copy that
+    /// still fires, and the resolved alert then overrides that copy. If the copy would fire for longer than
+    /// this, the alert is kept for the whole retention period.
     package var resolvedRetention: GoDuration = .hours(1)
     /// Operators are warned if clocks differ by more than this.
     package var clockTolerance: GoDuration = .seconds(5)

@@ -16,9 +16,11 @@ extension Alertmanager {
         return tables.silences.matching(probe.run, fingerprint, times, since: .zero, tables.labels).list
     }
 
-    /// Rebuilds an alert's list of silences after a second sender gave it an earlier `startsAt`. Of the ended
-    /// acknowledgements from before the old start, the list kept only one. With the earlier start, another of
-    /// them may have covered the alert, and its expiry must then cause a page.
+    /// Rebuilds an alert's list of silences after a second sender gave it an earlier `startsAt`.
+    ///
+    /// The list keeps only one of the ended acknowledgements that predate the alert. With the earlier start,
+    /// one that was left out may apply to the alert after all. It must be listed, because its expiry causes a
+    /// page.
     mutating func listSilencesAfterEarlierStart(of slot: AlertSlot) {
         guard tables.silences.hasAcknowledgement(among: tables.alerts[slot].silences) else { return }
         let alert = tables.alerts[slot]

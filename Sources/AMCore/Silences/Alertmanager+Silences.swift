@@ -111,9 +111,10 @@ extension Alertmanager {
     /// back.
     func ensureUpdatedAtIncreases(_ silence: inout Silence) {
         guard let known = tables.silences[silence.id], known.updatedAt >= silence.updatedAt else { return }
-        // In a cluster the step is pseudo-random: if two nodes chose the same `updatedAt`, Alertmanager peers
-        // would each keep the version that they got first. It is also longer than the steps of
-        // `OnCallAction.amend`, so that a user's change wins over an automatic one.
+        // Add a small step to the stored time. In a cluster the step is pseudo-random, so that two nodes do
+        // not choose the same `updatedAt`: Alertmanager peers would each keep the version that they got
+        // first. Automatic changes (`OnCallAction.amend`) add a smaller step, so a user's change wins over
+        // them.
         let step = cluster == nil ? 1 : 1000 + Int64(now.wall.nanoseconds) % 499_979
         silence.updatedAt = known.updatedAt + GoDuration(nanoseconds: step)
     }

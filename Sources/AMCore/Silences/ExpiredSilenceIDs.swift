@@ -1,8 +1,9 @@
 internal import AMText
 
-/// Tombstones: the id and the time of the last change of deleted silences that had been edited or expired
-/// early. A cluster node keeps them because a peer that was down for the whole retention period may return
-/// with an older version that is still active.
+/// Tombstones of deleted silences: only the id and the time of the last change.
+///
+/// A silence may be edited or expired while a peer is down. If the peer returns after the silence was deleted
+/// here, it still has the old, active version. The tombstone shows that this version is outdated.
 struct ExpiredSilenceIDs: Sendable {
     private var times: [String: (endsAt: Timestamp, updatedAt: Timestamp)] = [:]
 

@@ -106,8 +106,8 @@ package struct SilenceDraft: Sendable {
     package var createdBy: String
     package var comment: String
     package var annotations: LabelSet
-    /// Whether the request omitted the annotations. The changed silence then keeps the annotations that the
-    /// server interprets.
+    /// Whether the request had no `annotations` field. The edited silence then keeps its special annotations,
+    /// such as the one that makes it an acknowledgement.
     package var keepsAnnotations: Bool = false
     /// The other silences of an acknowledgement that is too large for one silence. All are stored, or none.
     package var furtherParts: [SilenceDraft] = []

@@ -2,10 +2,10 @@ internal import AMText
 
 /// Finds the silences that can match an alert, without trying all of them.
 ///
-/// Each matcher set is indexed by one matcher that cannot match a missing label, its anchor. An equality (or
-/// an alternation of literals) is indexed by its label, any other regular expression by its name and a
-/// substring that a value must contain. For a label that several alerts have, the results of these
-/// expressions are cached, so that they do not run for each alert.
+/// Each matcher set is indexed by one of its matchers, the *anchor*, which must require its label to be
+/// present. An anchor such as `job="a"` or `job=~"a|b"` is indexed by these labels. Any other regular
+/// expression is indexed by the label name and a substring that the value must contain. Its result is cached
+/// for labels that several alerts have.
 struct SilenceIndex {
     /// One matcher set of one silence.
     struct Anchored: Hashable, Comparable {
@@ -56,8 +56,9 @@ struct SilenceIndex {
                 skipped.latestEnd = max(skipped.latestEnd, known.skippedEnd)
                 return found += known.accepted
             }
-            // If the cached result left out ended silences that this alert needs, because it began earlier,
-            // leave out none this time. The new result then suits every alert.
+            // A cached result gets here only if it omits ended silences that this alert needs, because the
+            // alert began earlier. In that case omit none this time, so that the new result suits every
+            // alert.
             var leftOut = SkippedSilences(endedUpTo: known == nil ? skipped.endedUpTo : .zero)
             var accepted: [Anchored] = []
             texts.withValue(label) { value in

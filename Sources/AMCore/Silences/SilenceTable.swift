@@ -5,8 +5,8 @@ typealias SilenceRenumbering = IndexedArray<SilenceNumber, SilenceNumber?>
 
 /// All retained silences, by number in the order of creation, and by id.
 package struct SilenceTable: Sendable {
-    /// Nil marks a removed silence. When most slots are nil, the silences are renumbered. Views copy this
-    /// table.
+    /// The silences by number. Nil marks a removed silence. When most slots are nil, the silences are
+    /// renumbered. It must be cheap to copy, because each view of the engine has a copy.
     package private(set) var slots: Chunked<SilenceNumber, Silence?> = Chunked()
     private var numbers: [String: SilenceNumber] = [:]
     private var index = SilenceIndex()
@@ -23,7 +23,8 @@ package struct SilenceTable: Sendable {
 
     package init() {}
 
-    /// A table that only reads the silences of a view, by their numbers.
+    /// Creates a read-only table from the silences in a view of the engine. Silences can be found by number,
+    /// but not by id or by labels.
     init(reading slots: Chunked<SilenceNumber, Silence?>) { self.slots = slots }
 
     mutating func reserveCapacity(_ count: Int) {
@@ -124,8 +125,8 @@ package struct SilenceTable: Sendable {
     }
 }
 
-/// Computes `Alert.silences`: the silences that match an alert and have not ended, and the few ended ones
-/// that still matter.
+/// Computes `Alert.silences`: the silences that match an alert and have not ended. The list also keeps a few
+/// ended ones, which show when the alert was last muted or acknowledged (see `EndedSilences`).
 extension SilenceTable {
     /// Returns `Alert.silences` for a new alert, and the latest `endsAt` among the silences that were
     /// skipped.

@@ -46,7 +46,8 @@ package enum SilenceUpdate {
             createdBy: draft.createdBy, comment: draft.comment, annotations: draft.annotations,
             expiresAt: draft.endsAt + rules.retention)
         if let old = known.existing, canUpdate(old, to: silence, now: now) {
-            // The start is stored as posted, even if it equals the old one only in its seconds.
+            // `canUpdate` compares the starts only to the second, so the stored fraction of a second may
+            // change.
             silence.id = old.id
             try checkSize(silence, rules)
             return .update(silence)

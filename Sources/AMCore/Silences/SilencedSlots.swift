@@ -24,7 +24,7 @@ enum SilencedSlots {
         return found.sorted()
     }
 
-    /// The labels of a name that a matcher accepts.
+    /// Returns the labels in the table that have this name and a value that the matcher accepts.
     private static func accepted(
         by matcher: Matcher, name: UInt32, _ labels: borrowing LabelTable
     ) -> [LabelID] {

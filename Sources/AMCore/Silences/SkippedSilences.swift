@@ -1,8 +1,8 @@
 internal import AMText
 
-/// Saves matching a new alert against the silences that ended before it began, and remembers the latest end
-/// among them. Acknowledgements are never skipped, because an ended one that matches shows that the alert was
-/// acknowledged before and is firing again.
+/// Decides which silences need not be matched against a new alert, because they ended before the alert began.
+/// It remembers the latest end among them. Acknowledgements are never skipped, because an ended one shows
+/// that the alert was acknowledged before and is firing again.
 struct SkippedSilences {
     /// Silences that ended up to this time are skipped.
     let endedUpTo: Timestamp

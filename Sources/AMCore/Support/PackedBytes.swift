@@ -39,7 +39,8 @@ struct PackedBytes: Sendable {
 /// An element of a table that has bytes to pack.
 protocol Packable: Sendable {
     var packed: PackedBytes { get set }
-    /// The bytes of `packed`. It is mutating only so that the element is not copied.
+    /// The bytes of `packed`. It changes nothing, but `mutating` makes Swift access the element in place
+    /// instead of copying it.
     mutating func unretainedBytes() -> UnsafeRawBufferPointer
 }
 

@@ -172,12 +172,13 @@ struct BroadcastQueue: Sendable {
         multiplier * Logarithm.decimalCeiling(nodes + 1)
     }
 
-    /// How often an application message is sent: twice per other node, up to `enoughCopies`, at which misses
-    /// are very rare. It is never less than memberlist's limit.
+    /// How many times an application message is sent: twice per other node, but at most `enoughCopies` times.
+    /// If memberlist's limit is higher, that is used instead.
     ///
     /// memberlist's limit alone is too low. With five nodes that each send three copies, one message in sixty
-    /// misses a node until the next push/pull, and a node that misses a log entry sends that notification
-    /// again. Even with four nodes, one is missed if a copy was piggybacked on a ping to another node.
+    /// does not reach some node until the next full state exchange. A node that misses a log entry sends that
+    /// notification again. This can happen even with four nodes, because copies are also attached to pings,
+    /// so that one node may get two copies and another none.
     static func userTransmitLimit(_ multiplier: Int, nodes: Int) -> Int {
         max(transmitLimit(multiplier, nodes: nodes), min(2 * (nodes - 1), enoughCopies))
     }

@@ -39,8 +39,8 @@ package struct GossipSettings: Sendable {
     package var suspicionMaximumMultiplier = 6
     /// The health score (see `Awareness`) stays below this.
     package var awarenessCeiling = 8
-    /// How often a node sends each membership message and each application message, in multiples of the
-    /// decimal logarithm of the number of nodes.
+    /// These decide how many times a membership message and an application message are sent. In a cluster of
+    /// n nodes, each is sent at least `multiplier * ceil(log10(n + 1))` times.
     package var membershipMultiplier = 4
     package var userMultiplier = 3
     /// The maximum size of a packet before compression, in bytes.

@@ -23,7 +23,8 @@ extension Membership {
         case .left:
             handleDead(
                 FailureReport(incarnation: node.incarnation, node: node.name, from: node.name), &step)
-        // A node that is listed as dead only becomes suspect, so that it can refute.
+        // A node that the peer lists as dead is only suspected here, so that it has time to show that it is
+        // alive.
         case .dead, .suspect:
             if node.state == .dead, node.name == settings.name, !hasLeft, node.incarnation >= incarnation {
                 step.actions.append(.notice(.declaredDead))

@@ -21,9 +21,9 @@ extension Membership {
         }
     }
 
-    /// Whether a member must be told that `name` has left its old address. A member with metadata is an
-    /// AMServer node, which finds that out itself. Early AMServer versions do not, so if this node is the one
-    /// that moved, it tells all members.
+    /// Whether a member must be told that `name` has left its old address. Alertmanager nodes, which have no
+    /// metadata, must always be told. AMServer nodes detect a move themselves, except for early versions. For
+    /// the sake of those versions, the node that moved tells all members.
     private func needsLeaveMessage(for name: NodeName, to member: Member) -> Bool {
         name == settings.name || member.metadata.isEmpty
     }
@@ -57,9 +57,9 @@ extension Membership {
         beginPushPull(with: peer, isJoin: false, behind: departed, &step)
     }
 
-    /// Returns two list entries that make a peer give up a node's old address: one that says alive and one
-    /// that says left, both at that address. The entry with the new address follows in this node's list,
-    /// which the peer reads in order.
+    /// Returns two list entries that make a peer give up a node's old address. The second says that the node
+    /// has left that address. The first says that it is alive there, because a peer ignores the second for a
+    /// node that it considers dead. The peer then reads the new address from this node's list.
     private mutating func leaveEntries(for listed: ListedNode, _ known: Member) -> [ListedNode] {
         // Give up if the incarnation is too close to its maximum for newer entries to replace this one.
         guard listed.incarnation < .max - 2 else { return [] }

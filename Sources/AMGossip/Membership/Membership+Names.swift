@@ -19,9 +19,9 @@ extension Membership {
         guard nameChecks.count < GossipLimits.nameChecks else { return }
         let isOurs = claim.node == settings.name
         let interval = max(settings.probeInterval, settings.probeTimeout * 2)
-        // The number of pings: a node that is gone gets one, and a live node as much time to respond as a
-        // suspected one. If the name is this node's own, ping once more, so that the other nodes finish their
-        // checks first and need no leave message for the old address.
+        // Choose the number of pings. A node that is dead or has left gets one. A live node gets as much time
+        // to respond as a suspected node. If the name is this node's own, add one ping, so that the other
+        // nodes finish their checks first. This node then need not tell them that the old address is unused.
         let asks = Int64(settings.suspicionMultiplier)
         let count = isOurs ? asks + 1 : known.state.isGone ? 1 : asks
         let check = NameCheck(

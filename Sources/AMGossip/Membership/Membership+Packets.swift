@@ -58,8 +58,8 @@ extension Membership {
     mutating func send(_ message: Message, to endpoint: Endpoint, _ step: inout Step) {
         let first = message.encoded(settings.form.dialect)
         let queued = pickQueued(behind: first.count).map(\.message)
-        // A checksum is added only for a member that is known to support it. Members are looked up by name,
-        // so the target is found only if its name is its IP address.
+        // Add a checksum only if the target is a member that supports it. Only the target's address is known
+        // here, and members are indexed by name. So it is found only if its name is its IP address.
         let known = hasAddressNames ? member(NodeName(endpoint.address.description)) : nil
         sendPacket([first] + queued, to: endpoint, withChecksum: Self.wantsChecksum(known), &step)
     }

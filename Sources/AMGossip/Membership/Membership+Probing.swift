@@ -62,7 +62,8 @@ extension Membership {
         }
     }
 
-    /// The node did not respond in time: tries it through other members and on a stream.
+    /// Called when the direct ping got no response in time. Asks other members to ping the node, and also
+    /// pings it on a stream.
     private mutating func askOthers(_ running: Probe, _ step: inout Step) {
         let target = running.target
         var next = running

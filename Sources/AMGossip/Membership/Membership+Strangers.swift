@@ -10,10 +10,11 @@ struct Acquaintances: Sendable {
     var sources: [NodeName: Endpoint] = [:]
 }
 
-/// memberlist merges the clusters of any two nodes that meet, and a cluster keeps contacting the address of a
-/// lost member for hours, even if a node of another cluster (a stranger) now has it. A node with
-/// `avoidsStrangers` talks only to its configured peers (seeds) and to the nodes that it has learned of from
-/// them.
+/// Keeps a node with `avoidsStrangers` from merging two clusters by accident.
+///
+/// A cluster keeps contacting the address of a lost member for hours. If a node of another cluster (a
+/// *stranger*) gets that address, memberlist merges the two clusters. So a node with `avoidsStrangers` talks
+/// only to its configured peers (*seeds*) and to the nodes that it has learned of from them.
 extension Membership {
     /// Call with the addresses of the configured peers before they are joined.
     package mutating func setSeeds(_ endpoints: [Endpoint]) { acquaintances.seeds = Set(endpoints) }

@@ -18,8 +18,9 @@ package struct Membership: Sendable {
     package internal(set) var members: [Member] = []
     /// Positions in `members` by name.
     var indexes: [NodeName: Int] = [:]
-    /// Whether a member has, or had, a name that may be an IP address. If not, `send` need not look up a
-    /// member by its address.
+    /// Whether any member has had a name that looks like an IP address. To decide whether a packet gets a
+    /// checksum, `send` looks for a member that is named after the target's IP address. It skips that lookup
+    /// while this is false.
     var hasAddressNames = false
     /// How many members are alive or suspected.
     package internal(set) var liveCount = 0

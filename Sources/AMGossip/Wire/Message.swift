@@ -109,7 +109,7 @@ package struct Alive: Sendable, Hashable {
     package var address: IPAddress?
     /// 0 means the port that this node listens on.
     package var port: UInt16
-    /// nil and empty mean the same: old nodes forward one as the other.
+    /// Nil and empty mean the same, because old nodes may swap them when they forward the message.
     package var metadata: [UInt8]?
     /// The supported protocol versions (see `Member.versions`): six bytes, or fewer from incompatible nodes.
     package var versions: [UInt8]
