@@ -2,7 +2,8 @@ package import AMText
 
 /// The limits of the journal.
 package struct JournalOptions: Sendable {
-    /// A commit that takes longer counts as failed. Prometheus's request timeout is twice this time.
+    /// A commit that takes longer counts as failed. This is half of Prometheus's request timeout, so that the
+    /// server can still respond in time.
     package var deadline = GoDuration.seconds(5)
     /// A background checkpoint starts whenever the write-ahead log has grown by this many pages.
     package var checkpointFrames = 1000
@@ -30,7 +31,8 @@ package struct JournalOptions: Sendable {
     package var waitingChanges = 500_000
     /// How long `GroupCommit` delays a commit that no response or notification waits for.
     package var unawaitedMilliseconds = 5
-    /// How long `GroupCommit` delays a commit that one client waits for, if it expects a second client.
+    /// How long a commit with one waiting client is delayed, so that a second client can share it. This only
+    /// applies if the previous commit had several clients (see `GroupCommit`).
     package var secondWaiterMilliseconds = 1
     /// The maximum size of the file in pages, or 0 for no limit.
     package var pageLimit = 0

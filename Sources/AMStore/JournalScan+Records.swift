@@ -92,7 +92,8 @@ extension JournalScan {
         try walk("SELECT number, row FROM grp WHERE number >= ?1 ORDER BY number") { scan, row in
             let number = row.integer(0)
             guard recent.groups[number] == nil else { return true }
-            // Verify the checksum first: a corrupt number would emit the recent groups out of order.
+            // Verify the checksum before using `number`. `takeNewer` emits all recent groups up to that
+            // number, so a corrupt one would emit them too early.
             guard RowReader(sealed: row.bytes(1), RowSum(UInt64(bitPattern: number))).hasMore else {
                 return false
             }

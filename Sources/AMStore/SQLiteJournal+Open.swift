@@ -79,7 +79,8 @@ extension SQLiteJournal {
     ) throws(OpeningFailure) -> SQLiteJournal {
         try folder.take()
         let aside = try finishReplacement(folder, at: clock.now)
-        // On a full volume no mode can be tested, but the journal may still have free space in its own files.
+        // Testing a mode needs a new file, which fails on a full volume. Assume `.shared` in that case,
+        // because the journal may still have free space in its own files.
         let mode = (try? LockingMode.find(in: folder, options)) ?? .shared
         let journal = try openChecked(folder, options, clock, mode)
         if let failure = folder.lockFailure {

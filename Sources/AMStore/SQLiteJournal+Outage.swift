@@ -14,8 +14,8 @@ struct Outage {
     let failure: JournalFailure
     /// The damage in the file, or nil if none is known.
     var damage: String?
-    /// The `stat` results of the files when all their readable content was loaded, or nil if some was not
-    /// loaded. If they differ later, the directory may hold state that is not in memory.
+    /// The `stat` results of the files at the time when they were loaded. Nil if the load was incomplete. If
+    /// the files differ later, the directory may hold state that is not in memory.
     var readFiles: JournalFiles?
     /// The number of consecutive probes that count toward `maxBadReads`.
     var badReads = 0

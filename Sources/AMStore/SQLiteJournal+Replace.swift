@@ -17,8 +17,9 @@ extension SQLiteJournal {
         }
         if room.fitsOnlyWithoutOldFile {
             room.fitsOnlyWithoutOldFile = false
-            // The alerts only fit once the old file is deleted. First write a file without them: if the
-            // process crashes in between, their senders repeat them.
+            // The alerts only fit once the old file is deleted. So first replace it with a file without
+            // alerts, and then write the whole state. A crash in between loses the alerts, but senders repeat
+            // them.
             var lasting: [Change] = []
             write { lasting += $0.filter(\.isIrreplaceable) }
             try replaceFile { put in put(lasting) }

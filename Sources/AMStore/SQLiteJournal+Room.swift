@@ -60,7 +60,8 @@ extension SQLiteJournal {
         let working = whole + whole / 4 + min(whole, 8 << 20) + size.growth(options)
         let needed = max(lasting, working - (isDeleted ? old : 0))
         let available = folder.calls.freeBytes(folder.path).map { $0 + reserve.size } ?? .max
-        // A read-only volume may also report no free space. Always open the file, to get the right error.
+        // Call `fill` even if the volume reports too little space. A read-only volume may report that too,
+        // and `fill` then throws the real error.
         let found = try reserve.fill(upTo: available < needed ? 0 : min(available, max(needed, whole)))
         room.fitsOnlyWithoutOldFile = found >= needed && found < whole
         return found >= needed

@@ -13,8 +13,8 @@ extension SQLiteJournal {
     private static let startsLength = 40
 
     /// Counts this startup. `close` resets the count. Call this before `load`, which may run out of memory.
-    /// - Parameter lasting: The minimum duration of a successful run. A run lasted that long if it still
-    ///   wrote to the journal this long after its startup.
+    /// - Parameter lasting: The minimum duration of a successful run. A run is measured from its startup to
+    ///   its last write to the journal.
     /// - Returns: The number of consecutive earlier runs that ended early.
     package func countStart(lasting: GoDuration) -> Int {
         if hangs { return 0 }

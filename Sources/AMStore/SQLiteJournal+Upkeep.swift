@@ -61,8 +61,9 @@ extension SQLiteJournal {
         }
     }
 
-    /// Marks the file as unusable after a checkpoint on any connection has failed. SQLite treats pages as
-    /// copied before they are fsynced, and would overwrite the log, which has their only good copy.
+    /// Marks the file as unusable after a checkpoint on any connection has failed. SQLite may consider pages
+    /// copied although they never reached the disk. The write-ahead log then has their only good copy, and
+    /// further commits would overwrite it.
     /// - Returns: The error with which commits fail from now on.
     func markUnusable(afterCheckpoint error: SQLiteFailure) -> JournalFailure {
         let found = defect ?? Defect(outdatedBy: error.asJournalFailure(path))

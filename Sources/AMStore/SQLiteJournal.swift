@@ -174,8 +174,9 @@ package final class SQLiteJournal {
         folder.release()
     }
 
-    /// Runs the body as a transaction. Any error rolls it back and marks the file as unusable: Linux reports
-    /// a failed write only once, at the next fsync, and then discards the dirty pages.
+    /// Runs the body as a transaction. Any error rolls it back and marks the file as unusable. Linux reports
+    /// a failed write only once, and then discards the unwritten pages. So a later commit could succeed
+    /// although earlier data is lost.
     func transact(_ body: () throws(SQLiteFailure) -> Void) throws(JournalFailure) {
         if let failure { throw failure }
         do throws(SQLiteFailure) {

@@ -13,8 +13,9 @@ final class Condition {
         pthread_mutex_init(mutex, nil)
         var attributes = pthread_condattr_t()
         pthread_condattr_init(&attributes)
-        // Use the monotonic clock, so that a jump of the wall clock does not move a deadline. It stops during
-        // suspend, but a condition variable cannot use `CLOCK_BOOTTIME`; `waitSpan` compensates for that.
+        // Use the monotonic clock, so that a jump of the wall clock does not move a deadline. The monotonic
+        // clock stops while the machine is suspended, and a condition variable cannot use `CLOCK_BOOTTIME`
+        // instead. So `waitSpan` splits a long wait into short ones.
         pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC)
         pthread_cond_init(condition, &attributes)
         pthread_condattr_destroy(&attributes)

@@ -17,9 +17,9 @@ package final class ConditionLock<State: Sendable>: @unchecked Sendable {
         try locked { try body(&state) }
     }
 
-    /// Runs `body` with the lock held, without beginning an access to `state`. Such an access must not last
-    /// across `Condition.pause`: Swift assumes that it is exclusive, so optimised code would miss what other
-    /// threads write meanwhile.
+    /// Runs `body` with the lock held, but does not pass `state` to it. A body that calls `Condition.pause`
+    /// must not hold `state` as `inout`. Swift assumes that nobody else changes an `inout` value, so
+    /// optimized code would miss what other threads write during the pause.
     @inlinable
     func locked<Value>(_ body: () throws -> Value) rethrows -> Value {
         condition.lock()

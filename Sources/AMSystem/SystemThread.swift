@@ -42,8 +42,8 @@ package struct SystemThread: Sendable {
     package static func lowerPriority() {
         // On Linux a priority belongs to a thread, and 0 is the calling one.
         _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 5)
-        // With SCHED_BATCH, which Swift's Glibc does not declare, waking up does not preempt other threads. A
-        // policy that the operator has set is kept.
+        // Switch to the policy SCHED_BATCH, so that this thread does not preempt others when it wakes up.
+        // Keep any other policy that the operator has set. Swift's Glibc does not declare the constant.
         let batch: CInt = 3
         var parameters = sched_param()
         if sched_getscheduler(0) == SCHED_OTHER { _ = sched_setscheduler(0, batch, &parameters) }

@@ -7,8 +7,8 @@ package final class ThreadPool: Sendable {
     /// One step of a job. Returns whether the job has more steps, which are queued behind the waiting jobs.
     package typealias Step = @Sendable () -> Bool
 
-    /// Wraps a step. Swift would add a thunk to a bare closure each time it is requeued, until the stack
-    /// overflows.
+    /// Wraps a step in a struct. Swift would wrap a bare closure in another closure each time it is queued.
+    /// After many steps, calling these nested closures would overflow the stack.
     private struct QueuedJob { let step: Step }
 
     private struct State {

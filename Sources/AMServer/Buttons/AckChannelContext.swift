@@ -26,8 +26,8 @@ struct AckChannelContext: Sendable {
         http = engine.integrationContext.http
     }
 
-    /// Sends a request that fetches button presses. These requests, the replies to presses and notifications
-    /// each have a different `owner` in the HTTP client, so that they do not wait for each other.
+    /// Sends a request that fetches button presses. The HTTP client limits connections for each `owner`.
+    /// These requests have an owner of their own, so they do not compete with replies or notifications.
     func ask(_ request: OutgoingRequest) async -> Outcome { await send(request, as: "presses of \(name)") }
 
     /// Sends the reply to a button press.

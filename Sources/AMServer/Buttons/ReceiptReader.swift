@@ -37,8 +37,8 @@ private struct Rounds {
     private let engine: RunningEngine
     private let acknowledger: Acknowledger
     private var rounds = ReceiptPollSchedule()
-    /// The integrations whose receipts this node polls. One that a reload has removed stays here while its
-    /// messages still sound an alarm.
+    /// The integrations whose receipts this node polls. A Pushover message repeats its alarm until somebody
+    /// presses its button. So an integration that a reload has removed stays here while it has such messages.
     private var sources: [IntegrationID: Source] = [:]
 
     init(_ engine: RunningEngine) { (self.engine, acknowledger) = (engine, Acknowledger(engine)) }

@@ -93,7 +93,7 @@ struct ExportStateCommand {
 
     /// Merges the `silences` and `nflog` files of the storage directory if the journal may lack their
     /// content, for example after corruption.
-    /// - Throws: If a file cannot be read, because the export would lack its content and might overwrite it.
+    /// - Throws: If a file cannot be read. The export would be incomplete, and might overwrite that file.
     private func addSnapshotFiles(
         known: SnapshotFileStamps, to silences: inout [Silence], _ entries: inout [LogEntry]
     ) throws(JournalFailure) {

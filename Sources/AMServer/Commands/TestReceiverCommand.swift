@@ -40,7 +40,7 @@ struct TestReceiverCommand {
     let options: Options
     let environment: Environment
 
-    /// How long after the timeout an outcome is still awaited.
+    /// The extra time that the command waits for an outcome after `--timeout` has passed.
     private static let grace = GoDuration.seconds(2)
     /// How long to poll for the delivery status of a call or an SMS. Carriers reject most within seconds.
     private static let maxInquiryDuration = GoDuration.seconds(10)

@@ -9,7 +9,8 @@ import CMemory
 
 /// The configuration file of the server. Loads it and logs what is wrong with it.
 struct ConfigurationFile: Sendable {
-    /// The configuration size, in bytes, above which loading allocates megabytes of memory.
+    /// Loading a configuration of more than this many bytes uses megabytes of temporary memory. That memory
+    /// is returned to the system afterwards.
     private static let largeSize = 16 << 10
 
     private let options: ServerOptions
@@ -46,8 +47,8 @@ struct ConfigurationFile: Sendable {
         do throws(LoadFailure) {
             if isReload { logProgress("Loading configuration file") }
             let loaded = try load()
-            // Return freed memory to the system. The next load runs on another thread, which could not reuse
-            // it.
+            // Return freed memory to the system. The allocator would keep it for this thread, but the next
+            // load runs on another thread.
             if loaded.size > Self.largeSize { am_release_free_heap() }
             if isReload { logProgress("Completed loading of configuration file") }
             return loaded
@@ -85,7 +86,8 @@ struct ConfigurationFile: Sendable {
         let problems = logProblems(of: configuration, templates)
         let loaded: LoadedConfiguration
         do throws(LoadedConfiguration.ReceiverError) {
-            // A server that rejects acknowledgements must not put acknowledgement links in its messages.
+            // A read-only server rejects acknowledgements, so its messages get no acknowledgement links. A
+            // shadow is read-only too, but still renders the links.
             loaded = try LoadedConfiguration(
                 configuration,
                 IntegrationResources(

@@ -26,7 +26,8 @@ struct NetworkClients: Sendable {
     func prepare() {
         mail.prepare()
         let ready = Latch()
-        // A request without a URL is sent nowhere: the client's thread rejects it as soon as it runs.
+        // Submit a request without a URL, which is sent nowhere. The client's thread rejects it, and that
+        // shows that the thread is running.
         http.send(OutgoingRequest(method: "GET", url: "")) { _ in ready.open() }
         ready.wait()
     }

@@ -5,8 +5,8 @@ import AMText
 /// commit, so it covers anything that blocks the journal's writer: a commit, a checkpoint, or a test write
 /// after a failure.
 struct CommitDeadline {
-    /// Rewriting the whole state takes longer than a normal commit. Its timeout grows by one normal timeout
-    /// for every this many rows.
+    /// Rewriting the whole state takes longer than a normal commit, so it gets more time. Each full batch of
+    /// this many rows adds one normal timeout.
     static let rowsOfWholeState = 100_000
     /// If the deadline is noticed later than this, the whole process was probably paused, including the
     /// writer. The deadline is then extended once.

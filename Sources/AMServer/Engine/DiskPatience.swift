@@ -13,10 +13,11 @@ struct DiskPatience {
     /// Once senders have been delayed by `maxSenderDelay`, their requests are answered without waiting for the disk
     /// for this long, so that they can catch up.
     static let catchUpDuration = GoDuration.seconds(10)
-    /// This much of each commit is normal, and does not count as delay. It adds up to little, because a full
-    /// Prometheus queue has at most 157 batches.
+    /// The normal duration of a commit, which does not count as delay. Prometheus sends a full queue in at
+    /// most 157 requests, so the uncounted time stays below two seconds.
     private static let usualCommit = GoDuration.milliseconds(10)
-    /// The disk is reported as slow when consecutive commits take at least `each`, and `together` in total.
+    /// The thresholds for reporting a slow disk. A commit is slow if it takes at least `each`. The disk is
+    /// reported when consecutive slow commits add up to `together`.
     private static let slow = (each: GoDuration.milliseconds(250), together: GoDuration.seconds(2))
 
     /// The turns whose changes are not on disk yet, with the time of their submission. Oldest first.
@@ -76,8 +77,8 @@ struct DiskPatience {
     /// Returns whether the disk has been slow since the last call.
     mutating func takeWasSlow() -> Bool { exchange(&wasSlow, with: false) }
 
-    /// Updates `senderDelay`, which grows while a sender waits for the disk and shrinks otherwise. It shrinks
-    /// only at half speed, because a sender may spend part of the time between two requests on other work.
+    /// Updates `senderDelay`. It grows while a sender waits for the disk. At other times the sender can catch
+    /// up, so the delay shrinks. Only half of that time counts, because the sender also has other work.
     private mutating func count(until time: SteadyTime) {
         guard time > countedAt else { return }
         let span = time - exchange(&countedAt, with: time)

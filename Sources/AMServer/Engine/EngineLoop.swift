@@ -22,8 +22,8 @@ final class EngineLoop {
     /// The timeout for leaving the cluster, slightly longer than the cluster's own timeout. After it, the
     /// loop ends anyway.
     private static let leaveTimeout = GoDuration.seconds(12)
-    /// The maximum number of parts of large requests that wait for the disk at a time, so that the changes of
-    /// a small request need not wait for all of a large one.
+    /// A large request is processed in parts, and at most this many parts may wait for the disk. A small
+    /// request that arrives meanwhile then waits only for these parts.
     private static let maxUnwrittenParts = 3
 
     init(_ value: Alertmanager, _ engine: RunningEngine) {
@@ -126,7 +126,7 @@ final class EngineLoop {
         engine.inbox.close()
     }
 
-    /// The deadline for a wait for the disk that starts now, during shutdown.
+    /// During shutdown, each wait for the disk may take twice the commit timeout, counted from now.
     private var shutdownDeadline: SteadyTime { SystemClock.steady() + deadline.time * 2 }
 
     private func perform(_ effect: Effect) {

@@ -202,8 +202,8 @@ final class JournalMonitor: Sendable {
             }
             var failure = cause
             if isOfWholeState {
-                // The rewrite itself has failed. Responses and notifications have already waited for it, so
-                // continue from memory and retry later.
+                // The rewrite itself has failed. Another immediate rewrite would delay responses and
+                // notifications again, so continue from memory and retry later.
                 nextTry = SystemClock.now().steady + retryInterval
             } else if failure.needsWholeState || SystemClock.isDue(nextTry) {
                 // The files were removed or replaced, or a single write failed. If a probe shows that the
@@ -269,9 +269,9 @@ final class JournalMonitor: Sendable {
             let size = stateSize
             let dueAt = SystemClock.steady() + deadline
             let result = test(size)
-            // If the probe succeeded only after the deadline, probe again: either the disk has just
-            // recovered, or every commit is too slow. Skip this if a write has failed, because the probe then
-            // writes much more than a commit and may well be slow.
+            // A probe that succeeds after the deadline proves little: the disk may have just recovered, or
+            // may still be too slow. So probe again. The exception is a journal whose write has failed. Its
+            // probe writes much more than a commit, and is allowed to be slow.
             if result == nil, SystemClock.isDue(dueAt), writer.stats.isHealthy { continue }
             nextTry = SystemClock.now().steady + retryInterval
             guard let failure = result else { break }
@@ -294,7 +294,8 @@ final class JournalMonitor: Sendable {
     /// The disk space that the in-memory state needs. Reading this on the engine's thread would deadlock.
     private var stateSize: StateSize { StateSize(waitForResult { views.read($0) }) }
 
-    /// Tests whether commits work, or a state of this size can be written.
+    /// Probes the disk. A healthy journal tries a commit. A failed journal checks whether it can write a new
+    /// file with a state of this size.
     /// - Returns: The failure, or nil on success.
     private func test(_ size: StateSize) -> JournalFailure? {
         let result = waitForResult { writer.probe(for: size, $0) }

@@ -133,9 +133,9 @@ final class RunningEngine: Sendable {
         }
     }
 
-    /// Lets the engine match its alerts against the new routes in advance, spread over several turns, so that
-    /// the turn of the reload itself stays short. With few alerts this is unnecessary, so it stops as soon as
-    /// a view shows that there are few.
+    /// Lets the engine match its alerts against the new routes in advance. The work is spread over several
+    /// turns, so that the turn of the reload stays short. The remaining parts are skipped if the engine turns
+    /// out to have few alerts.
     private func prepareRoutes(of settings: Settings, generation: Int) {
         let hasFewAlerts = Atomic(false)
         views.read { hasFewAlerts.store($0.alertCount <= Limits().slice, ordering: .relaxed) }

@@ -51,8 +51,9 @@ enum OutputSettings: Equatable, Sendable {
         }
     }
 
-    /// The schema of this output's events: version two if the output has a name. Alertmanager began to
-    /// require names in the release that changed the schema.
+    /// The schema of this output's events. The Alertmanager release that introduced version two also requires
+    /// a name for each output. So an output without a name was configured for an older release, and gets
+    /// version one.
     var schemaVersion: EventSchema.Version { identity.name.isEmpty ? .one : .two }
 
     /// The value of the metrics' label `output`.

@@ -125,7 +125,8 @@ final class EventRecorder: Sendable {
         return OutputWorker(settings, context, report)
     }
 
-    /// Cleans up retired workers and logs losses, which the thread of a hanging output cannot do itself.
+    /// Cleans up retired workers and logs lost events, once a second. This needs its own thread, because a
+    /// worker's thread is blocked while its output hangs.
     private func watch() {
         while state.wait(until: SystemClock.steady() + .seconds(1), { $0.isClosed ? true : nil }) == nil {
             let now = SystemClock.steady()

@@ -9,9 +9,9 @@ import Synchronization
 
 /// Sends events to a Kafka topic. The key is the host name, so that a node's events share a partition.
 ///
-/// librdkafka gets one batch at a time, which fits in one request. With more, it would send the next request
-/// before it retries a failed one, even with `max.in.flight` set to 1. The batch is kept until it is
-/// delivered or lost, so that a new producer can resend it.
+/// librdkafka gets one batch at a time, and a batch fits in one request. This keeps the events in order:
+/// librdkafka would send a second batch before it retries a failed first one, even with `max.in.flight` set
+/// to 1. The batch is kept until it is delivered or lost, so that a new producer can resend it.
 final class KafkaEventOutput: EventOutput {
     /// Alertmanager's client buffers this many events in addition to `buffer_size`.
     private static let clientBuffer = 10_000

@@ -5,7 +5,7 @@ import AMWeb
 /// Pushes live updates to open browser tabs by calling `LiveUpdates.publish` regularly. Its thread exists
 /// only while a stream is open.
 final class LivePublisher: Sendable {
-    /// Takes a view and passes its context to a closure, on any thread.
+    /// Calls a closure, on any thread, with a `ResponseContext` that has the engine's current state.
     typealias Read = @Sendable (@escaping @Sendable (ResponseContext) -> Void) -> Void
 
     private struct State {
@@ -37,7 +37,8 @@ final class LivePublisher: Sendable {
 
     private func run(_ read: Read) {
         var work = GoDuration.zero
-        // With very many alerts, or on a busy machine, pages are updated less often.
+        // Pause twenty times as long as the last update took, but between one and four seconds. This limits
+        // the load when there are very many alerts or the machine is busy.
         while isWatched(after: min(max(work * 20, .seconds(1)), .seconds(4))) {
             let checks = state.withLock { $0.checks }
             for number in checks.keys.sorted() { checks[number]?() }

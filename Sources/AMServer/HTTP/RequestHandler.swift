@@ -21,8 +21,8 @@ final class RequestHandler: @unchecked Sendable {
     private let lock = ConditionLock()
     private var metrics = HTTPMetrics()
     private var limit: ConcurrencyLimit
-    /// The status warning about the latest cross-origin request that changed something. It is only set while
-    /// all origins are allowed.
+    /// A warning for the status, set when a web page of another origin changes something through the API. It
+    /// names the latest such origin. It is only set if no origin restriction is configured.
     private var originWarnings: [String] = []
     private let queue: RequestQueue
     private let downloads = Downloads()

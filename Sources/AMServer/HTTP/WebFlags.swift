@@ -57,8 +57,8 @@ extension HTTPServerConfiguration {
 extension HTTPServerLimits {
     /// Sets the body size limits. All bodies together get at most a quarter of the memory limit, because
     /// decoding needs several times the size of a body.
-    /// - Parameter flag: The value of `--web.max-body-bytes`. Unless it is the default, a body of this size
-    ///   is always allowed.
+    /// - Parameter flag: The value of `--web.max-body-bytes`. If the user has changed it from the default,
+    ///   one body of this size is allowed even if it exceeds that quarter.
     mutating func setBodies(flag: Int, memory: Int?) {
         let share = min(allBodiesBytes, (memory ?? .max) / 4)
         allBodiesBytes = flag == bodyBytes ? share : max(share, flag)

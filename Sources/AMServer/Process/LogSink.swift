@@ -35,7 +35,8 @@ struct LogSink: Sendable {
         sink.put = { writer.put($0) }
         sink.droppedLines = { writer.droppedLines }
         writer.start { [self] count in
-            // Written at every log level, because it replaces lines that passed the level filter.
+            // This warning ignores the log level. The dropped lines were important enough to be logged, so
+            // their loss is too.
             formatted(
                 LogLine(
                     .warn, "Lines of the log are missing here: nobody took them in time",

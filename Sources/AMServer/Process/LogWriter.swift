@@ -30,8 +30,8 @@ final class LogWriter: Sendable {
             })
     }
 
-    /// The limit of the queue, in bytes.
-    /// Reason: about 20,000 lines, more than a burst of a large configuration.
+    /// The limit of the queue, in bytes. It holds about 20,000 lines, which is more than the server logs in
+    /// one burst with a large configuration.
     static let queueBytes = 4 << 20
 
     /// How long `flush` waits for a reader that reads nothing.

@@ -3,9 +3,9 @@ enum MemoryLimit {
     /// The memory in bytes that the server needs without alerts, with some requests and notifications in
     /// flight.
     static let base = 16 << 20
-    /// The memory in bytes for one alert, including its share of groups, notifications and gossip, and of the
-    /// extra alerts that `AlertLimit` admits above the limit. This is less than Alertmanager needs, so any
-    /// alert storm that Alertmanager would survive is accepted.
+    /// The memory in bytes for one alert, including its share of groups, notifications and gossip. It has a
+    /// margin, because the engine accepts up to a quarter more alerts than the limit. Alertmanager needs more
+    /// memory per alert, so the limit admits any alert storm that Alertmanager would survive.
     static let perAlert = 2560
     static let minAlerts = 2000
 

@@ -15,7 +15,8 @@ package struct Backup {
         package var warnings: [String] = []
     }
 
-    /// The journal comes last, so that a truncated archive never contains a journal that looks intact.
+    /// The files of a backup, in the order in which they are archived. The journal comes last. So a truncated
+    /// archive has no complete journal, and cannot be mistaken for a good backup.
     private static let names = [
         HistoryFile.name, SnapshotFiles.entriesName, SnapshotFiles.silencesName, SQLiteJournal.fileName,
     ]

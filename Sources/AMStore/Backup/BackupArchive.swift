@@ -52,7 +52,8 @@ struct BackupArchive: ~Copyable {
         put(number(Int(owner.st_gid), width: 8), at: 116)
         put(number(Int(file.st_size), width: 12), at: 124)
         put(number(max(0, file.st_mtim.tv_sec), width: 12), at: 136)
-        // The checksum counts as spaces while it is computed. The 0 marks a regular file.
+        // The checksum field must hold eight spaces while the checksum is computed. The "0" after it is the
+        // type field, and means a regular file.
         put(Array("        0".utf8), at: 148)
         put(Array("ustar\u{0}00".utf8), at: 257)
         put(number(header.reduce(0) { $0 + Int($1) }, width: 7), at: 148)

@@ -1,11 +1,13 @@
 /// Copies the files of a storage directory, whether or not a server is writing them. It does not open them
 /// with SQLite and takes no lock, so the server cannot be disturbed, however it has locked them.
 ///
-/// A database is copied first, and then its write-ahead log. A checkpoint may change the database meanwhile,
-/// but it only writes pages from the log, and the log keeps those pages until it restarts with a new header.
-/// So if the header is the same before and after, the two copies are equivalent to the files after a crash,
-/// and SQLite recovers a consistent state from them. Otherwise the copy is retried. `BackupHold` ensures that
-/// a retry succeeds.
+/// A database is copied first, and then its write-ahead log. A checkpoint may change the database meanwhile.
+/// That is harmless as long as the log still has the changed pages: the two copies then look like the files
+/// after a crash, and SQLite recovers a consistent state from them.
+///
+/// The log loses its pages when SQLite reuses it from the beginning, which changes its header. So the copy is
+/// retried if the header has changed. The server is asked to pause its checkpoints (`BackupHold`), so that a
+/// retry succeeds.
 /// Source: SQLite's file format, section 4.4.
 final class StorageCopy {
     /// `BackupHold` pauses checkpoints, so only one that is already running can invalidate a copy. The

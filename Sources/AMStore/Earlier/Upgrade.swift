@@ -29,8 +29,8 @@ enum Upgrade {
                 }
             }
         }
-        // A failed write or read may have rolled back the transaction, even if the scan succeeded on a retry.
-        // Nothing may be written in that case.
+        // SQLite may roll back the transaction after a failed write or read, even if a retry then succeeds.
+        // Stop in that case, because further statements would change the file outside the transaction.
         guard !database.isIdle else {
             throw tableWriter.failure ?? database.failedRead
                 ?? SQLiteFailure(code: SQLiteFailure.readCode, text: "a failed read has ended the upgrade")

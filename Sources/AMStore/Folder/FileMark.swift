@@ -25,8 +25,9 @@ struct FileMark: Equatable {
         self.init(status)
     }
 
-    /// Returns a mark that may lack the modification time. Once that time is queried, Linux 6.13 and later
-    /// store a fine-grained timestamp for the next write, which makes a small commit 50% more expensive.
+    /// Returns a mark without querying the modification time, if the system allows that. After such a query,
+    /// Linux 6.13 and later store a more precise timestamp at the file's next write. That makes a small
+    /// commit 50% more expensive.
     static func withoutTime(_ path: String) -> FileMark? {
         var found = am_file_status()
         guard am_status_without_times(path, &found) else { return FileMark(path) }

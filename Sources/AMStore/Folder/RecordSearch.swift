@@ -43,8 +43,8 @@ struct RecordSearch {
         return (try? reader.delimited())?.endIndex
     }
 
-    /// Returns the position at which to continue after an unreadable record. That is the end given by its
-    /// length prefix if a record begins there, and otherwise the next position at which a record begins.
+    /// Returns the position of the next readable record after an unreadable one. The length prefix may still
+    /// be intact, so first try the position that it points to. If no record begins there, search forward.
     private mutating func afterDamage(_ start: Int, _ isRecord: ([UInt8]) -> Bool) -> Int {
         if let next = end(start), begins(next, isRecord) { return next }
         var from = start + 1

@@ -94,9 +94,10 @@ final class StorageFolder {
 
     private static func isFolder(_ status: stat) -> Bool { status.st_mode & S_IFMT == S_IFDIR }
 
-    /// Locks the lock file with `flock` and writes the process ID into it. The file is never removed. If it
-    /// cannot be created, the directory itself is locked, so that a second server cannot start from memory
-    /// either.
+    /// Locks the lock file with `flock` and writes the process ID into it. The file is never removed.
+    ///
+    /// If the file cannot be created, this throws, and the server runs from memory. The directory itself is
+    /// locked in that case, so that a second server still cannot start on it.
     private func takeLock() throws(OpeningFailure) {
         let name = path + "/" + Self.lockName
         var file = open(name, O_RDWR | O_CREAT | O_CLOEXEC, 0o666)

@@ -50,7 +50,8 @@ package final class History: Sendable {
 
     /// How long events are collected for one transaction.
     private static let delay = GoDuration.seconds(1)
-    /// How long a query may read. The rest of its 50 ms budget is for the last block and the response.
+    /// How long a query may read. A query should take 50 ms at most, and needs the other 10 ms to finish its
+    /// current block and build the response.
     private static let readingTime = GoDuration.milliseconds(40)
     private static let stuck = HistoryFailure("the disk does not respond")
 

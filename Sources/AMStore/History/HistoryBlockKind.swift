@@ -43,7 +43,8 @@ extension Event {
     /// The kind of block that stores this event, or nil if the history does not record it.
     func blockKind(at time: Timestamp) -> HistoryBlockKind? {
         switch self {
-        // Senders repeat a resolved alert for some time, even after the server has forgotten it.
+        // Senders repeat a resolved alert for some time, so the server may create it again after forgetting
+        // it. Nothing has started to fire then, so nothing is recorded.
         case .alertCreated(let alert): alert.times.isResolved(at: time) ? nil : .alert
         case .alertEnded, .alertFiredAgain: .alert
         case .notification(let event):

@@ -117,8 +117,8 @@ private struct RecordEncoder {
     /// The offsets in `texts` of the current alert's stored annotations.
     private var kept: [UInt64] = []
 
-    /// A notification's record has the labels of only its first alerts. This is the maximum number of further
-    /// alerts, for which only the fingerprint is stored.
+    /// A notification's record stores the labels of its first alerts, and only the fingerprints of the
+    /// others. This is the maximum number of those fingerprints.
     private static let maxFingerprints = 10_000
     /// The maximum length, in bytes, of an error message, a list of unreached recipients, a user name or a
     /// comment.

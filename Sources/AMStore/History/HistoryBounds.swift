@@ -3,10 +3,11 @@ import AMText
 
 /// Keeps `history.db` within its retention and its size limit.
 ///
-/// When the file is full, its oldest blocks are evicted. Alert blocks go first while they make up more than
-/// half of the file, and blocks of failed attempts while they make up more than a quarter. So neither a burst
-/// of alerts nor a failing receiver displaces the records of notifications and silences. Shifts are kept
-/// longer, and are only evicted while they make up more than an eighth.
+/// Records are stored in blocks. When the file is full, the oldest blocks are evicted. Three categories have
+/// a quota: half of the file for alerts, a quarter for failed attempts, and an eighth for shifts. A category
+/// above its quota is evicted first, so a burst of alerts or a failing receiver does not displace
+/// notifications and silences. Shifts are kept longer, and are never evicted while they are within their
+/// quota.
 struct HistoryBounds {
     struct Deleted {
         var blocks: Set<Int64> = []
@@ -71,8 +72,8 @@ struct HistoryBounds {
         }
         while bytes > room {
             let share = Self.excessive(sizes)
-            // Evict blocks of failed attempts in the order of their IDs, because `delete` frees their alert
-            // lists only in that order.
+            // Failed attempts share their lists of alerts. `delete` frees only the lists that were last used
+            // before the lowest remaining block ID. So evict these blocks in the order of their IDs.
             let order = share == .failures ? "+id" : "newest, last"
             let first = """
                 SELECT id FROM blocks INDEXED BY blocks_by_time WHERE \(share?.condition ?? "kind != 'turn'")

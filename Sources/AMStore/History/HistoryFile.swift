@@ -15,8 +15,9 @@ final class HistoryFile {
     private let node: String
     private let mark: FileMark?
     private let replace: Statement
-    /// The statement that stores an alert list. Nil while the file has an older format. Only the first write
-    /// upgrades the file, so that it stays readable on a full disk.
+    /// The statement that stores an alert list, or nil while the file has an older format. The file is
+    /// upgraded at the first write and not when it is opened. So an old file can still be read on a full
+    /// disk.
     private var putList: Statement?
     /// The blocks that accept new records. At most one of each kind.
     private var open: [HistoryBlockWriter] = []

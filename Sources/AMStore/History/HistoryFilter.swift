@@ -110,9 +110,11 @@ struct HistoryFilter {
         return matches && missing == 0
     }
 
-    /// Evaluates the matchers on a block's strings, and stores the results in `labels`. A label is stored as
-    /// its name followed by its value, so each string that follows the name of a condition is tested as a
-    /// value. This may test other strings too, but it misses no label.
+    /// Evaluates the matchers on a block's strings, and stores the results in `labels`.
+    ///
+    /// A label is stored as two strings, its name and its value, and nothing marks them as a label. So
+    /// whenever a string equals a condition's name, the next string is tested as the value. If the two are
+    /// not a label, the result is never used.
     /// - Returns: Whether an alert of the block can match.
     private mutating func matchLabels(in texts: UnsafeRawBufferPointer) -> Bool {
         labels = Array(repeating: .passes, count: texts.count)

@@ -1,9 +1,10 @@
 import AMCore
 import AMText
 
-/// Reads one page of a query's results. Blocks overlap in time, so they are read in descending order of their
-/// highest position, and a record is added when no unread block can contain a later one. Damaged data is
-/// skipped, and the page reports the gap.
+/// Reads one page of a query's results, newest first. Damaged data is skipped, and the page reports the gap.
+///
+/// Records are stored in blocks, whose time ranges overlap. The block with the newest record is read first. A
+/// matching record joins the page only when no unread block can contain a newer one.
 struct HistorySearch {
     private struct Candidate {
         var position: HistoryPosition
@@ -142,7 +143,8 @@ struct HistorySearch {
             HistoryPosition(milliseconds: start).time...HistoryPosition(milliseconds: end).time)
     }
 
-    /// Ends the page if it is full or has timed out, provided that the next page would make progress.
+    /// Ends the page if it is full or the time is up. The next page continues at `position`. So the page does
+    /// not end while that is still the query's own bound, because the next page would repeat this one.
     private mutating func endPage(at position: HistoryPosition) -> Bool {
         guard position < query.end, page.records.count >= query.limit || isOutOfTime() else { return false }
         page.next = position

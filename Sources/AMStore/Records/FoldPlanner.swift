@@ -35,8 +35,9 @@ struct FoldPlanner {
     mutating func note(_ record: RecordTableWriter.WrittenRecord) {
         let tally = record.tally
         var account = accounts[record.partition] ?? Account()
-        // Estimate how much of the compressed size belongs to complete alerts. They compress far better than
-        // the other entries, so assume that those did not shrink, but keep a lower bound.
+        // Estimate how much of the compressed size belongs to complete alerts. The other entries compress
+        // badly, so subtract their uncompressed size. In case that is too much, count at least a quarter of
+        // the alerts' proportional share.
         let others = tally.bytes - tally.alertBytes
         let share = max(record.size - others, record.size * tally.alertBytes / max(tally.bytes, 1) / 4)
         account.alerts += tally.alerts

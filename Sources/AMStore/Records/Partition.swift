@@ -24,11 +24,10 @@ struct Partition {
 
     let number: UInt32
     private var rows = [AlertRow?](repeating: nil, count: slots)
-    /// For each slot, whether an entry may have been lost, so that later entries may refer to a different
-    /// alert.
+    /// For each slot, whether a change may have been lost. The lost change may have put a new alert into the
+    /// slot. Later changes would then not belong to the alert in `rows`.
     private var isInDoubt = [Bool](repeating: false, count: slots)
-    /// Whether some of the newest changes are lost. Any entry that is still to be applied may then refer to a
-    /// different alert.
+    /// Whether some of the newest changes are lost. Every slot is then treated as if `isInDoubt` were set.
     var hasLostRecentChanges = false
     /// The key that the next record has unless one is lost.
     private var nextKey: Int64

@@ -44,9 +44,9 @@ struct RecentPages {
     /// The number of alerts that this round's records delete. Their space can only be freed once the
     /// deletions have been moved to the main table.
     var drops = 0
-    /// For each record of this round, in order: its partition if it can be moved to the main table as it is,
-    /// and otherwise nil. The array is nil if the round began before a restart, because it is not stored on
-    /// disk.
+    /// One element for each record of this round, in order. An element has the record's partition if the
+    /// record can move to the main table unchanged, and is nil otherwise. This array is not stored on disk,
+    /// so it is nil for a round that began before a restart.
     private(set) var sorted: [AlertRecord.Sorted?]?
 
     var isEmpty: Bool { index == 0 && fragments.count == 0 }

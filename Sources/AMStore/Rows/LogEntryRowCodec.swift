@@ -2,9 +2,11 @@ import AMCore
 import AMText
 
 /// Encodes an entry of the notification log as a row, and its key as the key of the row.
-/// The row holds: times, hashes of firing and of resolved alerts (eight bytes each), the values that the
-/// integration stored, protobuf fields that this version does not know and `LogEntry.stillOpen` if there are
-/// any, checksum.
+/// The row holds, in this order:
+/// - the times, and the hashes of the firing and the resolved alerts (eight bytes each);
+/// - the values that the integration stored;
+/// - optionally, protobuf fields that this version does not know, and then `LogEntry.stillOpen`;
+/// - a checksum.
 enum LogEntryRowCodec {
     static func writeKey(_ key: LogKey, to row: inout RowWriter) {
         row.text(key.groupKey)

@@ -26,7 +26,7 @@ struct RecordPacker {
         row.number(UInt64(bytes.count))
         positions.withUnsafeMutableBytes { $0.fillWithZeros() }
         positions.withUnsafeMutableBufferPointer { positions in
-            // Encoding a repetition of `minMatchLength` bytes needs at most seven bytes.
+            // The output can be larger than the input: a repetition of six bytes may need seven to encode.
             row.append(atMost: bytes.count + bytes.count / 4 + 2 * RowWriter.maxVarintLength) { room in
                 var (progress, at) = (Progress(), 0)
                 while let (text, count) = progress.next(in: bytes, positions) {
@@ -57,8 +57,8 @@ struct RecordPacker {
                 let bucket = Int(truncatingIfNeeded: (wanted &* 0x9E37_79B9_7F4A_7C15) &>> (64 - tableBits))
                 let seen = Int(positions[bucket])
                 positions[bucket] = UInt32(truncatingIfNeeded: at)
-                // Try the previous distance first: it still matches after a differing value of the same
-                // length.
+                // Try the distance of the previous repetition first. Two alerts often differ only in a value
+                // of the same length. The bytes after that value then match at the same distance again.
                 if key(bytes, at &- distance) == wanted { break }
                 if key(bytes, seen) == wanted {
                     distance = at &- seen

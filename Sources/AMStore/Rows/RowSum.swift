@@ -1,6 +1,6 @@
 /// The checksum of a row. SQLite has none, and bytes that changed on disk must be detected. It protects
 /// against errors, not against attacks.
-/// It is computed in two lanes of multiply and shift over eight bytes each.
+/// The input is read in 8-byte words, which are mixed alternately into two 64-bit values.
 struct RowSum {
     private var even: UInt64
     private var odd: UInt64

@@ -2,9 +2,10 @@ import AMCore
 import AMText
 
 /// Encodes a silence as a row; its id is the key.
-/// The row holds: matcher sets, times, author, comment, annotations, protobuf fields that this version does
-/// not know if there are any, checksum. A matcher is its operator, name and value. The flag `broken` in the
-/// operator marks an invalid matcher.
+/// The row holds the matcher sets, times, author, comment and annotations. Protobuf fields that this version
+/// does not know may follow. A checksum comes last.
+///
+/// A matcher is its operator, name and value. The flag `broken` in the operator marks an invalid matcher.
 enum SilenceRowCodec {
     private static let broken: UInt8 = 0x80
 

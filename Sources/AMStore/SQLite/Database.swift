@@ -21,7 +21,8 @@ final class Database {
     private static let configuration: Void = am_sqlite_skip_memory_statistics()
 
     /// The suffixes of a database's files, in the order in which they are renamed. The main file comes last,
-    /// so that it never has its new name without its log: it would be an older state that looks complete.
+    /// so that a crash cannot leave it under the new name without its log. Without the log, the main file
+    /// looks complete but holds an older state.
     static let endings = ["-wal", "-shm", "-journal", ""]
 
     /// Opens a file for writing.
@@ -34,7 +35,8 @@ final class Database {
     /// read-only disk. No other process may write the file meanwhile.
     convenience init(reading path: String, hasLog: Bool, vfs: String?) throws(SQLiteFailure) {
         let flags = SQLITE_OPEN_READONLY | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_URI
-        // SQLite does not read the log of an immutable file; without a log it would try to create one.
+        // If there is no log, mark the file as immutable, so that SQLite does not try to create one. Do not
+        // do that if there is a log, because SQLite would ignore it.
         let name = Self.address(of: path) + (hasLog ? "" : "?immutable=1")
         try self.init(path: path, name: name, flags: flags, vfs: vfs)
         setKeepsLogOnClose(true)
@@ -95,7 +97,8 @@ final class Database {
     }
 
     /// A checksum of the first pages in the file itself, without the log, or nil if they cannot be read.
-    /// These pages are the roots of all tables, so they include the time at which the node last ran.
+    /// These pages are the roots of all tables, and include the time at which the node last ran. So an older
+    /// copy of the file has a different checksum.
     var firstPagesChecksum: UInt64? {
         guard let file = file(SQLITE_FCNTL_FILE_POINTER) else { return nil }
         var pages = [UInt8](repeating: 0, count: 16 * 4096)

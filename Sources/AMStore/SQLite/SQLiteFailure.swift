@@ -20,8 +20,9 @@ struct SQLiteFailure: Error, Equatable {
     /// Whether a read failed with a system error. The file's content may still be intact.
     var isOfReading: Bool { code == Self.readCode || code == SQLITE_IOERR | 33 << 8 }
 
-    /// Whether the read error could come from a bad sector. A failing disk gives the same errors. Other
-    /// errors, such as an unreachable file server, never mean that the file is damaged.
+    /// Whether the read error could come from a bad sector. This is not certain, because a failure of the
+    /// whole disk gives the same errors. Other errors, such as an unreachable file server, never mean that
+    /// the file is damaged.
     var mayBeBadSector: Bool {
         isOfReading && (code != Self.readCode || [0, EIO, EBADMSG, EUCLEAN].contains(system))
     }
@@ -62,7 +63,8 @@ struct SQLiteFailure: Error, Equatable {
         guard primary == SQLITE_CANTOPEN || primary == SQLITE_READONLY else {
             return primary == SQLITE_IOERR && system == 0 ? EIO : system
         }
-        // SQLite reports the error of its second attempt, which is to open the file only for reading.
+        // If SQLite cannot open a file for writing, it tries again read-only, and reports only that second
+        // error. So check the directory to find the real cause.
         let folder = String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
         if access(folder, W_OK) != 0 { return errno }
         return primary == SQLITE_READONLY ? EACCES : system

@@ -3,10 +3,10 @@ import AMSystem
 /// Runs SQLite checkpoints on a background thread. Each such checkpoint is called a pass, and opens its own
 /// connection. (Measured: checkpoints inside commits make the slowest 1% of commits ten times slower.)
 ///
-/// SQLite before 3.51.3 may lose pages if a checkpoint begins when the write-ahead log is already copied
-/// completely, while another connection restarts that log from its beginning. So a pass is requested only
-/// when the log has pages that were never copied, and no other checkpoint runs until it is finished. Then no
-/// commit can restart the log during the pass.
+/// SQLite before 3.51.3 may lose pages if a checkpoint begins while a commit restarts the write-ahead log
+/// from its beginning. A commit only does that when the whole log is already copied. So a pass is requested
+/// only when the log has pages that were never copied. No other checkpoint may run until the pass is
+/// finished, because it could copy those pages first.
 final class Checkpointer: Sendable {
     struct State: Sendable {
         var isAsked = false
@@ -65,8 +65,9 @@ final class Checkpointer: Sendable {
                     try database.run("PRAGMA schema_version")
                     _ = try database.checkpoint()
                 }
-                // Fsync here. SQLite only does so in the checkpoint that copies the log's last page, which
-                // would leave all the waiting to the writer's thread.
+                // Fsync the database file now. SQLite itself only does so in the checkpoint that copies the
+                // log's last page. That checkpoint usually runs on the writer's thread, where a long fsync
+                // would delay commits.
                 try database.synchronizeFile()
                 isCopied = true
             } catch {

@@ -8,9 +8,9 @@ package import AMText
 /// After a failed write it rejects every batch, because the state on disk may not be the one that they build
 /// on, until `rewrite` has written the whole state again. `probe` shows whether that can succeed.
 package final class JournalWriter: Sendable {
-    /// Called on the writer's thread, in ascending order of numbers: everything from the previously reported
-    /// number up to this one is on disk, or has failed and never will be. A failure between commits is
-    /// reported with the last number again.
+    /// Reports the result of all batches since the previous call, up to this number. They are either on disk
+    /// or will never be written. It is called on the writer's thread, with ascending numbers. If the journal
+    /// fails between commits, it is called again with the last number.
     package typealias Done = @Sendable (UInt64, Result<Void, JournalFailure>) -> Void
     /// A function that produces the server's whole state, by calling `put` with one batch of changes at a
     /// time. It is called on the writer's thread, possibly more than once.

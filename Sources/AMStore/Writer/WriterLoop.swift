@@ -14,9 +14,9 @@ final class WriterLoop {
     private var reported: UInt64 = 0
     /// The number of pages in the write-ahead log when a checkpoint was last run or requested.
     private var checkpointedFrames = 0
-    /// Whether the writer has checkpointed the pages that the last background checkpoint left. It does this
-    /// only once, because it would otherwise repeat it after every commit while another program's open read
-    /// keeps the log from restarting.
+    /// Whether the writer has checkpointed the pages that the last background checkpoint left. It tries this
+    /// only once. Another program that reads the file can keep the log long, and the writer would then try
+    /// again after every commit.
     private var isRestCheckpointed = false
     /// Whether the log certainly has pages that were never checkpointed: the last commit wrote some, and no
     /// checkpoint has been running since that commit began.
@@ -24,7 +24,8 @@ final class WriterLoop {
 
     /// How long the writer must be idle before upkeep runs.
     private static let quiet = GoDuration(nanoseconds: 20_000_000)
-    /// The maximum number of attempts to write a whole state while another process removes the directory.
+    /// The maximum number of attempts to write the whole state. The write is only retried if the lock file is
+    /// gone, because someone may still be deleting the directory.
     private static let maxAttempts = 10
 
     init(
