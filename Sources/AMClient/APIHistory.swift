@@ -100,7 +100,8 @@ public struct APIHistoryRecord: Sendable {
         case config(action: String)
         /// A node `joined` or `left` the cluster.
         case member(action: String, name: String, address: String)
-        /// A kind that was added after version 0.2.0. See `mute` and `turn`.
+        /// Any other kind of record. For the kinds `mute` and `turn`, the content is in the record's property
+        /// of the same name.
         case other(kind: String)
     }
 

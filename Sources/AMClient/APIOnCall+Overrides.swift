@@ -31,9 +31,10 @@ extension APIOnCall {
 }
 
 extension PostableSilence {
-    /// Creates an override. `standIn` takes over all shifts of the schedule `receiver`, all shifts of
-    /// `member`, or, if both are given, the shifts of `member` in that schedule. Other Alertmanagers store it
-    /// as a silence that mutes nothing.
+    /// Creates an override, which gives shifts to `standIn`. `receiver` selects the shifts of one schedule,
+    /// and `member` the shifts of one participant. If both are given, a shift must match both.
+    ///
+    /// Other Alertmanagers store an override as a silence that mutes nothing.
     public static func override(
         by standIn: String, of receiver: String? = nil, for member: String? = nil, startsAt: APITime,
         endsAt: APITime, createdBy: String, comment: String = ""

@@ -78,8 +78,8 @@ public struct APIEscalation: Sendable, Hashable {
         public var at: APITime
         /// `unacknowledged` or `failed`.
         public var condition: String
-        /// For the delayed notification of one integration (its `after` setting), that integration, such as
-        /// `webhook[1]`. Empty if the step notifies the whole receiver.
+        /// Set if the step notifies only one integration, which is delayed by its `after` setting. It names
+        /// that integration, such as `webhook[1]`. Empty if the step notifies the whole receiver.
         public var integration = ""
         /// `call` or `text message`, if the integration is one of these; otherwise empty.
         public var medium = ""

@@ -1,6 +1,6 @@
 package import AMText
 
-/// Whom a manual page wakes and when, and what mutes or delays it.
+/// A forecast for a manual page: who will be notified and when, and what mutes or delays the page.
 public struct APIPageOutlook: Sendable, Hashable {
     public struct Obstacle: Sendable, Hashable {
         /// `silence`, `inhibition`, `timeInterval` or `groupInterval`.
@@ -60,7 +60,7 @@ public struct APIPageOutlook: Sendable, Hashable {
 
 /// A page that a person has sent to a schedule.
 public struct APIPage: Sendable, Hashable {
-    /// One integration's last notification that contained the page, or its last attempt if that failed.
+    /// The result of one integration's latest attempt to send the page.
     public struct Delivery: Sendable, Hashable {
         public var receiver: String
         /// Such as `webhook[0]`.

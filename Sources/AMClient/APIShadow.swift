@@ -35,8 +35,9 @@ public struct APIShadow: Sendable, Hashable {
         public var theirs: Int
         /// How many the shadow would have sent.
         public var ours: Int
-        /// How many notifications only one side sent, but that do not count as differences: duplicates, and
-        /// effects of timers that began at different moments.
+        /// How many notifications only one side sent for a harmless reason. They are duplicates, or are
+        /// caused by timers that started at different times on the two sides. They do not count as
+        /// differences.
         public var excused: Int
     }
 
@@ -77,7 +78,8 @@ public struct APIShadow: Sendable, Hashable {
     public var warmUpEndsAt: APITime?
     /// The addresses of `peers`.
     public var peerAddresses: [String] = []
-    /// How long the shadow has been comparing, or nil if the server (version 0.3.0) does not report it.
+    /// How long the shadow has been comparing. Nil if the server is an older AMServer (0.3.0), which does not
+    /// report it.
     public var comparedSeconds: Int?
     /// Whether the shadow has ever received an alert.
     public var hasAlerts = true

@@ -78,7 +78,8 @@ extension AlertmanagerClient {
         try await silences(SilenceQuery(filters: filters))
     }
 
-    /// The selected silences, in the server's order. Servers before 0.34 return silences in every state.
+    /// The selected silences, in the server's order. Alertmanager before version 0.34 ignores the selected
+    /// states, and returns silences in every state.
     public func silences(_ query: SilenceQuery) async throws(ClientError) -> [APISilence] {
         let response = try await sendJSON(.silences, parameters: query.parameters)
         var silences: [APISilence] = []
@@ -93,7 +94,8 @@ extension AlertmanagerClient {
     }
 
     /// Creates a silence, or changes the one whose ID is given.
-    /// - Returns: The ID of the active silence. It is a new one if the existing silence could not be changed.
+    /// - Returns: The ID of the silence. If the server cannot change the existing silence in place, it
+    ///   creates a new one and returns the new ID.
     public func post(_ silence: PostableSilence) async throws(ClientError) -> String {
         try await postWithWarning(silence).id
     }

@@ -12,8 +12,8 @@ public struct APIResolution: Sendable, Hashable {
     public var resolved: [String]
     /// The fingerprints of the alerts that keep firing, because their sender would post them again.
     public var repeated: [String]
-    /// The alerts in `resolved` that may fire again: their `endsAt` was 15 to 25 minutes away, which suggests
-    /// a sender that repeats its alerts at long intervals.
+    /// The alerts in `resolved` that may fire again. They would have expired in 15 to 25 minutes. This
+    /// suggests that their sender repeats its alerts at long intervals, and will post them again.
     public var mayRepeat: [String]
 }
 

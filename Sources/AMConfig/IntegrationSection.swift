@@ -22,8 +22,8 @@ package protocol IntegrationSection: Sendable, Hashable {
     static var opensIncidents: Bool { get }
     /// Whether this kind of integration exists only in AMServer.
     static var isOwn: Bool { get }
-    /// Whether Alertmanager lacks the key `timeout` for this kind. It matters only if `section` does not
-    /// declare that key, so that `SharedKeys` adds it.
+    /// Whether only AMServer accepts the key `timeout` for this kind of integration. Ignored if `section`
+    /// declares its own `timeout` key.
     static var isTimeoutOwn: Bool { get }
     /// Whether notifications about resolved alerts are sent.
     var sendResolved: Bool { get }
@@ -124,7 +124,8 @@ package final class IntegrationKind<Integration: Sendable>: Sendable {
         settingsHash = { declared.value.hasURLFile($0) ? nil : UInt64(truncatingIfNeeded: $0.hashValue) }
         self.make = { (section, resources) throws(ConfigError) in
             guard var written = section as? Written else { preconditionFailure("an entry has another kind") }
-            // `test-receiver` also makes the integrations of receivers that no route uses.
+            // The loader completes only the entries of receivers that a route uses. `test-receiver` can test
+            // any receiver, so complete the entry here too.
             written.completeForUse()
             return try make(written.base, resources)
         }
@@ -177,8 +178,8 @@ package struct IntegrationCatalogue<Integration: Sendable>: Sendable {
     /// The order of the keys in the printed `global`. The elements are indices of `kinds`.
     let global: [Int]
 
-    /// `printing`, `building` and `global` each list the names of the kinds that come first in that order.
-    /// The remaining kinds follow in the order of `kinds`.
+    /// `printing`, `building` and `global` each define one order, as a list of kind names. Kinds that a list
+    /// omits come last, in the order of `kinds`.
     package init(
         _ kinds: [IntegrationKind<Integration>], printing: [String] = [], building: [String] = [],
         global: [String] = []

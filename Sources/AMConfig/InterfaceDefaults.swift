@@ -98,7 +98,8 @@ package enum InterfaceDefaults {
         text.utf8.count == 7 && text.hasPrefix("#") && text.dropFirst().allSatisfy(\.isHexDigit)
     }
 
-    /// Without quotes, YAML reads a colour as a comment.
+    /// An unquoted colour such as `#cc3311` is a YAML comment, so the value is null. Such values are
+    /// rejected.
     private static let colors = setting(.map(color), "colours in quotes, such as \"#cc3311\"") { colors, _ in
         colors.values.contains(.null) ? nil : object(colors)
     }

@@ -53,8 +53,8 @@ package struct AccessFile: Sendable {
         if !keys("proxy").isMissing { rules.proxy = try proxy(keys("proxy")) }
         for entry in try keys("origins").list() { rules.origins.insert(try origin(entry)) }
         let names = Set(try keys("tokens").members().map(\.name))
-        // `grants` must not be empty: a truncated file would lock everybody out, and block the next reload
-        // too.
+        // Reject empty `grants`, as in a truncated file. Nobody would have any permission, not even the
+        // permission to request a reload of the repaired file.
         for entry in try keys("grants").nonEmptyList() {
             rules.grants.append(try grant(entry, tokens: names, rules.proxy))
         }

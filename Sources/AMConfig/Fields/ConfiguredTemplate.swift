@@ -24,8 +24,8 @@ package struct ConfiguredTemplates: Sendable {
     package private(set) var found: [ConfiguredTemplate] = []
     /// The path of the current value.
     private var path: ConfigPath
-    /// The engine that overrides the one passed to `add`, while a field declared with `Field.executed(as:)`
-    /// is walked. Otherwise nil.
+    /// Some fields are text or HTML depending on another setting. While such a field is visited, this is the
+    /// chosen engine, and it overrides the one passed to `add`. Otherwise nil.
     private var engine: ConfiguredTemplate.Engine?
     /// Whether strings without a `{`, such as most email addresses, are collected too.
     private let includesPlainText: Bool

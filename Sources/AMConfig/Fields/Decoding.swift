@@ -59,8 +59,8 @@ package final class Decoding {
         ownKeys.append(OwnKey(name: name, typeName: type, place: SourceLocation(node)))
     }
 
-    /// Records whether Alertmanager would accept a key of the current section that it rejects only in some
-    /// uses (`Field.partlyOwn`). An accepted key is removed from `ownKeys`.
+    /// Records whether Alertmanager would accept a key as the current section uses it. This is for keys that
+    /// Alertmanager knows, but rejects in some uses. An accepted key is removed from `ownKeys`.
     /// - Parameter refusal: Alertmanager's error message, or nil if it accepts the key as it is used here.
     package func recordCompatibility(_ name: String, refusal: String?) {
         while let last = ownKeys.lastIndex(where: { $0.name == name && $0.refusal == nil }) {

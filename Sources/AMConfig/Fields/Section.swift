@@ -37,9 +37,9 @@ package final class Section<Value: Sendable>: Sendable {
         Section(typeName, zero, nil, fields, nil, hasDefaultsAndCheck: false)
     }
 
-    /// - Parameter base: Used by `extended`. The first `count` fields come from the embedded section, and
-    ///   `templates` collects the templates of all of them. Walking these fields one by one would copy the
-    ///   embedded value once per field.
+    /// - Parameter base: Describes the embedded section if `extended` creates this one. `count` is the number
+    ///   of its fields, which come first in `fields`. `templates` collects their templates in one call, so
+    ///   that the embedded value is not copied once per field.
     private init(
         _ typeName: String, _ zero: Value, _ defaults: Value?, _ fields: [Field<Value>], _ check: Check?,
         hasDefaultsAndCheck: Bool, base: (count: Int, templates: FieldType<Value>.TemplateWalk?) = (0, nil)

@@ -128,8 +128,8 @@ struct DocumentJoin {
     /// Merges the entries of the main file (`own`) and of the added files. A repeated name is an error, with
     /// two exceptions in which the added entry replaces the entry of the main file:
     /// - That entry is a *placeholder*, a receiver that has only a name.
-    /// - That entry comes from an `AlertmanagerConfig` object, whose owner must not be able to keep the
-    ///   server from starting.
+    /// - prometheus-operator generated that entry from a Kubernetes `AlertmanagerConfig` object. An error
+    ///   would let anyone who can edit such an object keep the server from starting.
     private mutating func unique(
         _ own: [Int32], _ added: [Int32], _ word: String, hasPlaceholders: Bool
     ) throws(ConfigError) -> [Int32] {

@@ -78,8 +78,8 @@ struct ObjectReferences {
     }
 
     /// Removes the escalation steps whose receiver is missing.
-    /// - Parameter own: The receiver that replaces the route's missing one. It is notified immediately, so a
-    ///   step to it is removed too.
+    /// - Parameter own: If the route's receiver is missing, the receiver that replaces it. Steps to this
+    ///   receiver are removed too, because the route already notifies it first.
     private mutating func keepSteps(of owner: Int32, except own: String? = nil) {
         keep("escalate", in: owner) { references, step in
             guard let name = references.joined.value(of: "receiver", in: step) else { return true }

@@ -42,8 +42,8 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         }
     }
 
-    /// Loads only the routing parts of the configuration that a server's status shows. The receivers have no
-    /// integrations.
+    /// Loads a configuration as a server's status prints it. Only the parts that affect routing are read, so
+    /// the receivers have no integrations.
     package func loadRouting(shown bytes: [UInt8]) throws(ConfigError) -> Configuration<Integration> {
         try load(try YAMLReader.read(bytes).routing, ConfigSources(bytes, folder: "."), hiding: [])
     }

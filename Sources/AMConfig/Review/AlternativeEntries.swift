@@ -10,8 +10,8 @@ struct AlternativeEntries {
     /// Returns the first two entries that restrict different fields and were probably meant as AND. Nil if
     /// there are none, or if any entry does not restrict exactly one field.
     static func found(in elements: [TimeInterval]) -> (AlternativeEntries, AlternativeEntries)? {
-        // A pair is not reported if both entries describe free time, because "nights or weekends" is meant as
-        // OR.
+        // `isFree` marks an entry for time off work, such as nights or weekends. Two such entries are not
+        // reported, because "nights or weekends" is really meant as OR.
         var single: [(one: AlternativeEntries, isFree: Bool)] = []
         for (index, element) in elements.enumerated() {
             guard let field = onlyField(of: element) else { return nil }
@@ -30,7 +30,8 @@ struct AlternativeEntries {
         -> Bool
     {
         let fields: Set<String> = [a.one.field, b.0.field]
-        // Days, months and years are parts of one date, so such a pair is reported even if it is free time.
+        // Days, months and years are parts of one date, so they are probably meant as AND. Such a pair is
+        // always reported.
         let isDate = fields.isSubset(of: ["days_of_month", "months", "years"])
         return a.isFree && b.1 && !isDate
     }

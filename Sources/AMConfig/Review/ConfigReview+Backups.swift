@@ -118,8 +118,8 @@ extension ConfigReview {
         let participant = Quote.quote(lineup.levels[levels[1]].participant)
         let names = onCall.map { Quote.quote(chain.schedules[$0].name) }.joined(separator: " and for ")
         return ReviewFinding(
-            // Only a note if a fixed receiver, such as a team lead, also has regular shifts: that is usually
-            // intended.
+            // One of the two levels may name a person directly, such as a team lead who also has regular
+            // shifts on the other level. That is usually intended, so it is only a note.
             swap == nil && onCall.count == 1 ? .note : .warning, "own-backup",
             at: path(ofRotation: lineup.levels[cause].rotation, in: chain.schedules[cause]),
             "\(participant) is their own backup: they are on call for \(names) on "

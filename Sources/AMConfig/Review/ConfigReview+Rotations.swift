@@ -14,7 +14,8 @@ extension ConfigReview {
                 // Stop at a rotation that is always active. `reviewOnCall` reports the rotations after it as
                 // unreachable.
                 if rotation.activeTimeIntervals.isEmpty { break }
-                // A rotation with one participant needs no location, so assume the time zone of the others.
+                // A rotation with one participant has no handovers, so it may have no time zone. Use the
+                // first time zone of the other rotations then.
                 let place =
                     rotation.place
                     ?? (rotation.receivers.count > 1 ? nil : rotations.compactMap(\.place).first)
@@ -87,8 +88,9 @@ extension ConfigReview {
                     + "before it",
                 suggestion: "Put it in front of the rotations that it is to replace.")
         case .covered?:
-            // The last rotation is required even if the others leave no gap, so report only the participants
-            // who never get a shift.
+            // The earlier rotations cover all times, so this last one is never in effect. That is no mistake,
+            // because a schedule must end with an always-active rotation. Report only the participants who
+            // get no shift in any other rotation.
             let participants = outlook.ownParticipants(of: index)
             if participants.isEmpty { break }
             add(

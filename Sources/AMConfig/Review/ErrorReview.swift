@@ -114,9 +114,10 @@ package struct ErrorReview {
         lines.indices.contains(number - 1) ? String(decoding: lines[number - 1], as: UTF8.self) : ""
     }
 
-    /// Finds an invisible or lookalike character in the line of an error. After a YAML syntax error, the
-    /// previous line is searched too, and a tab also counts if it is in the indentation or exactly where the
-    /// parser stopped.
+    /// Finds an invisible or lookalike character in the line of an error.
+    ///
+    /// For a YAML syntax error, the previous line is searched too. A tab is reported only for a syntax error,
+    /// and only in the indentation or where the parser stopped.
     private func hiddenCharacter(near place: SourceLocation) -> (words: String, line: Int, column: Int)? {
         let isStopped = error.stop != nil
         if isStopped, line(place.line).unicodeScalars.dropFirst(place.column - 1).first == "\t" {

@@ -52,8 +52,8 @@ struct ScheduleOutlook {
         firstYear = year ?? CivilDate(daysSinceEpoch: schedule.rotations.map(\.start.day).max() ?? 0).year
     }
 
-    /// Returns the years to simulate, in order: the first two years of the outlooks, and the first two years
-    /// of each rotation that is limited to later years.
+    /// Returns the years to simulate, in order. These are normally the current year and the next. If a
+    /// rotation is active only in certain future years, the first two of those are added.
     static func years(of outlooks: [ScheduleOutlook]) -> [Range<Timestamp>] {
         let first = outlooks.map(\.firstYear).max() ?? 0
         var years: Set = [first, first + 1]
@@ -73,9 +73,10 @@ struct ScheduleOutlook {
     /// Returns the problem of a rotation, or nil if it has none or its intervals are never active.
     func problem(of index: Int) -> RotationProblem? {
         let rotation = schedule.rotations[index]
-        // For a weekly rotation, ignore earlier rotations for specific dates, so that an ordinary week is
-        // simulated. A rotation for specific dates may be too short to give everybody a shift, so only its
-        // participants that no other rotation lists are checked.
+        // If this rotation is weekly, simulate ordinary weeks: ignore the earlier rotations that apply only
+        // on specific dates.
+        // If this rotation applies only on specific dates, it may be too short to give everybody a shift.
+        // Then check only the participants that no other rotation lists.
         let earlierRotations = schedule.rotations[..<index].filter { $0.isWeekly || !rotation.isWeekly }
         let simulated = Schedule(name: schedule.name, rotations: earlierRotations + [rotation])
         var waiting = Set(rotation.isWeekly ? rotation.participants : ownParticipants(of: index))

@@ -102,8 +102,8 @@ struct SiblingIndex {
 }
 
 extension Clause {
-    /// The values of which the matcher requires one, or nil if other values or a missing label satisfy it
-    /// too.
+    /// All values that the matcher accepts, such as `a` and `b` for `team=~"a|b"`. Nil if they cannot be
+    /// listed, or if the matcher also accepts a missing label.
     fileprivate var namedValues: [String]? {
         guard matcher.op == .equal || matcher.op == .regexp, let values, !values.isEmpty, !values.contains("")
         else { return nil }

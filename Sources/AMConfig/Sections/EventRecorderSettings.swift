@@ -1,6 +1,7 @@
 package import AMText
 
-/// `event_recorder`: where events are written. An output with a `name` gets the schema `events/v2`.
+/// `event_recorder`: where events are written. An output that has a `name` writes them in Alertmanager's
+/// newer format, `events/v2`.
 package struct EventRecorderSettings: Sendable, Equatable {
     /// A file of JSON lines.
     package struct FileOutput: Sendable, Equatable {

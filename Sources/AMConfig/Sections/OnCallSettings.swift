@@ -10,8 +10,8 @@ struct RotationSettings: Sendable {
     var place: TimeInterval?
     var activeTimeIntervals: [String] = []
 
-    /// A daylight saving change skips an hour. With shorter shifts, that could change the order in which
-    /// shifts begin.
+    /// When daylight saving time begins, the clock skips an hour. If shifts were shorter than an hour, a
+    /// later shift could then begin before an earlier one.
     private static let minShiftLength = GoDuration.hours(1)
 
     static let section = Section(

@@ -36,8 +36,8 @@ extension SilencePolicy {
     private static let count = FieldType<Int?>.text(
         zero: nil, isEmpty: { $0 == nil }, print: { FieldType<Int64>.int.print(Int64($0 ?? 0)) }
     ) { (text, value, _) throws(ConfigError) in
-        // Reject 0: in other settings it means no limit, but here it would forbid every silence of a firing
-        // alert.
+        // Reject `max_alerts: 0`. A user may expect it to mean no limit, as in other settings. Here it would
+        // forbid every silence that matches a firing alert.
         guard let number = Int(text), number > 0 else {
             throw ConfigError(
                 "silence_policy: max_alerts must be a positive number, not \(Quote.quote(text))")

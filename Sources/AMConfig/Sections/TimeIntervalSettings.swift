@@ -85,9 +85,11 @@ extension FieldType where Value == [TimeInterval.Range]? {
         return .nullableList(range, named: "[]timeinterval.\(kind)Range")
     }
 
-    /// Returns advice to append to the error about a range that wraps around, such as `december:january` or
-    /// `24:3`, or else an empty string. It suggests one entry per month, because a single entry with both
-    /// months and both ranges of days would also match 1 to 3 December.
+    /// Returns advice for the error about a range that wraps around, such as `december:january` or `24:3`.
+    /// Returns an empty string for other errors.
+    ///
+    /// The advice is to write one entry per month. A single entry for 24 December to 3 January would need
+    /// both months and both ranges of days, so it would also match 1 to 3 December.
     private static func wrapAdvice(for error: TimeIntervalError, in written: String) -> String {
         // A range such as `30:-1` gets the same error, because February ends before day 30. It does not wrap
         // around, so it gets no advice.

@@ -50,8 +50,8 @@ extension SourceNode {
         do throws(ConfigError) {
             document = try YAMLReader.read(bytes, skipsEmpty: true)
         } catch {
-            // Strip the prefix `yaml: line N: `. That number follows Alertmanager's way of counting, and
-            // `error.stop` has the exact location.
+            // Strip the prefix `yaml: line N: `. That number imitates Alertmanager's messages and can be off
+            // by one. `error.stop` has the exact location.
             var words = Substring(error.text)
             for opening in ["yaml: ", "line "] where words.hasPrefix(opening) {
                 words = words.dropFirst(opening.count)

@@ -166,8 +166,10 @@ struct YAMLReader: ~Copyable {
         return index
     }
 
-    /// Returns where the parser stopped and why. As in yaml.v2, the message has the zero-based line of
-    /// libyaml's mark, plus one for scanner errors, and omits line 0.
+    /// Returns the parser's error. Its `stop` is the exact location.
+    ///
+    /// The line number in the message imitates Go's yaml.v2. It counts from 1 for scanner errors, and from 0
+    /// for other errors. Line 0 is not shown.
     private func problem() -> ConfigError {
         var error = parserError()
         let mark = parser.pointee.problem_mark

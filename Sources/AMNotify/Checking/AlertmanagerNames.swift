@@ -1,7 +1,7 @@
 /// The names that templates can use in Alertmanager 0.35.
 ///
-/// Every other name that AMServer knows is an extension. So `check-config --compat` reports a new function,
-/// field or built-in template without any change here.
+/// `check-config --compat` reports every other name that AMServer knows as an extension. A function, field or
+/// built-in template that is added to AMServer therefore needs no change here.
 enum AlertmanagerNames {
     /// Go's functions, followed by the ones that Alertmanager adds.
     static let functions = words(

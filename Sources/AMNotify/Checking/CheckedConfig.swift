@@ -78,8 +78,8 @@ package struct CheckedConfig: Sendable {
     /// Whether a server would fail to start with the file.
     package var isFailed: Bool { refusal != nil || templatesError != nil }
 
-    /// Whether Alertmanager would reject the file, miss a part of the configuration, or fail with its
-    /// templates.
+    /// Whether the configuration works only with AMServer. Alertmanager would reject it, ignore a part of it,
+    /// or fail to render its templates.
     package var needsAMServer: Bool { !ownKeys.isEmpty || !ownInputs.isEmpty || !ownNames.isEmpty }
 
     /// Whether some finding points to a probable mistake.

@@ -155,7 +155,8 @@ package struct ConfigCheck: Sendable {
         }
     }
 
-    /// The template files. Nil stands for a pattern that matches nothing, and for a file that cannot be read.
+    /// Reads the template files. The list has a nil for each unreadable file, and for each pattern that
+    /// matches no file.
     private func templateTexts(
         _ configuration: Configuration<any Integration>
     ) -> [(path: String, text: String)?] {

@@ -3,8 +3,8 @@ internal import AMText
 
 /// Implements the `timeout` setting, which ends an attempt and all its requests before the flush's deadline.
 ///
-/// The timeout is measured on the countdown to that deadline: it expires when `millisecondsUntilDeadline` has dropped to
-/// `millisecondsLeftAtTimeout`.
+/// It has no clock of its own, and uses the time that remains until the flush's deadline. For example, if 60
+/// seconds remain at the start, a timeout of 10 seconds expires when 50 seconds remain.
 struct AttemptTimeout: Sendable {
     private let text: String
     /// Returns the milliseconds that remain until the flush's deadline.
@@ -52,7 +52,8 @@ struct AttemptTimeout: Sendable {
         guard millisecondsLeft <= Self.rounding, failure.reason != .contextCanceled else { return failure }
         var explained = failure.prefixed(text + ": ")
         explained.mayRetry = true
-        // As in Alertmanager, the metrics count only the flush's deadline as an exceeded deadline.
+        // As in Alertmanager, the metrics use the reason `contextDeadlineExceeded` only for the flush's
+        // deadline, and not for the `timeout` setting.
         if failure.reason == .contextDeadlineExceeded { explained.reason = .other }
         return explained
     }

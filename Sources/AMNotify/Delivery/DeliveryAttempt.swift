@@ -75,8 +75,8 @@ package enum DeliveryAttempt {
             ending.statusRequest = receipt.statusRequest
             ending.statusRequest?.hide = { collector.hide($0) }
             ending.statusRequest?.request.dialer = kind
-            // The HTTP client takes turns between requests with different `owner` keys. Status requests get
-            // their own key, so that they do not delay this integration's notifications if they hang.
+            // The HTTP client divides its connections among owners. Give status requests their own owner, so
+            // that they do not delay this integration's notifications if they hang.
             ending.statusRequest?.request.owner = "status of " + owner
             return ending
         } catch {

@@ -63,7 +63,8 @@ package struct IntegrationContext: Sendable {
         log: @escaping @Sendable (LogLine) -> Void = { _ in }, machine: Machine = .still
     ) {
         self.http = http
-        // Editors and shells put a byte-order mark in front of keys, or write them as UTF-16.
+        // Some editors and shells save files with a byte-order mark, or as UTF-16. Convert them to plain
+        // UTF-8, so that a secret in such a file still works.
         self.readFile = { await readFile($0).map(FileText.unmarked) }
         self.externalURL = externalURL
         ackBaseURL = externalURL

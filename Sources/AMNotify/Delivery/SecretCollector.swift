@@ -97,8 +97,9 @@ final class SecretCollector: Sendable {
         let content = content.withLock { $0 }
         let texts = content.texts + content.requests.flatMap(Self.secrets)
         let whole = known.value.hiding(SecretRedactor.traces(of: texts))
-        // If this attempt requested a secret URL, also redact the short parts of that URL. The
-        // configuration's redactor omits them, because in other attempts they may be ordinary words.
+        // So far only the long parts of secret URLs are redacted, because a short part may be an ordinary
+        // word. If this attempt requested a secret URL, the response may echo it. So redact the short parts
+        // of that URL too.
         let secretURLs = content.requests.map(\.url).filter { whole.hide($0).hasPrefix(SecretRedactor.mask) }
         return whole.hiding(secretURLs.flatMap(SecretURL.traces))
     }
@@ -113,7 +114,8 @@ final class SecretCollector: Sendable {
 }
 
 extension SecretRedactor {
-    /// The minimum length, in bytes, at which a part of a secret URL is redacted for all integrations.
+    /// The minimum length, in bytes, of a part of a secret URL that is always redacted. Shorter parts are
+    /// redacted only in attempts that request the URL.
     private static let minPartBytes = 16
 
     /// Creates a redactor for every form in which a service may echo these secrets. Create it only once per

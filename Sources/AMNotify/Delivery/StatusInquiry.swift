@@ -37,8 +37,10 @@ package struct StatusRequest: Sendable {
     }
 }
 
-/// The schedule for polling the status of a call or message, which happens after the attempt has succeeded.
-/// If the attempt waited while a phone rings, the other nodes of a cluster would stop waiting and call too.
+/// The schedule for polling the status of a call or message.
+///
+/// Polling starts after the attempt has succeeded, and is not part of it. The other nodes of a cluster wait
+/// only briefly for that success. If the attempt lasted while the phone rings, they would call too.
 package struct StatusInquiry: Sendable {
     /// The polling interval, which is also the timeout of each request.
     package static let interval = GoDuration.seconds(5)
@@ -57,8 +59,8 @@ package struct StatusInquiry: Sendable {
         nextAt = Self.interval <= limit ? acceptedAt + Self.interval : nil
     }
 
-    /// Twilio's status strings. `unsent` are those of a message that it has not sent yet, and `taken` is that
-    /// of a call that was picked up.
+    /// Twilio's status strings. `unsent` means that Twilio has not sent the message yet. `taken` means that
+    /// somebody picked up the call.
     private static let words = (unsent: ["accepted", "scheduled", "queued", "sending"], taken: "in-progress")
 
     /// The outcome after polling has finished, or nil if it is unknown.

@@ -20,8 +20,9 @@ extension LoadedConfiguration {
             let seen = notes.seen
             if let failure = seen.failures.first { return dryRun.redacted(failure) }
             guard case .failed(let text, _, _) = ending.result else { return nil }
-            // Report a template error, or a failure that occurred before any request and without a made-up
-            // file. Any other failure may be caused by the dry run's made-up files or responses.
+            // The dry run's made-up files and responses can cause failures that a real attempt would not
+            // have. So report a failure only if it is a template error, or if no made-up file or response was
+            // used.
             if text.contains("template") || !seen.hasMadeUpFile && dryRun.count == 0 { return text }
             if !seen.hasMadeUpFile { break }
         }

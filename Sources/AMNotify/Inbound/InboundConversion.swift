@@ -35,8 +35,8 @@ struct InboundConversion {
 
     mutating func run() throws(InboundFault) -> InboundPost {
         if let syntaxError {
-            // Only the labels are rendered, for routing. Their templates may fail, because the body's fields
-            // are missing.
+            // The body cannot be parsed, so it becomes an alert that quotes it. Render the labels anyway, so
+            // that the alert can be routed. Labels that need a field of the body may be missing.
             let labels = try pairs(webhook.labels, context.data).filter { !$0.value.isEmpty }
             try addUnknown(sent, labels: LabelSet(labels))
             post.warnings = [
@@ -147,9 +147,11 @@ struct InboundConversion {
         )
     }
 
-    /// Renders the labels as they would be for an empty body. If a request's labels differ from these, the
-    /// templates fit its body even if they found no field. For example, `{{ if .error }}` may test an object,
-    /// and objects do not count as found fields.
+    /// Renders the labels for an empty body, to compare them with a request's labels. If they differ, the
+    /// templates have read something from the request's body.
+    ///
+    /// `context.fields.found` does not always show this, because it does not count objects. For example, `{{
+    /// if .error }}` may test an object.
     private func labelsForEmptyBody() -> [Label] {
         webhook.labels.map {
             Label(

@@ -15,8 +15,9 @@ enum InboundFunctions {
             preconditionFailure("The templates of an inbound webhook are rendered with the body's reader.")
         }
         if arguments[0].isEmpty { return .text("") }
-        // The number of fields that the templates find decides whether they fit the body. Do not count the
-        // field that holds the JSON string, so that only fields inside the JSON count.
+        // If the templates find none of their fields in a body, the body counts as not understood. Reading
+        // the JSON string has just counted as a found field. Undo that, so that only fields inside the JSON
+        // count.
         context.fields.found = max(0, context.fields.found - 1)
         do throws(InboundFault) {
             return try reader.value(ofEmbedded: AlertmanagerFunctions.text(arguments, 0))

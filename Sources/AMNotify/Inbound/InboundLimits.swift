@@ -14,6 +14,7 @@ enum InboundLimits {
     static let alertBytes = 128 << 20
     /// The bytes that each label or annotation counts toward `alertBytes`, in addition to its name and value.
     static let pairOverhead = 32
-    /// The step limit applies to the sum of all templates over all elements.
+    /// The limits for executing templates. `steps` limits the total work of all templates for one request,
+    /// over all elements of `for_each`.
     static let rendering = RenderLimits(steps: 20_000_000, output: 16 << 20, depth: 1_000)
 }

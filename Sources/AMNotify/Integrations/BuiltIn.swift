@@ -6,8 +6,8 @@ enum BuiltIn {
     /// The text of a template that calls a built-in one with the notification's data.
     static func call(_ name: String) -> String { "{{ template \"\(name)\" . }}" }
 
-    /// The syntax error in a template that may use only the language's own functions, or nil if there is
-    /// none.
+    /// Returns the syntax error in a template, or nil if there is none. Only the functions that are built
+    /// into Go's template language count as defined.
     static func syntaxFault(_ text: String) -> String? {
         TemplateSet(functions: FunctionTable([])).compile(text, as: .text).failure?.message
     }

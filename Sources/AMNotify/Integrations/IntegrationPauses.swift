@@ -33,13 +33,15 @@ extension MatrixSection {
 extension NtfySection {
     static let defaultPause = GoDuration.milliseconds(1_000)
     var destination: String? { serverURL?.text }
-    /// The order in the queue of `pause`, highest first: `priority` minus 4, the default for firing alerts.
+    /// Queued messages with a higher value are sent first. Firing alerts have ntfy priority 4 by default, so
+    /// 4 is subtracted to make the default 0.
     var queuePriority: Int { Ntfy.priority(named: priority.trimmingWhiteSpace()).map { $0 - 4 } ?? 0 }
 }
 
 extension PushoverSection {
     package var destination: String? { userKeyFile.isEmpty ? userKey.revealed : userKeyFile }
-    /// The order in the queue of `pause`, highest first: `priority` minus 2, the default for firing alerts.
+    /// Queued messages with a higher value are sent first. Firing alerts have Pushover priority 2 by default,
+    /// so 2 is subtracted to make the default 0.
     package var queuePriority: Int {
         Int(priority.trimmingWhiteSpace()).flatMap { (-2...2).contains($0) ? $0 - 2 : nil } ?? 0
     }
@@ -49,8 +51,9 @@ extension TwilioSection {
     /// A call rings for a minute, and listening to it takes more time. SMS are spaced out only so that an
     /// alert storm produces few of them.
     var defaultPause: GoDuration { isCall ? .minutes(2) : .seconds(15) }
-    /// Identifies the account and the sending number. Waiting notifications are combined into one message
-    /// only if this is equal, because an integration with another account may be the fallback for this one.
+    /// Identifies the account and the sending number. Queued notifications are combined into one message only
+    /// if they have the same sender. A second account may be the fallback for the first, so its messages must
+    /// be sent separately.
     var sender: String? {
         [apiURL?.text ?? "", accountSID, apiKeySID, authToken.revealed, authTokenFile, from].joined(
             separator: "\n")

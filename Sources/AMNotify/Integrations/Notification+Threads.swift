@@ -4,8 +4,8 @@ internal import AMModel
 // thread. These rules apply to both.
 
 extension Notification {
-    /// Whether this is the last message of its thread. The group's next notification starts a new thread,
-    /// even if it only reports resolved alerts, as it can with `notify_missed`.
+    /// Whether this is the last message of its thread. The group's next notification starts a new thread.
+    /// That is true even if it has only resolved alerts, which `notify_missed` makes possible.
     var endsThread: Bool { reason == .allAlertsResolved }
 
     /// Returns a string that the integration stored in the notification log at its last successful delivery.

@@ -1,5 +1,6 @@
-/// The built-in templates for chats with short messages. What the alerts share is said once, and each alert
-/// has one line: the usual list of all labels would fill WeCom's limit with a dozen alerts.
+/// The built-in templates for chat services with a small size limit. They show what the alerts share once,
+/// and then one line per alert. Listing all labels, as other templates do, would reach WeCom's limit with a
+/// dozen alerts.
 enum BriefTemplates {
     static let source = blocks + defaults
 

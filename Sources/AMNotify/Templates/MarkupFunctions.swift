@@ -7,7 +7,7 @@ enum MarkupFunctions {
     static let all = [
         function("slackEscape") { _ in .slack }, function("markdownEscape") { _ in .markdown },
         function("telegramEscape") { _ in .telegramMarkdownV2 }, function("jiraEscape") { _ in .jira },
-        // Escapes for the service that gets the message: several may share a template.
+        // Escapes for whichever service gets the message, so that several services can share one template.
         function("serviceEscape") { ($0.attachment as? MarkupScope)?.markup ?? .none },
         shorten,
     ]

@@ -63,8 +63,9 @@ extension Rendering {
 
     /// Inserts `remark` between the list of alerts and the footer, or appends it if there is no footer.
     ///
-    /// The footer is the last paragraphs, such as links, that the shortened `text` and the `whole` text have
-    /// in common. If they also occur earlier in `whole`, they are the end of each alert and not a footer.
+    /// The footer, such as a paragraph of links, is found by comparison. It consists of the final paragraphs
+    /// that `text` and `whole` have in common. If those paragraphs also occur earlier in `whole`, the
+    /// template repeats them for each alert, so they are not a footer.
     private static func insert(_ remark: String, into text: String, shortenedFrom whole: String) -> String {
         let (bytes, all) = (Array(text.trimmingWhiteSpace().utf8), Array(whole.trimmingWhiteSpace().utf8))
         let shared = zip(bytes.reversed(), all.reversed()).prefix { $0 == $1 }.count

@@ -21,7 +21,8 @@ extension TemplateData {
         case all
         /// Only the labels that distinguish the alerts.
         case required
-        /// As many as fit into an SMS. The value is the message's length with only the required labels.
+        /// As many labels as fit into an SMS. The associated value is the length of the message before any
+        /// optional label is added.
         case filling(SMSLength)
     }
 

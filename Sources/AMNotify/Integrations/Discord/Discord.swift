@@ -5,8 +5,9 @@ internal import AMText
 
 /// Posts each notification as an embed to a webhook of Discord.
 ///
-/// Responses follow `StatusRule`, and the URL is a secret. Discord is asked to respond only after the message
-/// is posted: otherwise a message that it loses looks like a success.
+/// Responses follow `StatusRule`, and the URL is a secret. Requests have `wait=true`, so that Discord
+/// responds only after it has posted the message. Without it, Discord reports success even for a message that
+/// it then loses.
 package struct Discord: Integration {
     private let address: SecretAddress
     private let client: HTTPClientOptions

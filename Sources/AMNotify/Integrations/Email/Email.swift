@@ -32,8 +32,8 @@ package struct Email: Integration {
     let hello: String
     let username: String
     let identity: String
-    /// The password for PLAIN and LOGIN, followed by the secret for CRAM-MD5. If they are read from files,
-    /// the password is trimmed of all surrounding whitespace, and the secret only of trailing line endings.
+    /// `password` is for PLAIN and LOGIN, and `secret` is for CRAM-MD5. A password from a file is trimmed of
+    /// all surrounding whitespace. A secret from a file loses only its trailing line endings.
     let password: HTTPClientOptions.Secret
     let secret: HTTPClientOptions.Secret
     /// How tokens for XOAUTH2 are fetched, or nil if it is not used.
@@ -147,8 +147,9 @@ package struct Email: Integration {
         var server = MailServer(
             host: host, port: port, isImplicitTLS: isImplicitTLS, tls: tls, timeoutMilliseconds: left)
         server.owner = IntegrationID(notification).name
-        // A server that expects TLS never sends a greeting, which should be reported quickly. Other servers
-        // delay their greeting on purpose, so each retry waits longer.
+        // A server that expects implicit TLS never greets a plain connection. The first attempt waits only
+        // briefly, so that this mistake is reported quickly. Other servers delay their greeting on purpose,
+        // so each retry waits longer.
         if !isImplicitTLS {
             server.greetingMilliseconds =
                 notification.attempt == 1

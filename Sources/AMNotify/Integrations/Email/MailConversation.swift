@@ -39,8 +39,9 @@ struct MailConversation {
         var code: Int
         /// The server's reply, including the code.
         var reply: String
-        /// Whether this was the first recipient of a transaction in which all were rejected. Code 552 can
-        /// mean "too many recipients", but not for the first one, so it is then a permanent rejection.
+        /// Whether the server rejected all recipients of a transaction, and this was the first of them. Code
+        /// 552 can mean "too many recipients", which is temporary. It cannot mean that for the first
+        /// recipient, so that rejection is permanent.
         var wasFirstOfAllRejected = false
 
         /// Whether a later attempt may succeed. Source: RFC 5321 §4.2.1, §4.5.3.1.10.
@@ -156,7 +157,8 @@ struct MailConversation {
         let from = try envelope.from.get()
         var mail = "MAIL FROM:<\(from)>"
         if offers["8BITMIME"] != nil { mail += " BODY=8BITMIME" }
-        // The next server may not support SMTPUTF8, so it is used only if an address needs it.
+        // The server may relay the email to one that lacks SMTPUTF8. So request it only if an address is not
+        // ASCII.
         let addresses = [from] + ((try? recipients.get()) ?? [])
         let isPlain = addresses.allSatisfy { $0.utf8.allSatisfy { $0 < 0x80 } }
         if offers["SMTPUTF8"] != nil && !isPlain { mail += " SMTPUTF8" }

@@ -7,8 +7,8 @@ internal import AMText
 /// email, which goes only to the remaining recipients. After a change such as an added or resolved alert, it
 /// counts as a new email, which goes to all of them.
 struct MailProgress: Sendable {
-    /// How long recipients that the server rejects temporarily are retried. Until then the notification
-    /// counts as failed, so its resolved alerts stay in the group.
+    /// How long to retry recipients that the server rejects temporarily. During this time the notification
+    /// counts as failed, so the group cannot drop its resolved alerts.
     static let maxWait = GoDuration.hours(4)
 
     /// What an email says about an alert.

@@ -5,8 +5,8 @@ internal import Synchronization
 /// Tracks emails that have reached only some recipients, so that retries go only to the others. The state is
 /// in memory. If it is lost, some recipients get a duplicate.
 final class UnfinishedMails: Sendable {
-    /// An email is forgotten after this time without an attempt. Attempts stop if its group is muted or a
-    /// peer has sent the email.
+    /// An email is forgotten after this time without an attempt. This cleans up emails that are no longer
+    /// retried, for example because the group was muted or a peer sent the email.
     static let maxPause = GoDuration.minutes(10)
 
     private struct Key: Hashable {

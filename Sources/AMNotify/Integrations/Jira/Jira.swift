@@ -5,9 +5,9 @@ internal import AMText
 
 /// Keeps one Jira issue for each group of alerts: finds, creates, updates, closes and reopens it.
 ///
-/// After status 429 or 5xx, the retry starts again with the search. A broken connection is not retried. The
-/// issue's key is also stored in the notification log, because Jira's search finds a new issue only after a
-/// delay.
+/// After status 429 or 5xx, the retry starts again by searching for the group's issue. A broken connection is
+/// not retried. Jira's search finds a new issue only after a delay, so the issue's key is also stored in the
+/// notification log.
 package struct Jira: Integration {
     @Indirect private(set) var section: JiraSection
     let client: HTTPClientOptions

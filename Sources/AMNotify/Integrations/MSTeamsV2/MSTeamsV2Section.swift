@@ -45,8 +45,9 @@ extension MSTeamsV2Section: IntegrationSection {
         try SecretAddress.check(teams.webhookURL, teams.webhookURLFile)
     }
 
-    /// If the entry has its own `http_config` without a proxy URL, it inherits only that URL from `global`. A
-    /// null `http_config` in `global` is then an error, where Alertmanager crashes.
+    /// An entry without `http_config` inherits the one in `global`. An entry whose `http_config` has no proxy
+    /// URL inherits only the proxy URL. In both cases, a null `http_config` in `global` is an error
+    /// (Alertmanager crashes).
     /// Source: config.Config.UnmarshalYAML.
     package mutating func inherit(from global: inout GlobalSettings) throws(ConfigError) {
         if let http, http.proxy.url != nil { return }

@@ -75,8 +75,8 @@ struct Ntfy: Integration {
                 "Used the default priority, since priority is no number from 1 to 5",
                 [LogField("receiver", rendering.notification.receiver)])
         }
-        // A handover gets priority 3, which makes a sound, because it also tests that the phone of the person
-        // on call works.
+        // A handover notice gets priority 3, which makes a sound. The person who goes on call then knows that
+        // their phone works.
         if rendering.notification.reason == .handover { return 3 }
         return rendering.notification.asksForAttention ? 4 : 2
     }

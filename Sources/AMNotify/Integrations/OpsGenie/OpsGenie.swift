@@ -86,8 +86,9 @@ package struct OpsGenie: Integration {
             let authorization = HTTPFields.Field("Authorization", "GenieKey \(key)")
             switch await sender.send(step.method, step.url, step.body, [authorization]) {
             case .success(let answer) where position > 0 && answer.status / 100 == 4 && answer.status != 429:
-                // An update was rejected, but the first request has created the alert, so report a success.
-                // After a failure, each flush would create the alert again, and it would never be closed.
+                // The first request created the alert, and a later request to update it was rejected. Report
+                // a success anyway. If the attempt failed, each flush would create the alert again. No
+                // resolved notification would close it, because the alert would count as never notified.
                 let words =
                     "the alert was created, but update_alerts was refused with status \(answer.status)"
                 rendering.warn(words, [LogField("receiver", notification.receiver)])

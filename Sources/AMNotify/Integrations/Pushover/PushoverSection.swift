@@ -27,7 +27,7 @@ package struct PushoverSection: Sendable {
     package var device = ""
     /// The name of the sound. Default: the user's default sound.
     package var sound = ""
-    /// The priority, -2 to 2. With the default, notices of acknowledgements and handovers have priority 0.
+    /// The priority, -2 to 2. If it is not set, notices of acknowledgements and handovers have priority 0.
     package var priority = ""
     /// How often a message of priority 2 repeats until it is acknowledged. At least `30s`.
     package var retry = GoDuration.zero
@@ -95,8 +95,9 @@ extension PushoverSection: IntegrationSection {
             throw ConfigError("at most one of monospace & html must be configured")
         }
         try pushover.button.check()
-        // Any node may ask Pushover whether the button was pressed, which needs the token. That node may not
-        // have the notification, so it could not render a template.
+        // Any node of the cluster may ask Pushover whether the button was pressed, and needs the token for
+        // that. Another node may have sent the notification, so the asking node has no data to render a
+        // template with.
         if pushover.button.isOn, pushover.token.revealed.contains("{{") {
             throw ConfigError("with ack_button, token must not be a template")
         }

@@ -63,7 +63,8 @@ struct AWSProfile: Sendable {
         return files
     }
 
-    /// Why the profile gives AMServer no credentials although Amazon's SDK would find some, or nil.
+    /// An error message if the profile has only a kind of credentials that AMServer does not support, such as
+    /// SSO. Otherwise nil.
     var unsupportedCredentials: String? {
         guard keys == nil, role?.source == nil, role?.tokenFile.isEmpty != false else { return nil }
         let kinds = [

@@ -13,7 +13,8 @@ struct SlackFirstMessage {
     /// the message's text, which the next reply quotes.
     var uncopiedText: String?
 
-    /// Alertmanager uses the first two keys for `update_message`.
+    /// The keys in the notification log. `channelId` and `threadTs` are the ones that Alertmanager uses for
+    /// `update_message`.
     private static let channelKey = "channelId"
     private static let timestampKey = "threadTs"
     private static let destinationKey = "amserver_channel"

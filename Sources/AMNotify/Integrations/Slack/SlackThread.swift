@@ -18,13 +18,15 @@ struct SlackThread {
     let sender: SlackSender
     let context: IntegrationContext
 
-    /// The timeout of each request that `adopt` sends after a new first message. It is short because peers
-    /// learn of the message only when the attempt ends, and the next peer would send a duplicate after 15
-    /// seconds.
+    /// The timeout of the extra requests that follow a new first message (see `adopt`). It is short, because
+    /// the other nodes learn of the message only when the attempt ends. After 15 seconds without that news,
+    /// the next node would send a duplicate.
     private static let followUpTimeout = GoDuration.seconds(3)
-    /// The limit on `SlackFirstMessage.outdated`.
+    /// How many earlier first messages are remembered, so that they can be updated when the group is
+    /// resolved.
     private static let maxOutdated = 10
-    /// The maximum size of `SlackFirstMessage.uncopiedText`, in bytes.
+    /// The maximum size, in bytes, of a first message's text that is stored so that the next reply can quote
+    /// it.
     private static let maxUnsavedBytes = 2_000
 
     func deliver() async throws(DeliveryFailure) -> Receipt {
@@ -46,8 +48,9 @@ struct SlackThread {
             _ = isShown ? try await reply(to: first) : try await begin(after: first)
             return Receipt(keep: [])
         } catch {
-            // An update may already show the group as resolved. Report a partial delivery, so that the
-            // channel is notified again if the group fires before the retry.
+            // The attempt failed, but an update may already show the group as resolved. Report a partial
+            // delivery. If the group fires again before the retry, the channel is then notified again instead
+            // of still showing "resolved".
             var failure = error
             failure.hasReachedSome = updatesMessage
             throw failure

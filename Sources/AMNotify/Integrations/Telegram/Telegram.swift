@@ -129,8 +129,8 @@ package struct Telegram: ButtonIntegration {
         }
     }
 
-    /// Renders the message with as many alerts as fit. If even one alert is too long, or HTML tags are left
-    /// open, the markup is removed, because Telegram rejects broken markup.
+    /// Renders the message with as many alerts as fit. Truncation or a template mistake can leave an HTML tag
+    /// open, which Telegram rejects. Such a message is sent as plain text.
     private func text(_ rendering: Rendering) -> TelegramText {
         func marked(_ text: String) -> TelegramText { TelegramText(text: text, parseMode: parseMode) }
         let whole = rendering.mainText(message, "message")

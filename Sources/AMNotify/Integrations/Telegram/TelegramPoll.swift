@@ -24,8 +24,9 @@ package struct TelegramPoll: Sendable {
     private static let maxTextLength = 200
 
     private let connection: AckConnection
-    /// The next update ID to fetch, which confirms all earlier updates. It is reset after an empty response,
-    /// because Telegram restarts the IDs after a week without updates.
+    /// The ID of the next update to fetch. Sending it confirms all earlier updates to Telegram. It is reset
+    /// after an empty response: after a week without updates Telegram restarts the IDs, and an old offset
+    /// could skip new updates.
     package private(set) var offset: Int?
     /// Whether the next request asks Telegram to respond at once instead of waiting for updates. It is set
     /// after a failure, so that a recovery is noticed without delay.

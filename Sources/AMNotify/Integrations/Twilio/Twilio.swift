@@ -61,10 +61,11 @@ struct Twilio: Integration {
         return receipt
     }
 
-    /// Renders the text. Notifications of several groups that waited in the queue may be bundled into one.
-    /// The built-in template then gets all their alerts as one group. A user's template may rely on what a
-    /// group's alerts have in common, so it gets only the most urgent group, and an overview of all groups is
-    /// prepended.
+    /// Renders the text. One message may bundle the queued notifications of several groups.
+    ///
+    /// The built-in template then gets all their alerts as one group. A custom template may expect the alerts
+    /// of a single group, so it gets only the most urgent group. An overview of all groups is put before its
+    /// output.
     private func text(_ rendering: Rendering) -> String {
         // Count distinct groups: the same group can be bundled twice if several receivers have this number.
         guard Set(rendering.notification.bundled.map(\.groupKey)).count > 1 else { return filled(rendering) }

@@ -30,7 +30,7 @@ package struct WebhookSection: Sendable {
     var contentType = ""
     /// The fields of a form that replaces the default body. The server encodes them.
     var form: [String: String] = [:]
-    /// A regular expression that the body of a response must [match](#errors-with-status-200).
+    /// A regular expression that must [match](#errors-with-status-200) somewhere in the body of a response.
     var successPattern = ""
     /// The secret that [signs](#signatures) each attempt: `whsec_` followed by Base64.
     var signingSecret = Secret()
@@ -120,7 +120,8 @@ extension WebhookSection: IntegrationSection {
 }
 
 extension FieldType where Value == Secret {
-    /// A secret URL that may be a template. Its syntax is checked with Go's own functions only.
+    /// A secret URL that may be a template. The syntax check knows only the functions that are built into
+    /// Go's template language.
     /// Source: config/common/url.go SecretTemplateURL.
     fileprivate static let templateURL = FieldType.checked(.secretTemplate(named: "common.plain")) {
         (secret, _) throws(ConfigError) in

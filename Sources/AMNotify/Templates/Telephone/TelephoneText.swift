@@ -31,8 +31,8 @@ struct TelephoneText {
     private let lead: Kind?
     /// The distinct descriptions of the first `PageSummary.maxNamed` alerts of `lead`.
     private var leadTexts: [String] = []
-    /// The other kinds as indices in `kinds`, with one list for each sentence: first the kinds that are new
-    /// to the receiver, and then one list for each state.
+    /// The kinds other than `lead`, as indices in `kinds`. Each inner list becomes one sentence. Kinds with
+    /// new alerts come first, followed by one list for each alert state.
     private var sections: [[Int]] = []
     /// The locations of each kind, by index. Nil if the kind is only named or counted.
     private var places: [AlertPlaces?] = []
@@ -57,8 +57,9 @@ struct TelephoneText {
         choosePlaces(pageLabels: summary.sharedLabels)
     }
 
-    /// The full summary. An SMS has all labels except the group labels and the common alert name, which its
-    /// subject already shows. A call has no subject, so it begins with those, and has no further labels.
+    /// The full summary. For an SMS it has all labels, except the group labels and the common alert name. The
+    /// SMS template shows those before the summary. For a call it begins with those, and omits the further
+    /// labels.
     var text: String {
         guard !isSpoken else { return shortText }
         var whole = self
@@ -131,9 +132,11 @@ struct TelephoneText {
         }
     }
 
-    /// The state whose alerts are listed first, because their change caused this notification. Nil if there
-    /// are new alerts. Also nil for a call about some resolved alerts: it begins with "Firing", so the firing
-    /// alerts must follow.
+    /// The state to list first. For example, a notification about an acknowledgement lists the acknowledged
+    /// alerts first. Nil if there are new alerts.
+    ///
+    /// Also nil for a call that reports only some alerts as resolved. That call begins with the word
+    /// "Firing", so the firing alerts must come next.
     private var changedState: PageSummary.State? {
         if kinds.contains(where: \.isNew) { return nil }
         return switch reason {
