@@ -34,8 +34,8 @@ package enum Bcrypt {
         // them in the hash that it computes, and the two hashes would otherwise differ.
         guard let last = letters.firstIndex(of: tail[21]) else { return false }
         tail[21] = letters[last & 0x30]
-        // Every bcrypt version (`$2a$`, `$2y$` …) is checked as `$2b$`, which lacks the old bug with
-        // non-ASCII bytes in passwords.
+        // libcrypt treats some passwords with non-ASCII bytes differently under older bcrypt versions such as
+        // `$2a$`. Go ignores the version, so every hash is checked as `$2b$`.
         let cost = parts.cost < 10 ? "0\(parts.cost)" : "\(parts.cost)"
         return am_crypt_matches(password, "$2b$\(cost)$" + String(decoding: tail, as: UTF8.self))
     }

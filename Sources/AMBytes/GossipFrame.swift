@@ -97,7 +97,6 @@ package struct GossipFrameReader: Sendable {
         } catch {
             throw .malformed(error)
         }
-        // The version is ASCII, so equal strings have equal bytes.
         guard version == GossipFrame.version else { throw .unknownVersion(version) }
         switch kind {
         case 0: return .stream

@@ -42,8 +42,8 @@ package enum LZW {
         var size = 256
         while size < 16384 && size < 4 * bytes.count { size *= 2 }
         var table = [UInt32](repeating: 0, count: size)
-        // In the worst case each byte takes a code of 12 bits; a clear code of 12 bits follows every 3838
-        // codes.
+        // In the worst case, each input byte becomes a 12-bit code, which takes 1.5 bytes. The other terms
+        // leave space for the end code, and for the clear code that is written whenever the table is full.
         let maxOutputLength = bytes.count + bytes.count / 2 + bytes.count / 2048 + 16
         return [UInt8](unsafeUninitializedCapacity: maxOutputLength) { buffer, count in
             count = table.withUnsafeMutableBufferPointer { table in

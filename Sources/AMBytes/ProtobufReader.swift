@@ -6,7 +6,7 @@ package struct ProtobufReader: Sendable {
         /// From 1 to 2^29 − 1.
         package let number: Int
         package let value: Value
-        /// The encoded tag and value, to keep a field that is not known.
+        /// The encoded tag and value. Callers can keep these bytes to write an unknown field back unchanged.
         package let raw: ArraySlice<UInt8>
 
         /// The value as a string; nil if the field has another type.

@@ -1,5 +1,5 @@
 // Template functions stop building a string soon after it exceeds the limit, so that a small template cannot
-// use much memory. As with `GoFormat`, a result that is longer than the limit may be incomplete.
+// use much memory. A result that is longer than the limit may therefore be incomplete.
 
 extension [UInt8] {
     /// How many bytes are rewritten between two checks of the length.

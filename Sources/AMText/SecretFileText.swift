@@ -1,5 +1,5 @@
-/// Extracts a secret from the content of its file, without what editors and tools add. All secrets from files
-/// are read with it.
+/// Extracts a secret from the content of a file. Removes what editors and tools add, such as a byte-order
+/// mark or a final newline. All secrets from files are read this way.
 package enum SecretFileText {
     /// What surrounds the secret and is not part of it.
     package enum Padding: Sendable {

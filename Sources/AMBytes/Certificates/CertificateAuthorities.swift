@@ -55,9 +55,9 @@ package final class CertificateAuthorities: Sendable {
         return isValid ? nil : Self.errorText(X509_STORE_CTX_get_error(context))
     }
 
-    /// Retries a failed verification with each candidate trust anchor, as Go does. OpenSSL builds only one
-    /// chain, to the first anchor with a matching name, even if that anchor has expired or has a different
-    /// key. CCurl has the same workaround for libcurl's OpenSSL.
+    /// Retries a failed verification with each candidate trust anchor, as Go does. OpenSSL tries only the
+    /// first anchor with a matching name, even if that anchor has expired or has a different key. The HTTP
+    /// client has the same workaround in `Sources/CCurl/tls.c`.
     private static func verifyWithEachAnchor(_ chain: [ParsedCertificate], after failed: OpaquePointer)
         -> Bool
     {

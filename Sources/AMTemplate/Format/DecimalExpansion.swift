@@ -19,8 +19,8 @@ struct DecimalExpansion: Sendable {
         }
     }
 
-    /// Computes all digits. Every binary fraction has a finite decimal expansion: with k binary places it is
-    /// an integer times 5ᵏ/10ᵏ.
+    /// Computes all digits exactly. The value is an integer times a power of two. A negative power 2⁻ᵏ equals
+    /// 5ᵏ/10ᵏ, so the integer is multiplied by 5ᵏ and the decimal point moves k digits to the left.
     private static func all(_ value: Double) -> (digits: [UInt8], point: Int) {
         var (mantissa, exponent) = GoFormatFloat.parts(value)
         while mantissa % 2 == 0 {

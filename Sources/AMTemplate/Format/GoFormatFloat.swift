@@ -42,7 +42,6 @@ enum GoFormatFloat {
         if let precision {
             bound = max(precision, 1)
             digits.round(to: bound)
-            // An integer with all its digits needs no exponent.
             if bound > digits.digits.count && digits.digits.count >= digits.point {
                 bound = digits.digits.count
             }

@@ -1,8 +1,9 @@
 /// Counts the open braces inside each `${…}` of nested JavaScript template literals, to recognize the `}`
 /// that ends the `${`.
 ///
-/// As in Go, copies of this struct share their counters; only `copy` and a growing `push` separate them. This
-/// affects where the error is reported if the body of a `range` leaves a brace open.
+/// As in Go, an assigned value shares its counters with the original. The sharing ends only with `copy`, or
+/// when `push` allocates larger storage. It affects where the error is reported if the body of a `range`
+/// leaves a brace open.
 /// Source: Go html/template context.go jsBraceDepth.
 struct BraceStack {
     private final class Counts {

@@ -61,7 +61,8 @@ struct HTMLContext {
             }
         }
 
-        /// Whether it is a part of a script in which `</script` is plain text.
+        /// Whether the state is inside a JavaScript string, template literal or regular expression. There,
+        /// `</script` does not count as the end of the script.
         var isScriptLiteral: Bool {
             switch self {
             case .jsDoubleString, .jsSingleString, .jsTemplateLiteral, .jsRegexp: true

@@ -73,7 +73,7 @@ extension HTMLEscape {
         switch scheme.count {
         case 4: HTMLNames.matches(scheme, at: 0, "http")
         case 5: HTMLNames.matches(scheme, at: 0, "https")
-        // The long s (U+017F) matches `s` under Unicode case folding.
+        // Go's case-insensitive comparison treats `ſ` (U+017F, bytes C5 BF) as `s`, so `httpſ` is safe too.
         case 6:
             HTMLNames.matches(scheme, at: 0, "mailto")
                 || (HTMLNames.matches(scheme, at: 0, "http") && scheme[4] == 0xC5 && scheme[5] == 0xBF)

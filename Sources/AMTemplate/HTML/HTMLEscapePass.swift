@@ -23,18 +23,18 @@ struct HTMLEscapePass {
 
     /// The maximum depth of nested structures and templates, because each level uses the thread's stack.
     static let maximumDepth = 500
-    /// The maximum number of visited nodes. Templates that are nested in unusual ways could make the walk
-    /// visit each node very often.
+    /// The maximum number of node visits. Loop bodies and recursive templates may be walked twice, so the
+    /// visits can double with each level of nesting.
     static let maximumWork = 1_000_000
-    /// The maximum number of nodes visited after an error. Visiting them can only replace the error with
-    /// another.
+    /// The maximum number of node visits after an error. The pass continues after an error only because a
+    /// later error may be reported instead, so a low limit is enough.
     static let maximumWorkAfterError = 10_000
     /// Walks of templates that are called more deeply than this are not cached. A cached walk also stores the
     /// results of all walks nested in it, so deep nesting would waste memory.
     static let maximumCachedNesting = 8
 
-    /// The templates that the source being escaped defines itself. They override the templates of the
-    /// `TemplateSet`, which are in `shared`.
+    /// The source that is being escaped may define templates with `{{define}}`. These are in `own`. They
+    /// override templates of the same name in `shared`, which holds the templates of the `TemplateSet`.
     private let own: [TemplateText: TemplateTree]
     private let shared: [TemplateText: TemplateTree]
     private(set) var walks: HTMLWalks
@@ -175,7 +175,8 @@ struct HTMLEscapePass {
         }
         let (first, isRight) = try body(context, tree)
         if isRight { return first }
-        // The second attempt assumes the context in which the first one ended.
+        // The first walk failed, or the template is recursive and ended in a different context than assumed.
+        // Tries once more, starting from the context in which the first walk ended.
         let (second, isRightNow) = try body(first, tree)
         if isRightNow { return second }
         if first.state == .error { return first }

@@ -78,8 +78,8 @@ enum HTMLNames {
         return scriptTypes.contains(String(start[...last]))
     }
 
-    /// Converts ASCII letters to lower case. Other letters need no conversion, because all known names are
-    /// ASCII.
+    /// Converts a name to lower case, to compare it with the known names. These are all ASCII, so only
+    /// letters whose lower case is ASCII are converted.
     static func lowercased(_ bytes: Bytes) -> String {
         var out: [UInt8] = []
         out.reserveCapacity(bytes.count)

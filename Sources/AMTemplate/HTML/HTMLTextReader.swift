@@ -4,7 +4,8 @@ struct HTMLTextReader {
     typealias Bytes = UnsafeBufferPointer<UInt8>
 
     let bytes: Bytes
-    /// The cached position of the last end tag that was searched for. It is valid until the reader passes it.
+    /// The result of the last search for an end tag: the element, and the position of its end tag. It is
+    /// reused until the reader passes that position.
     private var known: (element: HTMLContext.Element, end: Int) = (.none, 0)
 
     init(_ bytes: Bytes) { self.bytes = bytes }

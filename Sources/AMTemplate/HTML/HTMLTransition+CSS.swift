@@ -81,16 +81,17 @@ extension HTMLTransition {
             if bytes[i] == UInt8(ascii: "\\") {
                 if i + 1 == bytes.count { return unfinishedEscape("CSS", bytes) }
                 next = advancingURLPart(next, Bytes(rebasing: bytes[known..<i]))
-                // Decodes only the backslash and the next character for now. If another escape follows, the
-                // text from this backslash up to that escape is decoded again as a whole.
+                // An escape such as `\3f` may be longer than two bytes, but only two are decoded here.
+                // `known` stays at the backslash, so the whole escape is decoded if the loop finds another
+                // backslash.
                 next = advancingURLPart(next, Bytes(rebasing: bytes[i..<i + 2]))
                 known = i
                 i += 1
             }
             i += 1
         }
-        // The rest starts after the first two characters of the last escape, so further hex digits of that
-        // escape count as plain text.
+        // The loop has already decoded the first two bytes of the last escape, so they are skipped. Any
+        // further hex digits of that escape are read as plain text.
         let rest = known < bytes.count && bytes[known] == UInt8(ascii: "\\") ? known + 2 : known
         return (advancingURLPart(next, Bytes(rebasing: bytes[rest...])), bytes.count)
     }

@@ -55,7 +55,8 @@ extension HTMLTransition {
     /// Handles a `}`, which may end the `${` of a template literal.
     private static func closeBrace(_ context: inout HTMLContext) {
         if let open = context.braces.last {
-            // As in Go, the counter decreases even if the literal's `${` ends here.
+            // If no brace is open, this `}` ends the `${`. As in Go, the counter still drops to -1 before it
+            // is removed, which other contexts that share the counter can see.
             context.braces.setLast(open - 1)
             if open == 0 {
                 context.braces.pop()

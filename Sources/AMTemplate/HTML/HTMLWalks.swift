@@ -6,8 +6,8 @@ struct EscapedTree {
 }
 
 extension HTMLContext {
-    /// Whether the context can be cached. Errors and brace counters cannot, because they are mutated in
-    /// place.
+    /// Whether the context can be cached. A context with an error or with brace counters refers to an object
+    /// that may change later, which would also change the cached copy.
     var isCacheable: Bool { state != .error && !braces.hasCounters }
 }
 

@@ -23,7 +23,7 @@ enum ScriptTags {
         if HTMLTransition.matches(bytes, at: at, "<!--") { return true }
         let word = bytes[at + 1] == UInt8(ascii: "/") ? at + 2 : at + 1
         if HTMLNames.matches(bytes, at: word, "script") { return true }
-        // The long s (U+017F) matches `s` under Unicode case folding.
+        // Go's case-insensitive matching treats `ſ` (U+017F) as `s`, so `ſcript` counts too.
         return HTMLTransition.matches(bytes, at: word, "\u{17F}")
             && HTMLNames.matches(bytes, at: word + 2, "cript")
     }

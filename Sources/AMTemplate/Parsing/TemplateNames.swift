@@ -25,8 +25,8 @@ package struct TemplateNames: Sendable {
     /// In source order.
     package private(set) var uses: [Use] = []
 
-    /// The data-flow graph, with one node for each value in the source. A value either has an origin, or is
-    /// one of the values in `alternatives`, as the result of `or` is one of its arguments.
+    /// The data-flow graph, with one node for each value in the source. A node has either an origin or a list
+    /// of the values that it may be. For example, the `alternatives` of `or a b` are `a` and `b`.
     private var values: [(origin: Origin?, alternatives: [Value])] = []
 
     /// An index into `values`.
@@ -70,9 +70,9 @@ package struct TemplateNames: Sendable {
                 let new = value(oneOf: [result])
                 scope[name] = new
                 if !pipeline.isAssignment { declared.insert(name) }
-                // If a block assigns to an outer variable, the variable may have either value after the
-                // block, so the new value becomes an alternative. In a loop, that also applies to uses before
-                // the assignment.
+                // This block may assign to a variable that was declared outside it. The block may or may not
+                // run, so that variable can have the old or the new value. Adding the new value to the old
+                // node also covers earlier uses, which see the new value in the next iteration of a loop.
                 if !declared.contains(name), let old = outer[name] { values[old].alternatives.append(new) }
             }
         }
@@ -106,7 +106,8 @@ package struct TemplateNames: Sendable {
             let arguments = Array(operands.dropFirst()) + (piped.map { [$0] } ?? [])
             switch command.arguments.first {
             case .function("or", _): piped = value(oneOf: arguments)
-            // `and` returns an earlier argument only if that argument is empty.
+            // `and` returns its last argument, unless an earlier one is empty. Empty results are ignored
+            // here, so only the last argument counts.
             case .function("and", _): piped = arguments.last
             default: piped = operands.first
             }

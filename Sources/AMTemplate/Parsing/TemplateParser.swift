@@ -376,7 +376,8 @@ extension TemplateParser {
             let variable = peekNonSpace()
             guard variable.kind == .variable else { return }
             _ = next()
-            // The token after the space distinguishes "$x :=" from "$x foo"; tokens read ahead are put back.
+            // Looks past any space to see whether the variable is being set (`$x :=`) or only used (`$x
+            // foo`). If it is only used, the tokens are put back.
             let adjacent = peek()
             let following = peekNonSpace()
             let isComma = following.kind == .char && source.bytes[following.start] == UInt8(ascii: ",")

@@ -15,8 +15,8 @@ package struct RenderLimits: Sendable {
         self.depth = depth
     }
 
-    /// The maximum total length of all strings that functions return, in bytes. The step limit alone would
-    /// still let a template build many long strings from short ones.
+    /// The maximum total length of all strings that functions return, in bytes. `output` limits only each
+    /// single string, so a template could otherwise fill the memory with many long strings.
     var texts: Int { output > .max / 5 ? .max : 5 * output }
 
     /// The default limits, high enough for any realistic message.
@@ -35,8 +35,8 @@ package final class RenderContext {
     /// Whether a missing field evaluates to the empty string, which then behaves like an empty map or list.
     /// This is for the templates of inbound webhooks; notification templates follow Go's rules instead.
     let isMissingEmpty: Bool
-    /// If `isMissingEmpty` is set: how many field lookups found a value other than a map, and how many found
-    /// nothing. Inbound webhooks use the counts to detect a body that their templates do not fit.
+    /// Counts field lookups if `isMissingEmpty` is set. Inbound webhooks use the counts to detect a request
+    /// body that lacks the fields that their templates expect. A lookup that returns a map is not counted.
     package var fields = (found: 0, missing: 0)
     /// The number of output bytes that failed renderings have discarded.
     var discardedBytes = 0
@@ -102,8 +102,8 @@ extension RenderContext {
     /// The maximum size of each string, in bytes.
     package var textLimit: Int { limits.output }
 
-    /// Subtracts the cost of a function's result from the remaining steps and, if it is a string, its length
-    /// from `stringBytesLeft`.
+    /// Counts a function's result against the limits. Its size reduces the remaining steps. If it is a
+    /// string, its length also reduces `stringBytesLeft`.
     func chargeResult(_ result: TemplateValue) throws(TemplateCallError) {
         try charge(result)
         guard case .string(let text, _) = result else { return }

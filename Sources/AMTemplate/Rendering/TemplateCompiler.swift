@@ -214,8 +214,8 @@ extension TemplateCompiler {
     @discardableResult
     private mutating func pipeline(_ node: PipelineNode, isUnwrapped: Bool) -> [Int32] {
         if case .pipeline = node.commands[0].arguments[0] {
-            // Sets the node that errors refer to. Operands other than a parenthesized pipeline do that
-            // themselves.
+            // Error messages name the current node. Most operands set that node themselves, but a pipeline in
+            // parentheses does not, so it is set here.
             emit(.at(site(node.position, .pipeline(node))))
         }
         for (i, command) in node.commands.enumerated() {

@@ -26,7 +26,7 @@ enum TemplateInstruction {
     case variableFields(chain: Int32, slot: Int32)
     /// Replaces a value with the value of a chain of its fields. If a method fails, the error names the site.
     case fields(chain: Int32, site: Int32)
-    /// Replaces a nil interface with "no value".
+    /// If the top value is Go's nil (`.null`), replaces it with "no value" (`.nothing`).
     case unwrap
     /// Converts a value to the type of a parameter.
     case fit(type: Int32)

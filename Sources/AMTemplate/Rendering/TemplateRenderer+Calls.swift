@@ -133,8 +133,8 @@ extension TemplateRenderer {
         var arguments = try popArguments(
             call.argumentCount, hasPipedArgument: call.hasPipedArgument, call.function.parameters)
         if let callee = call.callee {
-            // The builtin `call` names its first argument in errors. If that was piped in, it has no source
-            // text, so its string value or type name is used.
+            // The builtin `call` shows the source text of its first argument in errors. A piped argument, as
+            // in `x | call`, has no source text. Its string value or its type name is shown instead.
             var name = callee
             if call.argumentCount == 0, case .string(let text, _) = arguments[0] { name = text }
             if call.argumentCount == 0, name.isEmpty {

@@ -3,8 +3,8 @@ import AMText
 /// Runs compiled templates. The interpreter keeps its call stack on the heap, so that endless recursion in a
 /// template fails with an error instead of overflowing the thread's stack.
 struct TemplateRenderer {
-    /// A value, and whether Go would hold it in an `interface {}`, as it does the elements of a `dict`. Error
-    /// messages then show that as its type.
+    /// A value, and whether Go would store it in an `interface {}`. For example, Go stores the elements of a
+    /// `dict` that way. Error messages show the type of such a value as `interface {}`.
     struct Boxed {
         var value: TemplateValue
         var isBoxed = false
@@ -275,8 +275,8 @@ extension TemplateRenderer {
 
     // MARK: Templates
 
-    /// The maximum total number of variables in all nested template calls. It allows 40 for each call at the
-    /// default maximum depth.
+    /// The maximum total number of variables in all nested template calls. `RenderLimits.standard` allows
+    /// 100,000 nested calls, so this leaves 40 variables for each.
     private static let maximumVariables = 4_000_000
 
     private mutating func lookUp(_ callee: Int32, _ site: Int32) throws(TemplateError) {

@@ -100,8 +100,8 @@ package final class GoTime: TemplateObject {
         let zone = location.zone
         let period = zone.period(at: moment)
         if period.offsetSeconds != 0 {
-            // `period` was looked up as if the local time were UTC, so the real moment may have another
-            // offset.
+            // `moment` still holds the local time as if it were UTC. Subtracting the offset may cross a
+            // change such as the start of daylight saving time. In that case, the offset is looked up again.
             let guess = moment.seconds - Int64(period.offsetSeconds)
             let isRight = guess >= period.start && guess < period.end
             let offset = isRight ? period.offsetSeconds : zone.offset(at: Timestamp(seconds: guess))

@@ -1,8 +1,10 @@
 /// A Go type as templates see it.
 ///
-/// Types are created once, as static constants, and never freed. Values refer to them without reference
-/// counting, which would be a large part of the rendering time. A method that returns its own type must refer
-/// to that type only in its body. Otherwise the lazy initialization of the constants would deadlock.
+/// Types are created once, as static constants, and never freed. So values refer to them without reference
+/// counting, which would take a large part of the rendering time.
+///
+/// A method may use the constant of its own type inside its closure, but not in its parameter list. The list
+/// is built while the constant is being initialized, so reading the constant there would deadlock.
 package struct TemplateType: Sendable {
     /// The kinds of Go's reflection.
     package enum Kind: Sendable {

@@ -34,7 +34,8 @@ package enum TemplateValue: Sendable {
     @inline(always)
     package static func integer(_ value: Int) -> TemplateValue { .int(Int64(value), .int) }
 
-    /// The type; `interface {}` for a nil interface, nil for no value. For a pointer, the type of its target.
+    /// The Go type of the value, or nil for `.nothing`. The type of `.null` is `interface {}`. A pointer has
+    /// the type of its target.
     package var type: TemplateType? {
         switch self {
         case .nothing: nil

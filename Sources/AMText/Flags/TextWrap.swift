@@ -53,9 +53,9 @@ enum TextWrap {
         static func < (a: Cost, b: Cost) -> Bool { a.over != b.over ? a.over < b.over : a.empty < b.empty }
     }
 
-    /// Breaks a paragraph into evenly filled lines, by minimizing the sum of the squared unused space of all
-    /// lines but the last. As in Go, a penalty of 64 for a line that does not end with punctuation favors
-    /// breaks after it.
+    /// Breaks a paragraph into evenly filled lines, by choosing the breaks with the lowest total cost. Each
+    /// line but the last costs the square of its unused width. As in Go, it costs 64 more if it does not end
+    /// with punctuation.
     private static func wrap(_ words: [Substring], width: Int) -> [String] {
         let count = words.count
         // For each word, the least cost of the lines before it, and where the last of those lines begins.

@@ -35,8 +35,8 @@ package struct JSONError: Error, Sendable, Equatable, CustomStringConvertible {
         let shown = UnsafeBufferPointer(rebasing: bytes[offset..<min(offset + length, bytes.count)])
         var text: [UInt8] = []
         Quote.append(shown, to: &text)
-        // As Go does, shows the sequence in backquotes if double quotes would only add backslashes before `\`
-        // and `"`.
+        // Like Go, prefers backquotes, in which `\` and `"` need no escape. Double quotes stay if the
+        // sequence has a space, a backquote, or another character that needs an escape.
         let isPlain = !shown.contains { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "`") }
         let escapes = shown.count(where: { $0 == UInt8(ascii: "\\") || $0 == UInt8(ascii: "\"") })
         if isPlain && text.count == shown.count + escapes + 2 {

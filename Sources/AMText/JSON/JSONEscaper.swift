@@ -68,7 +68,8 @@ package enum JSONEscaper {
         return bits == 0 ? nil : bits.trailingZeroBitCount / 8
     }
 
-    /// The length of the character at which `plainCount` stopped, and its escape; nil if it stays as it is.
+    /// Returns the length in bytes and the escape of the character at `offset`, where `plainCount` stopped.
+    /// The escape is nil if the character needs none.
     @usableFromInline
     static func specialCharacter(in text: UnsafeRawBufferPointer, offset: Int) -> (Int, String?) {
         let byte = text[offset]

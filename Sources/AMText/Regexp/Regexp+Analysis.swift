@@ -1,5 +1,5 @@
-// Static analysis of patterns. Indexes of matchers use the results to rule out most label values without
-// running the pattern.
+// Finds out from a pattern's syntax which strings it can match, such as only those with a certain prefix.
+// Callers use this to rule out most label values without running the pattern.
 extension Regexp {
     /// The maximum number of strings that `literalAlternatives` returns.
     private static let maximumAlternatives = 256
@@ -26,8 +26,9 @@ extension Regexp {
 
     static func requiredPrefix(_ node: RegexpNode) -> String { string(prefix(node).scalars) }
 
-    /// Returns the substrings that every match must contain: the prefix first, then at most four others,
-    /// longest first. If there are none, returns the empty prefix.
+    /// Returns substrings that every match must contain. If all matches start with the same text, that prefix
+    /// comes first. At most four other substrings follow, longest first. If nothing is required, the result
+    /// is one empty prefix, which every string has.
     static func requiredTexts(_ node: RegexpNode) -> [RequiredText] {
         let start = prefix(node).scalars
         let others = literals(node).filter { !start.starts(with: $0) }.sorted { $0.count > $1.count }.prefix(
@@ -37,8 +38,8 @@ extension Regexp {
             + others.map { .init(infix: string($0)) }
     }
 
-    /// The literals that every match of a node contains. They are split at U+FFFD, because it also matches
-    /// any invalid UTF-8 byte.
+    /// The literals that every match of a node contains. U+FFFD in a pattern also matches any invalid UTF-8
+    /// byte, so a match need not contain it. Literals are therefore split at that character.
     private static func literals(_ node: RegexpNode) -> [[UInt32]] {
         switch node {
         case .literal(let scalars, let folds):
@@ -76,7 +77,8 @@ extension Regexp {
         var pattern = pattern
         return pattern.withUTF8 { bytes in
             var parser = RegexpParser(bytes)
-            // A pattern that is invalid on its own has no tree, even if the wrapping makes it valid.
+            // An invalid pattern has no tree. This includes patterns such as `a)(b`, which become valid only
+            // when a caller wraps them as `^(?:…)$`.
             return try? parser.parse()
         }
     }

@@ -15,8 +15,8 @@ package final class Regexp: Sendable {
     /// Whether the pattern has a large character class, such as `.`, or an unbounded repetition, so that its
     /// matches cannot be listed.
     package let hasWildcard: Bool
-    /// Substrings that a string must contain to match the whole pattern. If there are none, it holds only the
-    /// empty prefix.
+    /// Substrings that a string must contain to match the whole pattern. If the pattern requires none, the
+    /// only element is `RequiredText.nothing`, which every string contains.
     package let requiredTexts: [RequiredText]
 
     /// The memory limits for a compiled pattern and its caches in bytes, tried in order. Almost every pattern

@@ -175,8 +175,8 @@ extension RegexpParser {
         throw RegexpError(.invalidPerlOperator, bytes[start..<position])
     }
 
-    /// Consumes `(?P<name>` or `(?<name>`. RE2 gets a group without a name, because it supports only the
-    /// first form and rejects repeated names, which Go allows.
+    /// Consumes `(?P<name>` or `(?<name>`, and removes the name from the pattern for RE2. Unlike Go, RE2
+    /// rejects the second form, and rejects two groups with the same name.
     private mutating func namedGroup(nameAt: Int) throws(RegexpError) {
         let start = position
         guard let end = bytes[start...].firstIndex(of: UInt8(ascii: ">")) else {

@@ -1,5 +1,5 @@
-/// A substring that every match of a pattern contains. An index can search for it instead of running the
-/// pattern.
+/// A substring that every match of a pattern contains. A string without it cannot match, so callers can skip
+/// running the pattern on that string.
 package struct RequiredText: Sendable, Hashable {
     /// The maximum length of a substring that is not a prefix, in bytes. A longer one would rule out hardly
     /// any more strings.

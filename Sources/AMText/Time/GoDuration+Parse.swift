@@ -30,7 +30,8 @@ private struct DurationReader {
         self.style = style
     }
 
-    /// The largest magnitude. Go allows one nanosecond more for negative durations.
+    /// The largest number of nanoseconds, ignoring the sign. The `.go` style allows 2^63, because -2^63 fits
+    /// in an `Int64`; `read` rejects that number if it is positive. The `.flag` style allows only 2^63 - 1.
     var limit: UInt64 { style == .go ? 1 << 63 : 1 << 63 - 1 }
 
     mutating func read() throws(TimeError) -> GoDuration {

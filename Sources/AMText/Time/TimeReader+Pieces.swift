@@ -161,8 +161,8 @@ extension TimeReader {
         }
     }
 
-    /// The length of the abbreviation at the start: three to five capital letters that follow Go's rules, or
-    /// a signed hour.
+    /// Returns the length of the zone abbreviation at the start of `rest`, or 0 if there is none. Accepts the
+    /// same forms as Go, such as `CET`, `CEST`, `GMT+3` and `+03`.
     private static func abbreviationLength(_ rest: ArraySlice<UInt8>) -> Int {
         guard rest.count >= 3, let first = rest.first else { return 0 }
         if rest.starts(with: "ChST".utf8) || rest.starts(with: "MeST".utf8) { return 4 }

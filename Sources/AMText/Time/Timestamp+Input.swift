@@ -1,6 +1,6 @@
 extension Timestamp {
-    /// The layouts that the API accepts, in the order in which they are tried. The last but one, the format
-    /// of `date --rfc-3339=seconds`, is an addition of AMServer.
+    /// The layouts that the API accepts, in the order in which they are tried. Unlike Alertmanager, AMServer
+    /// also accepts `2006-01-02 15:04:05Z07:00`, which is what `date --rfc-3339=seconds` prints.
     /// Source: go-openapi/strfmt DateTimeFormats.
     private static let apiLayouts: [GoTimeLayout] = [
         "2006-01-02T15:04:05.000000Z07:00", "2006-01-02T15:04:05.000000Z0700",

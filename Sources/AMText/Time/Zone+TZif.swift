@@ -44,7 +44,7 @@ private struct TZifReader {
         var start = Head.length
         var timeSize = 4
         if head.version != 0 {
-            // The first block is for programs that know only 32-bit times.
+            // Skips the first block, which has only 32-bit times, and reads the second one.
             start += head.blockLength(timeSize: 4)
             guard let second = self.head(at: start) else { return nil }
             head = second

@@ -14,9 +14,12 @@ package struct ZoneDatabase: Sendable {
         self.file = file
     }
 
-    /// Creates a database with the server's zone from the environment variable `TZ`: a path or a name, or
-    /// `/etc/localtime` if it is not set. The zone is UTC if it cannot be read.
-    /// `path` reads any absolute path. Source: Go time.initLocal.
+    /// Creates a database and loads the server's time zone. The zone is UTC if it cannot be read.
+    /// Source: Go time.initLocal.
+    /// - Parameters:
+    ///   - variableTZ: The environment variable `TZ`: a path or a zone name. Nil means `/etc/localtime`.
+    ///   - file: Reads the file of a zone by the zone's name.
+    ///   - path: Reads a file by its absolute path.
     package init(
         variableTZ: String?, file: @escaping @Sendable (String) -> [UInt8]?, path: (String) -> [UInt8]?
     ) {

@@ -107,7 +107,8 @@ extension GoURL {
             }
             port = text[text.utf8.index(after: end)...]
         } else {
-            // Only `http` and `https` URLs reject a host with several colons.
+            // For `http` and `https`, the port starts at the first colon, so `a:b:80` fails the port check
+            // below. Other schemes use the last colon, so their host may contain colons.
             let colon = UInt8(ascii: ":")
             let isWeb = scheme == "http" || scheme == "https"
             let index = isWeb ? text.utf8.firstIndex(of: colon) : text.utf8.lastIndex(of: colon)

@@ -63,9 +63,9 @@ package enum URLEscape {
                     throw .escape(escape)
                 }
                 let value = UInt8(high << 4 | low)
-                // In a host, only the percent sign and non-ASCII bytes may be escaped. In an IPv6 zone (the
-                // `eth0` of `fe80::1%25eth0`), only the percent sign, spaces and bytes that a host may
-                // contain unescaped.
+                // `%25`, the percent sign, is always allowed. Other escapes in a host must stand for
+                // non-ASCII bytes. In an IPv6 zone (the `eth0` of `fe80::1%25eth0`), they must stand for a
+                // space or for a byte that a host may contain unescaped.
                 let isPercent = value == UInt8(ascii: "%")
                 if part == .host && high < 8 && !isPercent { throw .escape(escape) }
                 if part == .zone && !isPercent && value != UInt8(ascii: " ") && mustEscape(value, .host) {
