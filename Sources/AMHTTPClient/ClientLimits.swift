@@ -9,8 +9,8 @@ package struct ClientLimits: Sendable {
     /// How long a request waits, once its owner has used up its share of `perHost`, before it starts anyway.
     ///
     /// The engine makes up to 256 attempts per integration at once. A fast host responds to all of them
-    /// within this time, so no further connections are opened. With a longer wait, a host that takes 0.1 s
-    /// per request would be limited to 640 requests a second.
+    /// within this time, so no further connections are opened. The wait is short so that it does not limit
+    /// slower hosts: with 64 requests in flight that take 0.1 s each, a host would get only 640 a second.
     package var patience = GoDuration.milliseconds(50)
     /// The maximum number of requests in flight to all hosts. A quarter is reserved for owners with no
     /// request in flight.
@@ -18,7 +18,8 @@ package struct ClientLimits: Sendable {
     /// Concurrent TLS handshakes with one host, and with all hosts; see `HandshakeQueue`.
     package var handshakesPerHost = 8
     package var handshakes = 64
-    /// How long an unfinished handshake counts against the handshake limits.
+    /// How long an unfinished handshake counts against the two handshake limits. After that, the next one may
+    /// begin, so a distant or hanging host does not hold up the others.
     package var handshakePatience = GoDuration.milliseconds(20)
     /// The timeout for a TLS handshake. Source: prometheus/common config, TLSHandshakeTimeout.
     package var handshakeMilliseconds = 10_000

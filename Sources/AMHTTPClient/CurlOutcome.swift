@@ -2,8 +2,8 @@ import AMBytes
 import AMSystem
 import CCurl
 
-/// How libcurl reports a failed transfer, with the translation into Go's error messages. A value, so that
-/// tests need no connection.
+/// The details of a failed libcurl transfer, from which Go's error message is built. It is a plain value, so
+/// tests can create one without a connection.
 struct CurlOutcome {
     var code: CURLcode
     /// libcurl's error message.

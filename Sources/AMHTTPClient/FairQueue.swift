@@ -12,9 +12,9 @@ package import AMText
 ///   *share*. It does not depend on how many requests the other lanes have in flight.
 /// - The share is a soft limit, which only saves connections to a fast host. A request that has waited for
 ///   `patience` starts even if the share is used up, as long as less than half of `total` is in flight.
-/// - With more in flight, a lane exceeds its share only for a *probe*: it starts its newest request once
-///   its previous probe has finished or is a second old. So a host that has recovered gets a request even
-///   if the older ones never get a response.
+/// - Once half of `total` is in flight, a lane exceeds its share only for a *probe*. A probe is the lane's
+///   newest request, and tests whether the host has recovered while older requests still hang. The next
+///   probe may start when the previous one has finished or is a second old.
 /// - The rest of `total` is reserved for lanes with few requests in flight; see `hasCapacity`.
 /// - If there is no capacity even for a probe, a request that hangs is evicted for it; see `displace`.
 ///
@@ -58,8 +58,8 @@ package final class FairQueue<Item> {
         var waiting = 0
         /// The queued requests. May still contain removed tickets, but not as the first or last element.
         var tickets: ArraySlice<Ticket> = []
-        /// The request that was last started beyond the share to test whether the host has recovered, while
-        /// it is in flight. At `until`, the next probe may start even if this one has not finished.
+        /// The probe in flight, if any: a request beyond the share that tests whether the host has recovered.
+        /// At `until`, the next probe may start even if this one has not finished.
         var probe: (ticket: ObjectIdentifier, until: SteadyTime)?
         var isInIdleLanes = false
         var isInBusyLanes = false
@@ -293,8 +293,8 @@ package final class FairQueue<Item> {
     private func dropRemoved(of lane: Lane) {
         while lane.tickets.first?.isRemoved == true { lane.tickets.removeFirst() }
         while lane.tickets.last?.isRemoved == true { lane.tickets.removeLast() }
-        // An `ArraySlice` retains its removed elements, and each ticket retains its lane, so this breaks a
-        // cycle.
+        // An empty `ArraySlice` still retains the tickets that were removed from it, and each ticket retains
+        // its lane. Replace the slice to break that reference cycle.
         if lane.tickets.isEmpty { lane.tickets = [] }
     }
 

@@ -23,8 +23,8 @@ package final class SecretFiles: Sendable {
 
     /// The maximum number of bytes of one file.
     static let maxFileBytes = 4 << 20
-    /// The maximum time that a caller waits, in milliseconds. It is half of the shortest flush timeout, so
-    /// that the error, which names the file, is reported before the flush times out.
+    /// The maximum time that a caller waits, in milliseconds. A notification may time out after as little as
+    /// ten seconds. This wait ends sooner, so the operator sees an error that names the file.
     package static let maxWait = 5_000
 
     private let reads = BlockingCalls<Content> { SecretFiles.readNow($0) }
@@ -44,8 +44,8 @@ package final class SecretFiles: Sendable {
 
     /// Reads a file on the calling thread.
     static func readNow(_ path: String) -> Content {
-        // Without O_NONBLOCK, opening a pipe would wait for a writer, even after a regular file has replaced
-        // the pipe.
+        // Without O_NONBLOCK, opening a pipe that has no writer would hang forever. Later reads of the path
+        // would wait for this one, even after the pipe is replaced by a regular file.
         let file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard file >= 0 else { return failure("open", path) }
         defer { close(file) }

@@ -81,7 +81,8 @@ package final class SystemRoots: Sendable {
         return try? SecretFiles.readNow(path).get()
     }
 
-    /// The names in a directory, without links to other files in it. Sorted.
+    /// Returns the sorted file names in a directory. Symbolic links to other files in the same directory are
+    /// skipped, so that those files are not read twice.
     private static func names(in folder: String) -> [String] {
         guard let stream = opendir(folder) else { return [] }
         defer { closedir(stream) }

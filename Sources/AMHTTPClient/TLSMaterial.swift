@@ -8,8 +8,8 @@ package struct TLSMaterial: Equatable, Sendable {
     package private(set) var certificate: [UInt8]?
     package private(set) var key: [UInt8]?
 
-    /// Returns Alertmanager's error message if these TLS options cannot be used, otherwise nil. Loading a
-    /// configuration fails on a missing file, or on PEM data without a certificate.
+    /// Returns Alertmanager's error message if these TLS options cannot be used, otherwise nil. For example,
+    /// a file may be missing, or may contain no certificate.
     /// Source: prometheus/common config.NewTLSConfigWithContext.
     package static func problem(_ tls: HTTPClientOptions.TLS) -> String? {
         do {

@@ -75,7 +75,8 @@ package struct TargetURL: Sendable, Equatable {
         }
     }
 
-    /// `1.2.3.4:80/x` and `a_b:c` could be read as URLs with a scheme; Go rejects them.
+    /// Rejects a URL without a valid scheme if it has a colon before the first slash, such as `1.2.3.4:80/x`.
+    /// The part before the colon could be mistaken for a scheme. Go rejects such URLs too.
     private func refuseColonInFirstSegment(_ rest: ArraySlice<UInt8>) throws(Problem) {
         let segment = rest.prefix { $0 != UInt8(ascii: "/") }
         if segment.contains(UInt8(ascii: ":")) {

@@ -5,7 +5,8 @@ enum CurlLibrary {
     /// For example `libcurl 7.76.1 with OpenSSL/3.0.7`.
     static var name: String { String(cString: am_curl_name()) }
 
-    /// From 8.17 on, a handle with neither a CA file nor a CA blob may get libcurl's built-in bundle.
+    /// Whether libcurl may load its built-in CA bundle if a handle is given no CA certificates. Versions from
+    /// 8.17 on do that.
     static var insistsOnBundle: Bool { am_curl_version() >= 0x08_11_00 }
 }
 

@@ -122,8 +122,8 @@ extension Transfer {
         curl_slist_free_all(old.1)
     }
 
-    /// The Host header, if libcurl's would differ from Go's: Go keeps a port that the URL names even if it is
-    /// the default port.
+    /// Returns the Host header that Go would send, or nil if libcurl sends the same by itself. libcurl would
+    /// drop a default port such as `:443`, and would send `server_name` instead of the real host.
     private func hostLine(of url: TargetURL) -> String? {
         let renames = url.scheme == "https" && !profile.options.tls.serverName.isEmpty
         let namesUsualPort = url.port == (url.scheme == "https" ? "443" : "80")

@@ -9,13 +9,14 @@ extension Transfer {
     /// Makes a possible retry use a new connection. Called when the request is sent on a reused one.
     ///
     /// If that connection turns out to be closed, libcurl usually retries by itself, on up to five other idle
-    /// connections. They may all be closed too, or the server may process each copy of the request.
-    /// CURLOPT_FRESH_CONNECT prevents this even when it is set so late, because libcurl reads it whenever it
-    /// needs a connection.
+    /// connections. They may all be closed too, or the server may process each copy of the request. With
+    /// CURLOPT_FRESH_CONNECT, libcurl retries on a new connection instead. The option can be set during the
+    /// transfer, because libcurl reads it whenever it needs a connection.
     func prepareRetry() {
         setFreshConnection(true)
-        // Mark the host as unresolved. If its addresses have expired from libcurl's cache by the time of the
-        // retry, the loop then looks them up again, which libcurl must not do itself.
+        // The host's addresses may expire from libcurl's DNS cache before the retry. libcurl must not look
+        // them up itself, because a hanging lookup could block all requests. Mark the host as unresolved, so
+        // that `TransferLoop` does the lookup on another thread.
         job?.addresses = nil
     }
 

@@ -9,7 +9,7 @@ extension Transfer {
         case withoutBody(String)
     }
 
-    /// What the header lines depend on. While it is equal, the lines are reused.
+    /// What the header lines depend on. If the next request has an equal key, it reuses the lines.
     struct LinesKey: Equatable {
         var headers: HTTPFields
         var referer: String?

@@ -15,8 +15,9 @@ import CCurl
 /// - The options of a handle belong to its profile, and `prepare` sets all that depend on the request.
 /// - Error details and the retry count stay in a handle: see `isReusable`.
 extension Transfer {
-    /// How long new connections use the result of a DNS lookup. It is 2 because older libcurl versions count
-    /// whole seconds: with 1, an entry could expire before the request that added it has connected.
+    /// How long libcurl caches the result of a DNS lookup. One second would be too short, because older
+    /// libcurl versions count only whole seconds. An entry could then expire before its request has
+    /// connected.
     private static let addressSeconds: Int = 2
 
     func configureCaches() {
@@ -30,9 +31,9 @@ extension Transfer {
 
     /// Whether the request has left nothing in the handle that could affect the next one.
     ///
-    /// Some libcurl versions never reset `errno`, the verification result or the retry count. They would
-    /// report "connection refused" for a later disconnect, and fail at the sixth retry, counted over all
-    /// requests of the handle.
+    /// Some libcurl versions never reset a handle's `errno`, verification result or retry count. An old
+    /// `errno` would turn a later disconnect into "connection refused". And libcurl allows only five retries,
+    /// which all requests of the handle would have to share.
     var isReusable: Bool {
         (result == CURLE_OK || lacksAddresses) && sendCount < 2 && loop.number(easy, CURLINFO_OS_ERRNO) == 0
     }

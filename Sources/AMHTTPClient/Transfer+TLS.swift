@@ -2,9 +2,10 @@ import AMBytes
 import CCurl
 
 extension Transfer {
-    /// The cipher list. It lowers OpenSSL's security level, because the default level rejects 1,024-bit keys
-    /// and Diffie-Hellman groups, which Go accepts. It moves the DHE ciphers, which Go does not offer, to the
-    /// end, because with them a server may choose a group that is too small.
+    /// The cipher list, which lets OpenSSL connect to the same servers as Go.
+    /// - `@SECLEVEL=1` accepts 1,024-bit keys and Diffie-Hellman groups, which the default level rejects.
+    /// - `+kDHE` moves the DHE ciphers to the end. Go does not offer them, and a server that selects one may
+    ///   choose a group that is too small.
     private static let ciphers = "DEFAULT:+kDHE:@SECLEVEL=1"
     /// The cipher list if `min_version` is below TLS 1.2. OpenSSL allows those versions only at security
     /// level 0.
@@ -48,7 +49,7 @@ extension Transfer {
     }
 
     /// Makes handshakes trust only the CAs of `store`. The handshake callback in `setFixedTLSOptions`
-    /// installs the store, so this keeps libcurl from loading any CAs itself.
+    /// installs those CAs. The options here only keep libcurl from loading other CAs.
     private func trust(_ store: TrustStore) {
         trusted = store
         let setting = "tls_config.ca_file"

@@ -160,7 +160,7 @@ extension TransferLoop {
     }
 
     /// Detaches a request from the queue and from its transfer. If the transfer has not finished, its
-    /// connection must not be reused.
+    /// connection may be dead, so new requests will not use it.
     private func detach(_ job: QueuedRequest) {
         if let ticket = job.ticket.take() { queue.remove(ticket) }
         if let reading = job.awaited.take() { pendingFetches[reading]?.remove(job.id) }

@@ -4,8 +4,9 @@ import AMText
 import CCurl
 import Glibc
 
-/// Resolves host names instead of libcurl. libcurl would start a thread for each connection, and before 7.87
-/// it waits for that thread when a request is aborted, so one hanging lookup would block all notifications.
+/// Resolves host names, so that libcurl does not have to. libcurl would start a resolver thread for each
+/// connection. Versions before 7.87 wait for that thread when a request is aborted, so one hanging lookup
+/// would block all notifications.
 ///
 /// If a transfer has neither a connection to reuse nor cached addresses, it is aborted at once. Its request
 /// waits for a lookup, which all requests for that name share, and then restarts with the addresses.

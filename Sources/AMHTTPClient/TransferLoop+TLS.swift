@@ -15,9 +15,9 @@ extension TransferLoop {
         return store
     }
 
-    /// Starts a separate timeout for the TLS handshake, because libcurl has only one for connecting and the
-    /// handshake together. Alertmanager also aborts a handshake sooner, so that the next attempt may reach a
-    /// server that works.
+    /// Starts the timeout of a TLS handshake. libcurl has only one longer timeout, which covers both
+    /// connecting and the handshake. As in Alertmanager, a hanging handshake fails early, so that the next
+    /// attempt may reach a server that works.
     func beginHandshake(_ handshake: TLSHandshake, of job: QueuedRequest) {
         job.lastHandshake = handshake
         job.transfer?.dial?.connected()
@@ -31,9 +31,9 @@ extension TransferLoop {
         setDeadline(of: job, to: job.end)
     }
 
-    /// Whether the request's current deadline is the timeout of a handshake that has already finished, and
-    /// must be ignored. This happens with an HTTPS proxy: libcurl does not report the end of that handshake,
-    /// and the request goes on to wait for the response to CONNECT.
+    /// Whether the request still has the deadline of a handshake that has finished. Such a deadline must be
+    /// ignored. It happens with an HTTPS proxy: libcurl does not report the end of the handshake with the
+    /// proxy, so the deadline stays while the request waits for the response to CONNECT.
     func hasMetHandshakeDeadline(_ job: QueuedRequest) -> Bool {
         job.deadline != job.end && job.lastHandshake?.isFinished == true
     }

@@ -18,7 +18,7 @@ package struct DescriptorBudget: Sendable, Equatable {
 
     /// A request may hold this many descriptors while it tries IPv6 and IPv4 in parallel, and one afterwards.
     private static let perRequest = 2
-    /// The same for a connection with a mail server.
+    /// The descriptors that a connection with a mail server may hold while it tries IPv6 and IPv4.
     private static let perMail = 2
 
     package init(descriptors: Int, hasPeers: Bool) {
@@ -36,8 +36,8 @@ package struct DescriptorBudget: Sendable, Equatable {
     /// The minimum number of descriptors that a server needs to run.
     package static func minDescriptors(hasPeers: Bool) -> Int { hasPeers ? 48 : 32 }
 
-    /// The descriptor limit that the manual and the systemd units ask for. With it, no other limit has to be
-    /// lowered.
+    /// The descriptor limit that the manual and the systemd units ask for. It is high enough that the server
+    /// does not have to lower any of its connection limits.
     package static let recommended = 65_536
 
     /// Whether a higher limit would let more requests to receivers be in flight.

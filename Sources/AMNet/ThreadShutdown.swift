@@ -3,8 +3,9 @@ import Dispatch
 import NIOCore
 import NIOPosix
 
-// Shuts down SwiftNIO's threads without using Swift's global thread pool (`Tasks` explains why). SwiftNIO
-// calls the completion on that pool unless it is given a Dispatch queue, so each call passes one.
+// Shuts down SwiftNIO's threads. By default, SwiftNIO calls the completion on Swift's global thread pool.
+// That pool aborts the process if it cannot open files in /proc, so each call passes a Dispatch queue
+// instead.
 //
 // A queue needs a thread, and Dispatch waits forever if the system cannot create one. So if no thread can
 // start, the shutdown is skipped, and SwiftNIO's threads run until the process exits. Shutdown errors are

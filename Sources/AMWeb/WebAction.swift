@@ -47,8 +47,8 @@ package struct ResponseContext: Sendable {
     package var configuration: ConfigurationStatus
     /// Renders the labels of a route for a group; called only for routes that have labels.
     package var routeLabels: @Sendable (RouteLabelsRequest) -> LabelSet
-    /// Warnings that presses of the Acknowledge button in notifications do not reach this node, as complete
-    /// sentences.
+    /// Warnings for the status, as complete sentences. They report that this node does not receive the
+    /// presses of Acknowledge buttons in notifications.
     package var buttonWarnings: [String] = []
     /// Warnings about senders that this node rejects, as complete sentences.
     package var senderWarnings: [String] = []

@@ -98,7 +98,8 @@ package struct WebApp: Sendable {
         guard let sent = RequestTarget(request.target) else {
             return RouteMatch(WebRoute(.answer(Responses.plain(400, "400 Bad Request"))))
         }
-        // A redirect to the clean path would lose posted data: most clients follow with a GET or not at all.
+        // Serve a path with `//` or `..` as if it were clean, instead of redirecting. A redirect would lose
+        // posted data, because most clients follow it with a GET or not at all.
         let target = sent.cleaned
         if let link = LinkRouter.match(request, target, in: self) { return link }
         if target.path == options.routePrefix + "/api/v2" {

@@ -237,8 +237,8 @@ extension TokenCache {
         var request = OutgoingRequest(
             method: "POST", url: tokenRequest.options.tokenURL, headers: headers, body: body, options: client,
             keptBodyLimit: Self.maximumBytes)
-        // Several receivers may wait for this token. Give the request its own `owner`, and so its own queue,
-        // so that it does not wait behind the requests of one of them.
+        // Several receivers may wait for this token. Give the token request its own `owner`, which has its
+        // own queue. It then does not wait behind any receiver's notifications.
         request.owner = "token \(tokenRequest.options.hashValue)"
         let response = try await sendToEndpoint(request, tokenRequest, send)
         var content = response.body
@@ -255,9 +255,9 @@ extension TokenCache {
         }
     }
 
-    /// Sends a token request. If it inherits the receiver's proxy and does not reach the token endpoint
-    /// through it, the request is repeated without a proxy. The first try gets only half of the time, because
-    /// a proxy may never respond for a host that it cannot reach.
+    /// Sends a token request. With `sharesProxy`, it first tries the receiver's proxy. If the token endpoint
+    /// cannot be reached that way, it tries again without a proxy. The first try gets only half of the time,
+    /// because a proxy may never respond for a host that it cannot reach.
     private func sendToEndpoint(
         _ request: OutgoingRequest, _ tokenRequest: TokenRequest, _ send: Send
     ) async throws(TransportFailure) -> IncomingResponse {

@@ -114,8 +114,8 @@ package struct WebSocketHandshake: Sendable {
     }
 
     private mutating func tunnelIsOpen() throws(TransportFailure) -> [Step] {
-        // Reject bytes that follow the proxy's response. They were not encrypted by the server, and must not
-        // be mistaken for data that it sent over TLS.
+        // The server has not been sent anything yet, so no bytes should follow the proxy's response. Reject
+        // any that do. Otherwise they could be mistaken for data that the server sent over TLS.
         guard received.isEmpty else {
             throw TransportFailure(.connection, "the proxy sends data before it is asked")
         }

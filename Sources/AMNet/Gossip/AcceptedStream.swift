@@ -44,8 +44,7 @@ final class AcceptedStream {
         }
         try pipeline.addHandler(connection)
         let bound = NIOLoopBound(self, eventLoop: streams.eventLoop)
-        // Begin in the next task of the event loop, because the channel is not registered, and so not active,
-        // yet.
+        // The channel is not active yet, so begin in the next task of the event loop.
         streams.eventLoop.execute { bound.value.begin() }
     }
 
@@ -100,8 +99,8 @@ final class AcceptedStream {
         connection.beginReading()
     }
 
-    /// Starts the timeout within which this node must reply. Until then, the connection does not count as
-    /// idle.
+    /// Starts the timeout within which this node must reply. While the peer waits for the reply, the
+    /// connection does not count as idle.
     private func awaitReply() {
         idleSince = .distantFuture
         connection.limit(deadline)

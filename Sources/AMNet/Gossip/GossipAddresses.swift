@@ -66,7 +66,7 @@ package struct GossipAddresses: Sendable, Equatable {
         }
     }
 
-    /// Source: Go strconv.Atoi.
+    /// Parses the port of an address. Source: Go strconv.Atoi.
     private static func number(_ digits: String, of address: String) throws(GossipTransportError) -> Int {
         let bare = digits.utf8.first == 0x2B || digits.utf8.first == 0x2D ? digits.dropFirst() : digits[...]
         guard !bare.isEmpty, bare.utf8.allSatisfy({ (0x30...0x39).contains($0) }) else {
@@ -81,9 +81,11 @@ package struct GossipAddresses: Sendable, Equatable {
             "address \(address): invalid port: strconv.Atoi: parsing \(Quote.quote(digits)): \(why)")
     }
 
-    /// Returns the address to advertise. This is `--cluster.advertise-address` if it is set, and otherwise
-    /// the listen address. If the listen address is a wildcard, it is the machine's first private address, or
-    /// failing that, with `allowsPublic`, its first public one.
+    /// Returns the address to advertise, which is the first of these that exists:
+    /// 1. `--cluster.advertise-address`.
+    /// 2. The listen address, unless it is a wildcard.
+    /// 3. The machine's first private address.
+    /// 4. The machine's first public address, but only with `allowsPublic`.
     /// - Throws: Alertmanager's error message.
     package func advertised(
         bound: Endpoint, machine: MachineAddresses, allowsPublic: Bool

@@ -7,8 +7,8 @@ import Synchronization
 
 /// What all parts of a gossip transport share, on any thread.
 final class GossipShared: Sendable {
-    /// Wraps the callback, because a closure must not be stored directly in a `Mutex`: Swift 6.3 adds two
-    /// thunks at each access, until a call overflows the stack.
+    /// Wraps the callback in a struct. If a closure is stored directly in a `Mutex`, Swift 6.3 wraps it in
+    /// further closures (thunks) at each access. After many accesses, calling it overflows the stack.
     private struct Receiver {
         let deliver: GossipTransport.Deliver
     }

@@ -52,8 +52,8 @@ final class GossipStreams {
 
     /// Gives an accepted connection a new stream number after a user message was read, so that it can carry
     /// the next message.
-    /// - Parameter decoder: Keeps the message that was read counted in the memory budget, until its stream is
-    ///   closed or the deadline passes.
+    /// - Parameter decoder: The decoder of the message that was read. It is kept until that stream is closed
+    ///   or the deadline passes, so that the message still counts against the memory budget.
     /// - Returns: The number of the next stream.
     func advance(from number: UInt64, holding decoder: StreamDecoder, until deadline: NIODeadline) -> UInt64 {
         let bound = NIOLoopBound(self, eventLoop: eventLoop)

@@ -116,7 +116,7 @@ package final class GossipTransport: Sendable {
         bootstrap.withBoundSocket(descriptor).whenComplete { result in
             switch result {
             case .success:
-                // NIO calls `listen` again with a shorter queue. This restores the length.
+                // SwiftNIO has called `listen` again with a smaller backlog. Restore the larger one.
                 _ = Glibc.listen(descriptor, ListeningSocket.backlog)
             case .failure(let error):
                 shared.notice("listen", "connections of the gossip cannot be accepted: \(error)")

@@ -21,7 +21,8 @@ final class KeptConnections {
     func keep(_ connection: StreamConnection, after dial: Dial, hasReceipt: Bool) {
         entries.append(Entry(connection: connection, peer: dial.to, hasReceipt: hasReceipt))
         connection.serve { [self] event in handle(event, of: connection) }
-        // The peer closes an idle connection after the full timeout, so stop using it after half of that.
+        // The peer closes a connection that is idle for `dial.timeout`. Close it after half of that time, so
+        // that no message is sent just as the peer closes it.
         connection.limit(.now() + .nanoseconds(dial.timeout.count / 2))
         connection.expectReceipts()
     }

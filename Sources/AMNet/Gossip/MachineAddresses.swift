@@ -39,8 +39,8 @@ package struct MachineAddresses: Sendable, Equatable {
         ordered.first { !SpecialNetworks.special.contains($0.address) }?.address
     }
 
-    /// The addresses that other machines can reach: those of the default route's interface first, then IPv4,
-    /// then the larger networks.
+    /// The addresses that other machines can reach, best first. Addresses on the default route's interface
+    /// are preferred. After that, IPv4 is preferred to IPv6, and then larger networks to smaller ones.
     /// Source: hashicorp/go-sockaddr ifaddrs.go GetPrivateInterfaces, GetPublicInterfaces.
     private var ordered: [Entry] {
         func rank(_ entry: Entry) -> (Int, Int, Int) {

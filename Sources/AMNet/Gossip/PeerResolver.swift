@@ -89,8 +89,8 @@ package final class PeerResolver: Sendable {
         }
     }
 
-    /// Looks up the peers. `done` is called once on a thread of the resolver, at the latest when the limit
-    /// has passed, and must return quickly. After `stop` it may not be called.
+    /// Looks up the peers. `done` is called once on a thread of the resolver, and must return quickly. It is
+    /// called at the latest after `request.limit`, unless the resolver is stopped first.
     package func resolve(_ request: Request, done: @escaping @Sendable (ResolvedPeers) -> Void) {
         isOpen.withLock { isOpen in
             guard isOpen else { return }
@@ -120,9 +120,9 @@ package final class PeerResolver: Sendable {
         let status = getaddrinfo(host, nil, &hints, &list)
         let code = errno
         defer { if let list { freeaddrinfo(list) } }
-        // EAI_AGAIN means either a timeout or a server failure, which Docker's DNS reports for a container
-        // that has not started yet. The elapsed time separates the two: the shortest timeout in resolv.conf
-        // is about a second.
+        // EAI_AGAIN means either a timeout or a failure of the DNS server. Docker's DNS reports such a
+        // failure for a container that has not started yet. A timeout takes at least about a second, so the
+        // elapsed time shows which of the two happened.
         if status == EAI_AGAIN, NIODeadline.now() > start + .milliseconds(900) {
             return .failure("lookup \(host): \(timeoutText)")
         }
@@ -140,7 +140,7 @@ package final class PeerResolver: Sendable {
         return .addresses(found)
     }
 
-    /// Source: Go net.DNSError.
+    /// Returns Go's message for an error of `getaddrinfo`. Source: Go net.DNSError.
     private static func errorText(_ status: CInt, _ code: CInt) -> String {
         switch status {
         case EAI_NONAME, -5: "no such host"

@@ -103,8 +103,8 @@ final class PeerSearch {
         if pendingLookups == 0 { lookupsEnded() }
     }
 
-    /// Reports the result after all lookups have ended. If no peer has an address, the request has
-    /// `waitsIfEmpty` and there is time left, it pauses and looks up again instead.
+    /// Called when all lookups have ended, and normally reports the result. With `waitsIfEmpty`, it instead
+    /// retries after a pause if no peer has an address and there is time left.
     private func lookupsEnded() {
         let isFound = peers.contains {
             if case .resolved(let endpoints) = $0 { !endpoints.isEmpty } else { false }

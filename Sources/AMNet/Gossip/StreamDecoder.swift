@@ -47,7 +47,8 @@ final class StreamDecoder {
     /// Whether any byte was received.
     private(set) var hasBegun = false
 
-    /// The approximate memory of one node in a message, in bytes.
+    /// A message with a peer's full state lists the nodes of the cluster. This is the approximate memory of
+    /// one such entry, in bytes.
     private static let nodeSize = 256
 
     init(_ shared: GossipShared, _ eventLoop: any EventLoop, _ reader: StreamReader) {
@@ -83,8 +84,8 @@ final class StreamDecoder {
         return true
     }
 
-    /// Decodes the waiting bytes. `then` is called once on the event loop, for a plain message before this method
-    /// returns. It is not called if nothing waits or decoding is in progress already.
+    /// Decodes the waiting bytes, and calls `then` once on the event loop. For an uncompressed message, that
+    /// happens before this method returns. Does nothing if no bytes wait or decoding is already in progress.
     func work(then: @escaping (Outcome) -> Void) {
         guard !isBusy, !isOver, !pending.isEmpty else { return }
         let plain = lockedReader.add(exchange(&pending, with: []), decompresses: false)

@@ -40,7 +40,8 @@ struct KafkaFunctions {
     typealias Text = UnsafePointer<CChar>
     typealias ErrorText = UnsafeMutablePointer<CChar>
     typealias Context = UnsafeMutableRawPointer?
-    /// Gets a message, whose first field is its error code.
+    /// Reports the outcome of one message. The second argument points to librdkafka's message struct. Only
+    /// the error code is read, which is the struct's first field.
     typealias DeliveryCallback = @convention(c) (Handle, UnsafePointer<CInt>, Context) -> Void
     typealias ErrorCallback = @convention(c) (Handle, CInt, Text, Context) -> Void
     /// Gets the broker's name and id, OpenSSL's error code, and a certificate with its depth in the chain.

@@ -39,7 +39,8 @@ package final class KafkaProducer {
 
     /// Creates a producer.
     /// - Parameter properties: Settings of librdkafka, by name.
-    /// - Parameter environment: Names the CAs to trust, as for `HTTPClient`.
+    /// - Parameter environment: The environment variables. SSL_CERT_FILE and SSL_CERT_DIR name the CAs to
+    ///   trust if `tls` names none.
     package init(
         topic name: String, properties: [String: String], tls: HTTPClientOptions.TLS?,
         environment: [String: String] = [:]
@@ -59,8 +60,8 @@ package final class KafkaProducer {
             CallbackState.of(context)?.connectionErrors.append(String(cString: text))
         }
         if callbacks.tls?.serverName != nil {
-            // This fails only if the library was built without TLS, and then it rejects the TLS properties
-            // too.
+            // The result can be ignored. The call fails only if librdkafka was built without TLS, and then
+            // setting the TLS properties below fails too.
             _ = kafka.confSetVerify(configuration) { _, _, _, code, depth, bytes, count, text, _, context in
                 let certificate = Array(UnsafeBufferPointer(start: bytes, count: count))
                 if depth == 0, CallbackState.of(context)?.tls?.isNamed(in: certificate) != true {

@@ -2,8 +2,8 @@ import AMBytes
 import NIOCore
 import NIOPosix
 
-/// Gives SwiftNIO addresses that were looked up before. Its own resolver looks up one name after the other,
-/// so a name that hangs would delay all mail servers.
+/// A resolver that returns addresses that were looked up before. SwiftNIO's default resolver looks up one
+/// name at a time, so one hanging lookup would delay the connections to all mail servers.
 struct KnownAddresses: Resolver, Sendable {
     let addresses: [IPAddress]
     let loop: any EventLoop

@@ -3,8 +3,8 @@ import NIOCore
 import Synchronization
 
 final class MailChannel: MailConnection {
-    /// The connection and the handler that assembles its replies. The handler is stored here because the
-    /// pipeline removes it when the server closes the connection, and with it the server's last reply.
+    /// The connection and the handler that assembles its replies. When the server closes the connection, the
+    /// pipeline drops the handler. The reference here keeps it, so the server's last reply can still be read.
     struct End: Sendable {
         var channel: any Channel
         var reader: NIOLoopBound<MailChannelHandler>

@@ -28,7 +28,8 @@ package final class MailClient: Sendable {
         slots = ConnectionSlots(total: connections, perHost: connections / 4, hungAfter: hungAfter)
     }
 
-    /// Starts the thread now. Its event queue needs file descriptors, which may run out later.
+    /// Starts the thread now instead of at the first email. Starting it needs file descriptors, and the
+    /// process may have none left by then.
     package func prepare() {
         // This fails only after `stop`.
         _ = try? streamDialer.loop()

@@ -50,8 +50,8 @@ enum MailFailures {
         }
     }
 
-    /// Explains a failed keyUsage check, which Go does not make and BoringSSL cannot disable. Returns nil for
-    /// other errors.
+    /// Returns a helpful message if BoringSSL rejected the keyUsage of a certificate, or nil for other
+    /// errors. Go accepts such certificates, but BoringSSL's check cannot be turned off.
     static func keyUsage(in words: String) -> String? {
         guard words.contains("KEY_USAGE_BIT_INCORRECT") else { return nil }
         return "tls: the keyUsage of the peer's certificate does not allow this handshake, even with "

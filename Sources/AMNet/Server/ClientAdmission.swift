@@ -52,11 +52,13 @@ final class ClientAdmission {
         self.settings = settings
     }
 
-    /// Why the client is no longer accepted, or nil if it is, or if the current settings cannot be used.
+    /// Returns why the current settings reject the client. Returns nil if they accept it, or if they cannot
+    /// be loaded.
     func problem() -> String? {
         guard let current = try? source.current(), current.context !== settings.context else { return nil }
         let problem = current.problem(withOpenConnectionOf: layer.peerCertificate)
-        // Keep the old settings after a rejection, so that the client's pipelined requests are rejected too.
+        // The check is skipped while the current settings equal the stored ones. So store them only on
+        // success. Otherwise a rejected client's pipelined requests would be accepted.
         if problem == nil { settings = current }
         return problem
     }

@@ -77,8 +77,8 @@ final class ConnectionLimiter: ChannelDuplexHandler {
         return poll(&wanted, 1, 0) == 1
     }
 
-    /// Closes the connection that has been idle the longest, but only if a client waits to be accepted,
-    /// because a request may already be in transit on an idle connection.
+    /// Closes the connection that has been idle the longest, if a new client waits to be accepted. Idle
+    /// connections are not closed without that need, because a request in transit on one would be lost.
     private func closeIdleIfNeeded() {
         guard hasWaitingClient else { return checkLater() }
         let limit = shared.configuration.limits.connections
@@ -129,7 +129,8 @@ final class ConnectionLimiter: ChannelDuplexHandler {
         context.fireErrorCaught(error)
     }
 
-    /// Stops accepting for a while. Otherwise the channel would try again at once while a client waits.
+    /// Stops accepting for a while after `accept` has failed. The client is still waiting, so without a pause
+    /// the listener would retry in a busy loop.
     private func pauseAccepting(_ context: ChannelHandlerContext) {
         guard !isPaused else { return }
         isPaused = true

@@ -1,12 +1,14 @@
 import NIOCore
 
-/// Moves the client's acknowledgement of the server's HTTP/2 settings before its first request.
+/// Makes the server's HTTP/2 settings apply to the client's first request.
 ///
-/// swift-nio-http2 applies the configured header size limit only once the client has acknowledged it, and
-/// until then closes the connection at 16 KiB. But clients send their first request without waiting for the
-/// settings, and cookies can be larger. So the library gets an acknowledgement right after the client's
-/// preface, and the real one is dropped. This is safe while no setting is stricter than the library's
-/// default.
+/// swift-nio-http2 applies the configured header size limit only after the client has acknowledged the
+/// settings. Until then, it closes the connection if the headers exceed 16 KiB. But clients send their first
+/// request before they acknowledge, and their cookies can be larger than that.
+///
+/// So this handler inserts an acknowledgement right after the client's preface, and drops the real one. Keep
+/// every setting at least as generous as swift-nio-http2's default. A stricter one would be enforced before
+/// the client knows about it.
 /// Source: RFC 9113 §3.4, §4.1, §6.5.
 final class EarlySettingsAck: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer

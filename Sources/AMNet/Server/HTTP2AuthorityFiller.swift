@@ -4,7 +4,8 @@ import NIOHTTP2
 
 /// Gives a request without `:authority` the value of its `host` field, or an empty one.
 ///
-/// HAProxy forwards requests of HTTP/1.x in this form, and the library's codec would reset their streams.
+/// HAProxy omits `:authority` when it forwards an HTTP/1.x request over HTTP/2. swift-nio-http2 would reject
+/// such a request by resetting its stream.
 /// Source: RFC 9113 §8.3.1.
 final class HTTP2AuthorityFiller: ChannelInboundHandler {
     typealias InboundIn = HTTP2Frame.FramePayload

@@ -139,7 +139,7 @@ package final class HTTPServer: Sendable {
                 .childChannelOption(.tcpOption(.init(rawValue: TCP_KEEPCNT)), value: 9)
         }
         let channel = try bootstrap.withBoundSocket(descriptor).wait()
-        // NIO calls `listen` again with a shorter queue. This restores the length.
+        // SwiftNIO has called `listen` again with a smaller backlog. Restore the larger one.
         _ = listen(descriptor, ListeningSocket.backlog)
         return channel
     }

@@ -26,9 +26,11 @@ struct HeadRewriter {
     private var length: [UInt8]?
     private var hasCoding = false
 
-    /// Whether some lines end in CRLF and others in a bare LF. A proxy may have treated the bare LF as part
-    /// of a value, so the bytes after this request cannot be trusted. A bare LF before a continuation line
-    /// does not count, because the lines form one value either way.
+    /// Whether some lines end in CRLF and others in a bare LF. A proxy may have read the bare LF as part of a
+    /// value, and so may disagree on where the request ends. No further request may then be read from the
+    /// connection.
+    ///
+    /// A bare LF before a continuation line does not count, because both lines form one value either way.
     var isAmbiguous: Bool { hasBareEnd && hasFullEnd }
 
     /// Consumes bytes up to the end of the header section.

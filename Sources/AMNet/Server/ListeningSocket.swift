@@ -1,5 +1,5 @@
-// The socket types need `import CCurl`, because Swift attributes them to the first C module that loads them,
-// which may be CCurl instead of Glibc.
+// Do not remove `import CCurl`. Both CCurl and Glibc include the C socket headers, and Swift treats the
+// socket types as part of whichever module it loads first.
 import AMSystem
 import CCurl
 import Glibc
@@ -11,8 +11,8 @@ struct ListeningSocket {
     /// The length of the queue of connections that wait to be accepted; the kernel reduces it to its limit.
     static let backlog: CInt = 4_096
 
-    /// Opens, binds and listens. For all addresses of the machine, `0.0.0.0` included, one socket serves both
-    /// families if IPv6 works, otherwise IPv4 only.
+    /// Opens, binds and listens. If the host is empty, `0.0.0.0` or `::`, one socket accepts both IPv4 and
+    /// IPv6. On a machine without IPv6, it accepts only IPv4.
     /// Source: Go net `favoriteAddrFamily`, `listenTCP`.
     /// - Throws: Go's error message, for example `listen tcp 127.0.0.1:9093: bind: address already in use`.
     init(_ address: ListenAddress) throws(HTTPServerError) {

@@ -1,8 +1,8 @@
 import Synchronization
 
-/// Produces the pieces of one streamed response on a thread pool. It prepares at most one piece beyond those
-/// that the connection has asked for. While the client keeps up, one thread produces the next piece while the
-/// event loop sends the previous one.
+/// Produces the pieces of one streamed response on a thread pool. It works one piece ahead: while the event
+/// loop sends a piece, a thread produces the next one. Then it waits until the connection asks for that
+/// piece, so a slow client does not cause pieces to pile up.
 final class PieceProducer: Sendable {
     /// Nil marks the end of the response.
     typealias Piece = [UInt8]?

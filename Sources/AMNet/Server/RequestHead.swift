@@ -66,7 +66,7 @@ struct RequestHead {
         return nil
     }
 
-    /// The target as path and query, also if the client sent a complete URL, as to a proxy.
+    /// The path and query of the target. If the client sent a complete URL, its scheme and host are removed.
     var path: String {
         guard !target.hasPrefix("/") else { return target }
         for scheme in ["http://", "https://"] where target.lowercased().hasPrefix(scheme) {

@@ -1,7 +1,7 @@
 import NIOCore
 
-/// Cuts the bytes of a connection into pieces that never reach beyond the end of a request, so that each
-/// header section passes a `HeadRewriter` and no body does.
+/// Cuts the bytes of a connection into pieces for the HTTP parser. Header sections are first normalised by a
+/// `HeadRewriter`, but bodies must stay unchanged. So no piece may reach beyond the end of its request.
 ///
 /// Only the parser decides where a request ends: it gets one piece after the other, and its results are
 /// reported through `headWasParsed` and `requestHasEnded`.
@@ -48,8 +48,8 @@ struct RequestSplitter {
         }
     }
 
-    /// Returns the number of bytes up to the next possible end of a chunked body, which is an LF that may end
-    /// an empty line. Returns the count of all bytes if there is none.
+    /// Returns the number of bytes up to the next point at which a chunked body could end. Such a body ends
+    /// with an empty line, so this looks for an LF that could end one. Without such an LF, all bytes count.
     private static func possibleEnd(ofChunks bytes: ByteBufferView) -> Int {
         var from = bytes.startIndex
         while let end = bytes[from...].firstIndex(of: 0x0A) {

@@ -16,7 +16,7 @@ struct ResponseHead {
     /// Whether the connection closes after the response.
     var isLast: Bool
 
-    /// Source: RFC 9110 §5.6.7.
+    /// The format of the `Date` header. Source: RFC 9110 §5.6.7.
     private static let date = GoTimeLayout("Mon, 02 Jan 2006 15:04:05 GMT")
 
     init(_ response: HTTPResponse, to request: ServerConnection.PendingRequest) {

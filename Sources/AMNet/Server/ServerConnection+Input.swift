@@ -150,8 +150,8 @@ extension ServerConnection {
 }
 
 extension ServerConnection.IncomingRequest {
-    /// Appends a part of the body. At first, at most 1 MiB of the declared length is reserved. The rest is
-    /// reserved only once that much has really arrived.
+    /// Appends a part of the body. A client may declare a huge length and then send nothing. So at most 1 MiB
+    /// is reserved at first, and the full length only after more than 1 MiB has arrived.
     fileprivate mutating func append(_ bytes: [UInt8]) {
         let before = request.body.count
         let after = before + bytes.count

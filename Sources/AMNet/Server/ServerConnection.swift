@@ -24,9 +24,9 @@ struct ServerConnection {
         case response(HTTPResponse, to: Int)
         /// A further piece of the streamed response to the request with this number, or nil at its end.
         case piece([UInt8]?, of: Int)
-        /// Reports how many written bytes have not been sent yet. The handler must pass this event after
-        /// performing actions if `waitsForClient` is true, and before the events `timer`, `stop` and
-        /// `received(.closed)`.
+        /// Reports how many written bytes have not been sent yet. The handler must pass this event:
+        /// - after it has performed actions, if `waitsForClient` is true;
+        /// - before the events `timer`, `stop` and `received(.closed)`.
         case unsent(Int)
         /// All bytes are sent, and the server's side is closed.
         case outputClosed
@@ -71,8 +71,8 @@ struct ServerConnection {
     enum Receiving {
         /// A TLS handshake.
         case handshake
-        /// Nothing since the last request. This includes a new connection, because clients open some in
-        /// advance.
+        /// Nothing: the connection is idle. A new connection counts as idle too, because clients open
+        /// connections before they have a request to send.
         case nothing
         /// A header section.
         case head

@@ -35,8 +35,9 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
     private var isReading = false
     /// Whether a `read` of the channel was deferred because of backpressure.
     private var readIsHeld = false
-    /// The timer for `connection.wakeAt`. It is rescheduled only if that time moves earlier, because each
-    /// event of a busy connection moves it later.
+    /// The timer for `connection.wakeAt`. On a busy connection, each event moves that time later, and
+    /// rescheduling each time would be wasteful. So the timer is rescheduled only if the time moves earlier.
+    /// Otherwise it fires too early, and is set again.
     private var timer: (task: Scheduled<Void>, time: SteadyTime)?
 
     init(loop: ServerLoop, remote: String, stream: HTTP2StreamWriter? = nil) {

@@ -20,7 +20,8 @@ protocol OpenConnection: AnyObject {
 extension ChannelHandlerContext {
     /// Calls `close`, and does not wait for the client's response to the TLS close_notify.
     func closeWithoutWaiting(_ close: () -> Void) {
-        // A close on the TLS handler's own context skips that handler, and so its graceful shutdown.
+        // The TLS handler would wait for the client's close_notify. Closing through that handler's own
+        // context bypasses the handler, so the socket closes at once.
         let layer = try? pipeline.syncOperations.context(handlerType: NIOSSLServerHandler.self)
         close()
         layer?.close(promise: nil)
@@ -55,8 +56,8 @@ final class ServerLoop {
         emptied = nil
     }
 
-    /// Lets requests in progress finish and closes all other connections. Completes when no connection is
-    /// left, at the latest shortly after the deadline, when the rest is closed.
+    /// Closes idle connections, and lets requests in progress finish. At the deadline, it closes all
+    /// remaining connections. The future completes when no connection is left.
     func stop(deadline: NIODeadline) -> EventLoopFuture<Void> {
         isStopping = true
         let promise = eventLoop.makePromise(of: Void.self)

@@ -34,7 +34,8 @@ struct ServerTLSContext {
         if !settings.cipherSuites.isEmpty {
             let suites = try settings.cipherSuites.map(Self.suite)
             tls.cipherSuiteValues = suites.filter { $0.rawValue >> 8 != 0x13 }
-            // The suites of TLS 1.3 cannot be configured: a list of only those allows only that version.
+            // The suites of TLS 1.3 cannot be configured, so they were filtered out above. If no suite is
+            // left, the operator listed only TLS 1.3 suites. Then allow only TLS 1.3.
             if tls.cipherSuites.isEmpty {
                 tls.cipherSuites = defaultCipherSuites
                 tls.minimumTLSVersion = .tlsv13

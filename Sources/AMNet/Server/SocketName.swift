@@ -1,9 +1,9 @@
-// The socket types need `import CCurl`, because Swift attributes them to the first C module that loads them,
-// which may be CCurl instead of Glibc.
+// Do not remove `import CCurl`. Both CCurl and Glibc include the C socket headers, and Swift treats the
+// socket types as part of whichever module it loads first.
 import CCurl
 import Glibc
 
-/// A socket address: IP address and port, or the port of a virtual machine.
+/// A socket address: an IP address with a port, or a vsock port (for a server in a virtual machine).
 struct SocketName {
     var storage = sockaddr_storage()
     var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
@@ -35,7 +35,7 @@ struct SocketName {
         return found
     }
 
-    /// The address of `vsock://:PORT`, at which the host of a virtual machine reaches it.
+    /// Parses `vsock://:PORT`. A server in a virtual machine listens there for connections from the host.
     init(vsock text: String) throws(HTTPServerError) {
         guard let port = text.split(separator: ":").last.flatMap({ UInt32($0) }) else {
             throw HTTPServerError(.address, "listen vsock: address \(text): invalid port")
@@ -48,8 +48,8 @@ struct SocketName {
 
     /// Copies a socket address. Fails for families other than IPv4 and IPv6.
     init?(_ address: UnsafeMutablePointer<sockaddr>) {
-        // Read the family from raw memory, because the C module that declares `sa_family` depends on the
-        // order in which modules are loaded.
+        // Read the family from raw memory instead of using the field `sa_family`. Swift treats that field as
+        // part of whichever C module it loads first, so it may not be visible in this file.
         switch CInt(UnsafeRawPointer(address).loadUnaligned(as: sa_family_t.self)) {
         case AF_INET: self.init(raw: address, length: socklen_t(MemoryLayout<sockaddr_in>.size))
         case AF_INET6: self.init(raw: address, length: socklen_t(MemoryLayout<sockaddr_in6>.size))

@@ -9,7 +9,8 @@ struct ClientTLSContext: Sendable {
     private enum Trust {
         case anyCertificate
         case named(CertificateAuthorities)
-        /// The system's CAs are read only for a handshake, because an email may be sent without TLS.
+        /// The system's CAs. They are not read until a handshake needs them, because an email may turn out to
+        /// be sent without TLS.
         case system(SystemRoots)
     }
 

@@ -8,7 +8,8 @@ extension TLSConfiguration {
             .ecdsaSecp384R1Sha384, .rsaPssRsaeSha384, .rsaPkcs1Sha384,
             .ecdsaSecp521R1Sha512, .rsaPssRsaeSha512, .rsaPkcs1Sha512, .rsaPkcs1Sha1,
         ]
-        // Before TLS 1.3, the curve of a certificate must also be among those for the key exchange.
+        // Before TLS 1.3, a certificate's curve must also be offered for the key exchange. So add P-521 here
+        // too.
         curves = [.x25519_MLKEM768, .x25519, .secp256r1, .secp384r1, .secp521r1]
     }
 }

@@ -4,8 +4,8 @@ import AMSystem
 import NIOCore
 import NIOSSL
 
-/// Performs the steps of a `WebSocketHandshake`. The handlers after it get nothing unless the socket opens, and
-/// everything from then on. Confined to its event loop.
+/// Performs the steps of a `WebSocketHandshake`. During the handshake, it passes nothing to the next
+/// handlers. Once the WebSocket is open, it passes everything on. Confined to its event loop.
 final class WebSocketOpener: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer

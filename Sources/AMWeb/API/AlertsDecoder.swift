@@ -15,7 +15,7 @@ struct BodyError: Error, Sendable, Equatable {
     }
 
     /// A value of the wrong type.
-    /// - Parameter field: The field path as Go reports it, or nil if Go decodes the value on its own.
+    /// - Parameter field: The path of the field in Go's error message, or nil if that message names no field.
     /// Source: Go encoding/json UnmarshalTypeError.
     init(found: JSONReader.Kind, at field: String? = nil, wanted: String) {
         let place = field.map { "struct field \($0)" } ?? "value"
@@ -327,8 +327,8 @@ extension AlertsDecoder {
         return false
     }
 
-    /// Decodes a string into `texts`. The loop handles common escapes, such as the `\u0026` for `&` in each
-    /// generator URL of Prometheus.
+    /// Decodes a string into `texts`. This fast path also handles common escapes, because Prometheus writes
+    /// each `&` in a generator URL as `\u0026`. Rare escapes and errors are left to `unusualString`.
     @inline(always)
     private mutating func string(_ body: Body) throws(BodyError) -> Range<Int> {
         let start = texts.count

@@ -17,7 +17,7 @@ enum CrossOrigin: Sendable, Equatable {
         request.method == "OPTIONS" && !(request.headers["Access-Control-Request-Method"] ?? "").isEmpty
     }
 
-    /// Whether every browser sends a preflight before it lets a page of another origin make this request.
+    /// Whether all browsers send a preflight before this request if it is cross-origin.
     static func needsPreflight(_ request: HTTPRequest) -> Bool {
         if request.method == "DELETE" { return true }
         // A `Content-Type` with several types, such as `application/json;, text/plain`, may skip the

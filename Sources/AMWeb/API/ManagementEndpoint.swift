@@ -8,7 +8,8 @@ enum ManagementEndpoint {
         .answer(call.request.method == "HEAD" ? Responses.empty(200) : Responses.plain(200, "OK"))
     }
 
-    /// GET and HEAD /-/ready. It does not need the alert tables, so a probe never waits for a busy engine.
+    /// GET and HEAD /-/ready. It uses `decode`, whose view has no alerts and is available without waiting for
+    /// the engine. So a probe gets its response even while the engine is busy.
     static func readiness(_ call: inout EndpointCall) -> WebAction {
         let (ready, isHead) = (probe(&call), call.request.method == "HEAD")
         return .decode { context in

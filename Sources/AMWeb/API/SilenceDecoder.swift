@@ -130,7 +130,7 @@ extension SilenceDecoder {
     }
 }
 
-// Values. `place` is the field path in Go's error messages, or nil if Go decodes the value on its own.
+// Values. `place` is the path of the field in Go's error message, or nil if that message names no field.
 extension SilenceDecoder {
     private static func json<Value>(_ read: () throws(JSONError) -> Value) throws(BodyError) -> Value {
         do throws(JSONError) {

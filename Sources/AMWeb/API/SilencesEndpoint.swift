@@ -85,8 +85,8 @@ enum SilencesEndpoint {
         guard draft.annotations[SilenceAnnotation.override] != nil else {
             return .input({ .setSilence(draft, $0) }) { answer($0, warning: draft.warning) }
         }
-        // This silence is an on-call override. Its warning depends on the other overrides, which only the
-        // full view of `inspect` contains.
+        // This silence is an on-call override, and its warning depends on the other overrides. The view that
+        // `decode` provides lacks them, so use `inspect` to get a complete view.
         return .inspect { context in
             let warning = context.view.settings.warning(aboutOverride: draft, at: context.now.wall)
             return .input({ .setSilence(draft, $0) }) { answer($0, warning: warning) }

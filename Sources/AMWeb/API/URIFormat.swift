@@ -14,7 +14,8 @@ enum URIFormat {
         let hasScheme = schemeEnd > rest.startIndex
         rest = rest[schemeEnd...]
         if let query = rest.firstIndex(of: UInt8(ascii: "?")) { rest = rest[..<query] }
-        // A path without a leading slash is opaque after a scheme, and invalid without one.
+        // A path without a leading slash is valid only after a scheme, as in `mailto:a@b`. Go does not check
+        // such a path any further.
         guard rest.first == UInt8(ascii: "/") else { return hasScheme }
         if hasScheme, rest.dropFirst().first == UInt8(ascii: "/") {
             let authority = rest.dropFirst(2)

@@ -15,11 +15,11 @@ package struct Caller: Sendable {
     /// Whether the caller has only the rights that an access file gives to `anyone`.
     var isAnonymous = false
     var origin = CrossOrigin.any
-    /// The origin of the foreign web page that sent this modifying request, if it is allowed only because no
-    /// origin restriction is configured. Otherwise nil.
+    /// The origin of the foreign web page that sent this request. It is set only if the request changes
+    /// something and the server does not restrict origins. The status then warns about it.
     package var uncheckedOrigin: String?
-    /// The successful password check of this request, if any. `stillAllows` reuses it instead of running
-    /// bcrypt.
+    /// The successful password check of this request, if any. A long-running request is authorised again
+    /// later (`WebGate.stillAllows`), and this result saves running bcrypt again.
     var verifiedPasswords = BasicAuthCache()
 
     /// A caller of a server without an access file.

@@ -12,8 +12,8 @@ package struct OriginRule: Sendable {
 
     /// `--web.cors.origin`, or nil if it was not given.
     private let pattern: Regexp?
-    /// The host and port of the external URL. An `Origin` with this host counts as the server's own, like one
-    /// that matches the `Host` header, because a proxy may replace that header.
+    /// The host and port of the external URL. The server's own pages are normally recognised by an `Origin`
+    /// that matches the `Host` header. A proxy may replace `Host`, so an `Origin` with this host counts too.
     private let externalHost: String?
 
     package init(pattern: Regexp? = nil, externalURL: String = "") {

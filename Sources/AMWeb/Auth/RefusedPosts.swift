@@ -6,7 +6,8 @@ package import AMText
 /// go unnoticed, because it pages nobody, so the log, the status and a metric report it. Not synchronised:
 /// the request handler protects it with a lock.
 package struct RefusedPosts: Sendable {
-    /// How long the status warns after a rejection. Prometheus posts again within two minutes.
+    /// How long the status warns after a rejection. Prometheus posts again within two minutes, so the warning
+    /// stays for as long as its posts are rejected.
     private static let shownFor = GoDuration.minutes(10)
     /// The minimum time between two log lines.
     private static let logInterval = GoDuration.minutes(1)

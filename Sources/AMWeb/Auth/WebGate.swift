@@ -82,8 +82,9 @@ package struct WebGate: Sendable {
         rules.proxy.flatMap { ProxyHeaders(request, $0, address).explanation }.map { "; " + $0 } ?? ""
     }
 
-    /// Whether a request that is still in flight would be allowed again. It does not run bcrypt, so a
-    /// password whose hash has changed counts as wrong.
+    /// Whether the current rules still allow a request that is in flight. It reuses the request's earlier
+    /// password check instead of running bcrypt. If the user's hash has changed since, that check no longer
+    /// applies, and the result is false.
     package func stillAllows(_ request: HTTPRequest, needing access: Access, of caller: Caller) -> Bool {
         if case .allowed = decide(request, needing: access, caller.verifiedPasswords) { true } else { false }
     }

@@ -36,7 +36,8 @@ package struct WebSecurity: Sendable, Equatable {
     package struct PasswordCheck: Sendable, Equatable {
         package var password: String
         package var hash: String
-        /// Whether the user exists. The comparison runs either way, so that timing does not reveal it.
+        /// Whether the user exists. The password is compared even for an unknown user, so that the response
+        /// time does not reveal which users exist.
         package var isKnownUser: Bool
         /// Identifies the result in the cache.
         package var key: BasicAuthCache.Key

@@ -2,8 +2,8 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// GET /api/amserver/v1/alerts: the alerts that have changed since the revision (version of the alert list)
-/// that the client has, or all of them.
+/// GET /api/amserver/v1/alerts. The client names the *revision* (version) of the alert list that it has, and
+/// gets the alerts that have changed since. Without a known revision, it gets all alerts.
 enum AlertChangesEndpoint {
     static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
         let (options, live) = (call.options, call.app.live)

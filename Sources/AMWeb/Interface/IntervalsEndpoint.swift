@@ -4,8 +4,8 @@ internal import AMText
 
 /// GET /api/amserver/v1/intervals: the time intervals, each with a calendar of a week.
 enum IntervalsEndpoint {
-    /// The length of the calendar. It has an extra hour, to cover the whole week in which daylight saving
-    /// time ends.
+    /// The length of the calendar: seven days and one hour. The week in which daylight saving time ends is an
+    /// hour longer than other weeks.
     private static let week = GoDuration.hours(7 * 24 + 1)
 
     static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {

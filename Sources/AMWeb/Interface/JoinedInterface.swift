@@ -44,8 +44,8 @@ struct JoinedInterface: Sendable {
             })
     }
 
-    /// The file at `assets/DIGEST/PATH`, for any digest: while a cluster is upgraded, the page may have come
-    /// from a node of another version.
+    /// Returns the file at `assets/DIGEST/PATH`. The digest is ignored. During a cluster upgrade, the browser
+    /// may have loaded the page from a node with another version, and so with another digest.
     func file(at path: String) -> InterfaceFile? {
         let parts = path.split(separator: "/", maxSplits: 2)
         return parts.count == 3 && parts[0] == "assets" ? files[String(parts[2])] : nil

@@ -10,7 +10,8 @@ internal import Synchronization
 /// or notifications. The browser then fetches what has changed. The changed alerts are rendered once for all
 /// browsers.
 package final class LiveUpdates: Sendable {
-    /// A pre-rendered response that updates a client from any revision in `revisions` to the last one.
+    /// A pre-rendered response. It updates a client from any revision in `revisions` to the newest revision
+    /// of that range.
     struct PreparedChanges {
         var revisions: ClosedRange<UInt64>
         var compressed: HTTPResponse
@@ -24,9 +25,9 @@ package final class LiveUpdates: Sendable {
     private let prefix: String
     private let streams: EventStreams
     private let revisions = Mutex(AlertRevisions())
-    /// The revision of the alerts that was last sent to the streams, with its prepared response. It has its
-    /// own lock, so that connection threads do not wait while `revisions` is locked for a slow comparison of
-    /// all alerts.
+    /// The revision of the alerts that was last sent to the streams, with its prepared response. `revisions`
+    /// stays locked while all alerts are compared, which is slow. This value has its own lock, so connection
+    /// threads can read it in the meantime.
     private let announced = Mutex<(revision: UInt64, changes: PreparedChanges?)?>(nil)
 
     init(_ options: WebOptions) {

@@ -6,8 +6,9 @@ enum SignInEndpoint {
     /// GET /sign-in. The path has only one segment, because a browser resends a password automatically only
     /// for URLs in and below the directory of the path that asked for it.
     static func get(_ call: inout EndpointCall) -> WebAction {
-        // If the user is signed in, redirect to the web interface. The URL is relative, like all of its URLs,
-        // and the browser keeps the fragment.
+        // If the user is signed in, redirect to the web interface. The browser keeps the `#…` part of the
+        // URL, so the user returns to the same screen. The location is relative, so it also works behind a
+        // proxy.
         guard call.caller.isAnonymous else { return .answer(Responses.redirect(302, to: "./", "GET")) }
         var answer = Responses.problem(
             401, "you are not signed in: this request has no password, no token and no user from a proxy")

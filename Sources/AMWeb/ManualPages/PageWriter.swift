@@ -53,8 +53,9 @@ struct PageWriter: Sendable {
         return out
     }
 
-    /// Returns the `state` of a page. Only notifications to the recipients of the schedule's routes count for
-    /// it. A copy that a route with `continue` sends elsewhere, such as to an archive or a chat, does not.
+    /// Returns the `state` of a page. A route with `continue` may send a copy elsewhere, such as to an
+    /// archive or a chat. Such a copy does not make the page `delivered` or `failing`. Only notifications
+    /// from the schedule's own routes do.
     private func state(_ status: PageStatus, _ labels: LabelSet) -> String {
         if status.isResolved { return "resolved" }
         if status.acknowledgedBy != nil { return "acknowledged" }

@@ -74,7 +74,8 @@ package struct ConcurrencyLimit: Sendable {
     package init(limit: Int) { self.limit = max(1, limit) }
 
     /// Tries to admit a request.
-    /// - Returns: The response that rejects it, or nil if it is admitted. Then `leave` must be called.
+    /// - Returns: The response that rejects it, or nil if it is admitted. Call `leave` when an admitted
+    ///   request ends.
     package mutating func enter(method: String) -> HTTPResponse? {
         guard method == "GET" else { return nil }
         if inFlight >= limit {

@@ -4,8 +4,8 @@ internal import AMText
 /// The numbers behind the metrics of the event recorder.
 package struct EventRecorderStats: Sendable {
     package struct Output: Sendable {
-        /// The events that the output accepted, those that it failed on, and the accepted bytes, by event
-        /// type.
+        /// Three counters by event type: the events that the output accepted, the events that it failed to
+        /// write, and the bytes of the accepted events.
         package var accepted: [String: UInt64] = [:]
         package var failed: [String: UInt64] = [:]
         package var bytes: [String: UInt64] = [:]

@@ -94,8 +94,8 @@ struct MetricsPage {
         page.add(MetricCatalogue.integrations, Double(used.reduce(0) { $0 + $1.integrations.count }))
     }
 
-    /// The receivers that are notified by a route or about an on-call handover, each once, in the order of
-    /// the routes.
+    /// The receivers in use, without duplicates. Those that routes notify come first, in the order of the
+    /// routes. Those that are notified of on-call handovers follow.
     var usedReceivers: [Receiver] {
         var seen: Set<String> = []
         let handoverReceivers = view.settings.receivers.reachedByHandovers(of: view.settings.schedules)
@@ -198,8 +198,8 @@ struct MetricsPage {
         page.addSummary(MetricCatalogue.silenceGC, sum: 0, count: 0)
         page.add(MetricCatalogue.silenceGCErrors, 0.0)
         page.add(MetricCatalogue.silenceMaintenance, counters.silenceMaintenance)
-        // The stage `index` is always 0: posted silences are validated first, so only those loaded from the
-        // journal can fail to compile.
+        // In Alertmanager, `stage="index"` counts new silences whose matchers fail to compile. Here it is
+        // always 0, because posted silences are validated first. Only silences from the journal can fail.
         page.add(MetricCatalogue.silenceCompileErrors, 0.0, ("stage", "index"))
         page.add(
             MetricCatalogue.silenceCompileErrors, counters.silenceCompileErrors, ("stage", "load_snapshot"))

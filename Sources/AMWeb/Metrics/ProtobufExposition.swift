@@ -60,7 +60,7 @@ extension Exposition {
         }
     }
 
-    /// The message `Histogram`. Its last classic bucket, +Inf, is the number of all observations.
+    /// Writes the message `Histogram`. The +Inf bucket is left out, because it equals the total count.
     private static func write(_ histogram: Histogram, to message: inout ProtobufWriter) {
         message.uint(1, histogram.count, .always)
         message.double(2, histogram.sum, .always)

@@ -72,7 +72,9 @@ struct AckEndpoint {
         }
     }
 
-    /// - Parameter seenAt: When the page was rendered, so that resubmitting its form does not escalate again.
+    /// Pages the next escalation step now.
+    /// - Parameter seenAt: When the web page was rendered. If the step that it showed has been paged since,
+    ///   no further step is paged. So submitting the form twice escalates only once.
     private func escalate(by author: String, seenAt: Timestamp?, _ page: AckPage, _ view: AlertmanagerView)
         -> WebAction
     {

@@ -9,8 +9,9 @@ extension AckPage {
         resolvable.filter { $0.fingerprint == Fingerprint(hex: text) }
     }
 
-    /// Returns the page that asks whether to resolve an alert. Resolving cannot be undone, because it is
-    /// offered only for alerts that their sender is not expected to post again.
+    /// Returns the page that asks whether to resolve an alert. The button is offered only for alerts that
+    /// their sender is not expected to post again. So an alert that is resolved by mistake does not come
+    /// back.
     func resolveConfirmationPage(_ fingerprint: String) -> HTTPResponse {
         guard let alert = resolvable(withFingerprint: fingerprint).first,
             let sent = linked.sent.first(where: { $0.fingerprint == alert.fingerprint })

@@ -2,8 +2,9 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// The pages behind an acknowledgement link. Each is one response without scripts, because the link gives
-/// access to nothing else. Times are relative, since the reader's time zone is not known.
+/// The web pages behind an acknowledgement link. The reader may have no login, and so could not load other
+/// files from the server. Each page is therefore self-contained, and has no scripts. Times are relative,
+/// because the reader's time zone is not known.
 struct AckPage {
     let linked: LinkedAlerts
     let now: Timestamp

@@ -52,8 +52,8 @@ struct AckPageAlerts {
         let named = all.prefix(Self.limits.counted - (all.count > Self.limits.counted ? 1 : 0))
         let lines = named.map { kind in
             let short = AlertPlaces(of: kind, among: all, pageLabels: pageLabels)
-            // Add more labels to the line only if there is a single kind. With several, space above the form
-            // is short, so those labels appear only below it.
+            // The line normally has only the main labels that say where the alerts fire. If it is the only
+            // line, there is space for the remaining labels too. Otherwise they appear only below the form.
             let places = short.showing(all.count == 1 ? short.furtherLabels : []).phrase
             let state = kind.state != .firing ? "acknowledged" : kind.isNew ? "new" : "firing"
             let marksNews = kind.isNew && !all.allSatisfy(\.isNew)

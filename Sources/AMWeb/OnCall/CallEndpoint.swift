@@ -3,9 +3,12 @@ internal import AMCore
 internal import AMText
 
 /// POST /ack/TOKEN/call: Twilio reports the key that was pressed during a call, and speaks the response.
-/// For any status but 200, Twilio only says "application error", so only an invalid token gets an error
-/// status. The token authorises the request. Checking Twilio's own signature would add nothing, and fails
-/// behind proxies.
+///
+/// If the status is not 200, Twilio only says "application error". So failures are explained in a 200
+/// response, and only an invalid token gets an error status.
+///
+/// The token authorises the request. Twilio's own signature is not checked, because that would add no
+/// security and would fail behind proxies.
 enum CallEndpoint {
     /// How much of the form is read, in bytes. Twilio's forms are less than a tenth of this.
     private static let maxFormBytes = 16_384

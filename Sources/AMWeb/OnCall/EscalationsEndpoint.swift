@@ -2,7 +2,8 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// GET /api/amserver/v1/escalations: whom each route notifies after what time, as the configuration has it.
+/// GET /api/amserver/v1/escalations: the configured escalation steps of each route, with their receivers and
+/// delays.
 enum EscalationsEndpoint {
     static func get(_: inout EndpointCall) -> WebAction {
         .read { context in

@@ -29,8 +29,8 @@ extension Caller {
         return 1...ButtonPress.maxNameLength ~= name.unicodeScalars.count ? name : nil
     }
 
-    /// Returns the author to record. A caller with a token that gives a name becomes `NAME (token:TOKEN)`, as
-    /// in the history of a silence.
+    /// Returns the author to record. If the caller uses a token and also gives a name, the result has both,
+    /// such as `alice (token:ci)`. The history of a silence uses the same form.
     /// - Returns: An empty name if the caller is unknown and gives none.
     func author(naming given: String?) -> String {
         guard author == nil, let given else { return name ?? "" }

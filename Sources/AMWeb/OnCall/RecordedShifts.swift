@@ -3,8 +3,8 @@ internal import AMText
 
 /// The shifts from the history that are needed to say who was on call in the past.
 struct RecordedShifts {
-    /// Without a history, a range that begins at most this long ago counts as the present, because the clock
-    /// of a client may be behind.
+    /// How far a client's clock may be behind. A client that asks about the present may then send a start in
+    /// the past. If the history is off, a start within this tolerance still counts as the present.
     private static let skew = GoDuration.seconds(2)
 
     /// The shifts of each schedule, oldest first, by the UTF-8 bytes of its name.

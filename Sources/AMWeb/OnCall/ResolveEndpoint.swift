@@ -4,9 +4,9 @@ internal import AMText
 
 /// POST /api/amserver/v1/alerts/resolve: a user resolves alerts that their sender will never resolve.
 enum ResolveEndpoint {
-    /// Besides the alerts that get a Resolve button (`ResolvableAlerts`), the API resolves any alert whose
-    /// `endsAt` is further away than this. The response lists those in `mayRepeat`, because Prometheus may
-    /// still post them again if it evaluates the rule every five minutes.
+    /// The API resolves the alerts that have a Resolve button, and also any alert whose `endsAt` is further
+    /// away than this. Prometheus may still post such an alert again: for a rule that it evaluates every five
+    /// minutes, it sets `endsAt` 20 minutes ahead. So the response lists these alerts in `mayRepeat`.
     private static let minTimeToEnd = GoDuration.minutes(15)
 
     static func post(_ call: inout EndpointCall) -> WebAction {

@@ -5,8 +5,8 @@ internal import Synchronization
 enum Compression {
     /// Bodies of up to this many bytes stay uncompressed.
     static let threshold = 8192
-    /// How many bytes of a stream are compressed at a time. This takes no longer than rendering a
-    /// `StreamedBody` chunk.
+    /// How many bytes of a stream are compressed at a time. The amount is small, so that compressing does not
+    /// occupy a thread for longer than producing one chunk of the stream does.
     static let slice = 32_768
 
     /// Whether the client accepts gzip.

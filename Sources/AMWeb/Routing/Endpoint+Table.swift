@@ -78,9 +78,10 @@ extension Endpoint {
         Endpoint(.get, ownRoot + "stream", access: .user(.read), feature: "stream", LiveUpdates.stream),
     ]
 
-    /// The signed links, which `LinkRouter` routes if `--web.ack-key-file` is set. Opening an acknowledgement
-    /// link changes nothing, but needs the right `silence` too, so that a read-only server does not show the
-    /// button.
+    /// The signed links, which `LinkRouter` routes if `--web.ack-key-file` is set.
+    ///
+    /// Opening an acknowledgement link changes nothing, but is listed with the right `silence` too. A
+    /// read-only server rejects requests that need this right, so it never shows a button that cannot work.
     static let links = [
         Endpoint(.get, AckLink.path + ":token", access: .signed(.silence), AckEndpoint.get),
         Endpoint(.head, AckLink.path + ":token", access: .signed(.silence), AckEndpoint.get),

@@ -108,8 +108,8 @@ struct PageRouter {
         return WebRoute(.answer(answer))
     }
 
-    /// Whether a path matches. Except for a GET, an extra trailing slash is accepted, because many clients do
-    /// not follow a redirect with other methods. A GET is redirected instead.
+    /// Whether a path matches. A GET with an extra trailing slash does not match, and is redirected later.
+    /// For other methods the slash is accepted, because many clients follow redirects only for a GET.
     private func matches(_ pattern: Pattern, _ path: String) -> Bool {
         let full = options.routePrefix + pattern.path
         let isLenient = request.method != "GET" && pattern.methods.contains(request.method)

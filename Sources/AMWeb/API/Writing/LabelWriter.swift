@@ -5,8 +5,10 @@ struct LabelWriter {
     private typealias Text = ShortText<SIMD64<UInt8>>
 
     /// The IDs of the cached labels, as a hash table that is indexed by the low bits of the ID. `.max` marks
-    /// a free entry. Entries are never evicted, because `UnpackedAlerts` leaves out the name and value of
-    /// each label that it finds here.
+    /// a free entry.
+    ///
+    /// Entries must never be evicted. Alerts are unpacked before they are written, and the text of labels in
+    /// this table is not unpacked. An evicted label could therefore not be written.
     private(set) var known: [LabelID]
     /// `"name":"value"` for each of `known`.
     private var texts: [Text]
