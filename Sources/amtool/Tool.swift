@@ -130,7 +130,8 @@ extension Tool {
         try addToken(to: &clientOptions)
         let send = system.makeTransport()
         let (environment, isVerbose) = (system, options.isVerbose)
-        // A long import may continue as long as the server responds.
+        // With `.eachRequest`, the command has no overall deadline. A long one, such as `silence import`, may
+        // then continue as long as the server responds.
         let timeout = Int(clamping: max(0, options.timeout.nanoseconds) / 1_000_000)
         let deadline = timing == .eachRequest ? nil : deadline
         let writeLog: @Sendable (LogLine) -> Void = { log($0) }

@@ -104,10 +104,11 @@ extension Checkers {
             return fault("an alert was dropped that was never written at \(second)")
         }
         machines[machine].dropped.insert(row.fingerprint)
-        // A node whose clock is behind may adopt the time of the other nodes, so allow the correct time too.
+        // A node whose clock is behind may adopt the time of the other nodes. So it may also drop an alert
+        // that is resolved by the correct time.
         let trueWall = World.start + GoDuration(nanoseconds: Int64(second * 1e9) + 1_000_000)
-        // If two other nodes have clocks that are ahead, this node may adopt their time, because it cannot
-        // tell that from its own clock being behind. So also allow the second largest lead.
+        // If two other nodes have clocks that are ahead, this node may adopt their time, because its own
+        // clock then seems to be behind. So add the second largest amount by which another clock was ahead.
         let leads = clockLeads.indices.filter { $0 != machine }.map { clockLeads[$0] }.sorted()
         let latest = max(wall, trueWall + (leads.dropLast().last ?? .zero))
         if let endsAt = machines[machine].alerts.removeValue(forKey: row.fingerprint), endsAt > latest,

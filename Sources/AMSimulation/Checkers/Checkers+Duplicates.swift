@@ -5,9 +5,9 @@ internal import AMText
 extension Checkers {
     /// Checks that a notification that a receiver accepted is not a duplicate.
     ///
-    /// In the strict phase it must contain changes for the receiver, be due for a repeat, or have crossed
-    /// another node's notification. Before that phase, it is only compared with the previous notification
-    /// from the same node.
+    /// In the strict phase, which begins after the last fault, a notification needs one of three reasons: it
+    /// has changes for the receiver, a repeat is due, or another node sent one at almost the same time.
+    /// Before that phase, it is only compared with the previous notification from the same node.
     /// - Parameter crossingWindow: The time in seconds within which two nodes may send without knowing of
     ///   each other's notification, or nil outside the strict phase.
     mutating func accepted(
@@ -85,8 +85,9 @@ extension Checkers {
         }
         if mayRepeat(history.last) || history.excused.contains(machine) { return true }
         if history.crossedByLast.contains(where: summary.hasChanges) { return true }
-        // Log entries from a time of wrong clocks have wrong times. These decide when to repeat, and can
-        // replace later entries. And if a response was lost, no node knows what the receiver got.
+        // Earlier faults can still cause a duplicate. A log entry that was written with a wrong clock can
+        // make a repeat due too early, or replace a newer entry. And if a response was lost, no node knows
+        // what the receiver got.
         if history.last.at < strictSince,
             notification.reason == .repeatIntervalElapsed || hadWrongClocks
                 || summary.firing.union(summary.resolved).contains(where: { history.known[$0] == .unsure })
@@ -124,9 +125,9 @@ extension Checkers {
             }
     }
 
-    /// Whether a firing alert's `startsAt` lies after the flush of an earlier notification, by the clock of
-    /// the node that sent it, and has passed by now. If a silence has ended in between, the engine treats the
-    /// alert as a new incident once.
+    /// Whether a firing alert's `startsAt` was still in the future when `before` was flushed, and has passed
+    /// by now. If a silence has ended in between, the engine treats such an alert as a new incident. One more
+    /// notification is then allowed.
     private func hasStartAhead(_ notification: Notification, at before: MessageSummary) -> Bool {
         [.firstNotification, .newAlertsAdded].contains(notification.reason)
             && notification.alerts.contains {

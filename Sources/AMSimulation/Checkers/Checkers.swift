@@ -98,8 +98,9 @@ package struct Checkers: Sendable {
     /// Whether this is an `OnCallRun`, which has checks of its own. The checks that assume one receiver per
     /// group, and notifications only at regular flushes, are then skipped.
     var isOnCallRun = false
-    /// For each node, the furthest that its clock was ahead. Empty if no node can adopt a peer's wrong time,
-    /// or in the strict phase.
+    /// For each node, the furthest that its clock was ahead. The checks allow for this, because a node may
+    /// adopt the wrong time of its peers. Empty where that cannot happen: without shared alerts, and in the
+    /// strict phase.
     var clockLeads: [GoDuration] = []
     /// The latest time that a wrong clock has shown.
     var furthestWrongTime = Timestamp.zero

@@ -27,8 +27,8 @@ struct HeartbeatChecks {
     /// When the first node of AMServer started.
     var awaitedSince = 0.0
     private let plan: HeartbeatPlan
-    /// The times that are not checked: while a node may miss beats that no peer can give it, and for one
-    /// heartbeat timeout and a recovery time afterwards.
+    /// The times that are not checked, because a node may have missed beats, as in a partition. Each period
+    /// is extended by the longest heartbeat timeout and by the time that the nodes need to recover.
     private let uncheckedTimes: RangeSet<Double>
 
     /// The tolerance for deadlines. It is needed because the engine ignores a beat that comes within a second

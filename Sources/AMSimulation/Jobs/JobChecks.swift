@@ -9,7 +9,8 @@ struct JobChecks {
 
     init(_ feature: JobsFeature, _ site: Site) {
         let plan = site.plan
-        // An alert that is posted only once is lost with the disks that stored it.
+        // An alert that is posted only once is lost if its disks are replaced. So stop checking when the
+        // first disk is emptied or restored from a backup.
         let losses = plan.troubles.filter { $0.isEmpty || $0.backupAt != nil }.map(\.span.lowerBound)
         let end = plan.unknown.isEmpty ? losses.reduce(feature.span.upperBound, min) : 0
         guard end > 0 else { return }
@@ -21,9 +22,9 @@ struct JobChecks {
             where !message.notification.alerts.contains(where: { $0.labels == sender.labels && $0.isFree }) {
                 faults.append("not listed as firing at \(message.second.shown): \(sender.labels)")
             }
-            // Count messages only until a trouble may leave the long-firing alert unconfirmed (expired, but
-            // not yet counted as resolved). The flapping alert then counts as new, as in a restarted
-            // Alertmanager.
+            // After a crash or another trouble, the long-firing alert may be unconfirmed (expired, but not
+            // yet counted as resolved). The flapping alert then counts as new and causes a message, as in a
+            // restarted Alertmanager. So count only the messages before that trouble.
             let calm = sender == .once ? plan.stateLossTimes.ranges.first : plan.troubles.first?.span
             let chat = messages.filter {
                 $0.notification.integration.index == 1 && !plan.wasInFlight($0)

@@ -44,8 +44,8 @@ struct MuteChecks {
         if !holds { faults.append("\(text) at \(second): \(group)") }
     }
 
-    /// Checks a timing rule. A violation is ignored if it is within about the longest escalation delay of
-    /// `group.disruptedTimes`, in which timing is not guaranteed.
+    /// Checks a timing rule. Timing is not guaranteed during `group.disruptedTimes`, so a violation near
+    /// those times is ignored. "Near" is a little more than the longest escalation delay.
     private mutating func require(_ holds: Bool, _ text: String, _ group: GroupTruth, at second: Double) {
         guard !holds else { return }
         let reach = (run.route.escalation.map(\.after.inSeconds).max() ?? 0) + flushTime + slack
@@ -207,8 +207,8 @@ struct MuteChecks {
         }
     }
 
-    /// Whether all nodes are replaced by empty ones. Until a notification is delivered, only the nodes that
-    /// attempted it know when the escalation timer started.
+    /// Whether every node is restarted with an empty disk during `span`. The escalation timer of a failing
+    /// group is then lost, because only the nodes that attempted the notification know when it started.
     private func replacesAllNodes(in span: ClosedRange<Double>) -> Bool {
         plan.ours.allSatisfy { machine in
             plan.restarts.contains { $0.isEmpty && $0.machine == machine && span.overlaps($0.span) }
@@ -253,9 +253,10 @@ struct MuteChecks {
             let quiet = (end - period + 0.1)...max(end - period + 0.1, end - slack)
             require(!fires(in: quiet), "a silence ended itself too early", group, at: end)
         }
-        // A silence may first wait for `senderGrace`, so that senders can repeat their alerts. On a single
-        // node, only acknowledgements wait. In a cluster, every silence waits, and waits again after a crash.
-        // It also waits for lost peers, so the check is skipped if there may be any.
+        // Before a silence ends itself, it may wait for `senderGrace`, so that senders can repeat their
+        // alerts. On a single node, only acknowledgements wait. In a cluster, every silence waits, and waits
+        // again after a crash. A silence also waits for unreachable peers, so skip the check if there may be
+        // any.
         let waits: Double = site.world.isCluster ? 3 : isAcknowledgement ? 1 : 0
         let latest = end - period - slack - waits * Limits().senderGrace.inSeconds
         let hasLostPeer =

@@ -59,7 +59,8 @@ struct FirstWaits {
         let starts = plan.troubles.filter { $0.endsProcess && $0.machine != plan.original }.map(
             \.span.upperBound)
         let since = starts.filter { $0 < start }.max() ?? 0
-        // Only the restarted node starts a new `group_wait`, so no trouble may interrupt it before the flush.
+        // Only the restarted node starts a new `group_wait`. So return false if another crash or other
+        // trouble begins before that node has flushed.
         let isInterrupted = plan.troubles.contains {
             (since...start + route.groupWait.inSeconds + plan.positionWait + plan.lag + 2).contains(
                 $0.span.lowerBound)

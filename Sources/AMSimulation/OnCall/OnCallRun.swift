@@ -48,7 +48,8 @@ package struct OnCallRun {
         for feature in features { feature.begin(in: site) }
         site.run(until: site.plan.end)
         if isTraced { traceTruth() }
-        // With wrong clocks only the checks of `World` apply, and those of `MuteChecks` that need no times.
+        // With wrong clocks, the times of notifications cannot be checked. So skip all features except
+        // `MutesFeature`, which has some checks that need no times.
         for feature in features where !site.plan.hasWrongClocks || feature is MutesFeature {
             let general = ReceiverChecks(feature, site).faults + ReminderChecks(feature, site).faults
             for fault in general + feature.faults(in: site) {

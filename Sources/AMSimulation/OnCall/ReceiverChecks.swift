@@ -121,8 +121,9 @@ struct ReceiverChecks {
         }
     }
 
-    /// Whether a message reports the whole group as resolved although the alert has fired again, and the node
-    /// must have known that, because an earlier page for the new incident was in its notification log.
+    /// Whether a message reports the whole group as resolved after the receiver was already paged for the
+    /// alert's new incident. That page was in the node's notification log, so the node must have known that
+    /// the alert fires again.
     private func isOvertaken(
         _ truth: AlertTruth, in message: ReceivedNotification, since start: Double
     ) -> Bool {
@@ -173,7 +174,8 @@ struct ReceiverChecks {
                 && truth.alert(in: $0)?.isResolved == false
         }
         // An alert that fires again before a flush has seen it resolve is the same incident for the receiver.
-        // A node with an empty disk learns of a resolution only from the sender.
+        // A node with an empty disk learns of a resolution only when the sender repeats it. So leave out the
+        // time until then.
         let unaware = plan.troubles.filter(\.isEmpty).map {
             $0.span.lowerBound..<$0.span.upperBound + Prometheus.resend
         }

@@ -71,6 +71,8 @@ package enum Switch: String, Sendable, CaseIterable {
     case retention
 
     // MARK: Switches whose place keeps the switches of earlier seeds
+    // Add new cases at the end. `draw` goes through the cases in order, so a case in the middle would change
+    // the switches of existing seeds.
 
     /// 30 groups fire at once, and all call the same phone.
     case calls

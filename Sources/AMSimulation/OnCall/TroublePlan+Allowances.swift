@@ -159,9 +159,9 @@ extension TroublePlan {
         return times
     }
 
-    /// Whether a message lists a resolved alert as firing because its node missed every post of the
-    /// resolution, while another node may have received one. Without shared alerts, both nodes then take the
-    /// message for a new incident, so no resolved notification may follow.
+    /// Whether a message lists a resolved alert as firing, because its node missed every post of the
+    /// resolution. Another node may have received one of those posts. Without shared alerts, both nodes then
+    /// treat the message as a new incident, so its resolved notification may never come.
     func listsOutdatedAlert(_ timeline: Workload.AlertTimeline, in message: ReceivedNotification) -> Bool {
         guard !sharesAlerts,
             let end = timeline.firing.last(where: { $0.lowerBound < message.second })?.upperBound
@@ -253,10 +253,13 @@ extension TroublePlan {
 
     /// Returns how many members the cluster may appear to have during `time`.
     ///
-    /// A node that is killed and returns empty has a new name. Its old name keeps its position until it is
-    /// declared dead: after at most two rounds of probes, the failing probe, and four intervals of suspicion.
-    /// With four names, memberlist waits for two confirmations, and needs twelve intervals if it gets only
-    /// one. That can happen because a new node does not learn a name that is already suspect.
+    /// A node that is killed and returns empty has a new name. Its old name keeps its position until
+    /// memberlist declares it dead. That takes at most two rounds of probes, the failing probe, and four
+    /// probe intervals in which the name is *suspect*.
+    ///
+    /// With three nodes and an old name, memberlist waits for two nodes to confirm the suspicion. The new
+    /// node cannot confirm it if the name was already suspect when it joined. The name then stays suspect for
+    /// twelve intervals.
     func members(in time: ClosedRange<Double>) -> Int {
         let oldNames = troubles.count { trouble in
             guard trouble.isKilled, trouble.isEmpty else { return false }

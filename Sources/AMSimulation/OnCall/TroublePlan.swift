@@ -26,7 +26,8 @@ struct TroublePlan {
         var isEmpty = false
         /// When the backup that the machine is restored from was made, or nil if it keeps its disk.
         var backupAt: Double?
-        /// Since when the node had been down or paused when the backup was made, or nil if it was running.
+        /// If the node was down or paused when the backup was made, the time at which that began. Otherwise
+        /// nil.
         var backupStaleSince: Double?
 
         var endsProcess: Bool { [.restart, .absence, .stop].contains(kind) }

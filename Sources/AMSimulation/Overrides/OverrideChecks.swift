@@ -118,8 +118,9 @@ struct OverrideChecks {
         }
     }
 
-    /// Checks that handovers do not change when the last escalation step is sent. It is sent earlier, in
-    /// place of the first step, only if an override has already put the backup on call.
+    /// Checks that the last escalation step is sent on time, whatever handovers happen. There is one
+    /// exception: if an override has already put the backup on call, the last step is sent at the time of the
+    /// first step.
     private func wrongSteps(_ pages: [ReceivedNotification], in firing: ClosedRange<Double>) -> [String] {
         let delays = plan.route.escalation.map(\.after.inSeconds)
         // The escalation timer starts with the attempt, a moment before its message arrives.

@@ -19,8 +19,8 @@ struct CallChecks {
         /// Whether the participant has not yet got the resolution of an earlier incident, so this one is not
         /// new to them.
         var isOpen: Bool
-        /// The earliest and the latest start of the duty. The latest is nil if a new node may restart the
-        /// timer.
+        /// The earliest and the latest start of the duty, which is also when the timer for the call starts.
+        /// The latest is nil if a restarted node may start that timer again.
         var startTime: (earliest: Double, latest: Double?)
         /// When the duty really ends, and until when a node may assume that it continues.
         var end: (sure: Double, possible: Double)
@@ -56,8 +56,8 @@ struct CallChecks {
         for duty in duties where isTimingGuaranteed(duty.group, at: duty.end.possible) { checkCalled(duty) }
     }
 
-    /// Whether timing was guaranteed all the way from the last flush before the group's alert began until
-    /// `second`.
+    /// Whether the timing of the group's notifications can be checked at `second`. That requires that no
+    /// shutdown, pause or partition has disturbed it since one flush before the alert began.
     private func isTimingGuaranteed(_ group: String, at second: Double) -> Bool {
         let alerts = plan.timelines.filter { $0.labels["alertname"] == group }
         let start = alerts.flatMap(\.firing).last { $0.lowerBound <= second }?.lowerBound ?? 0
@@ -118,8 +118,9 @@ struct CallChecks {
         return last?.notification.alerts[0].isResolved == false ? participant : nil
     }
 
-    /// Returns the earliest start of the call timer, which is the first attempt. A node may have started the
-    /// timer and stopped before it sent anything.
+    /// Returns the earliest time at which the call timer may have started. This is usually the first attempt
+    /// to page. If a node stopped before that attempt, the time of the stop is used, because that node may
+    /// have started the timer without sending anything.
     private func earliestTimerStart(_ first: ReceivedNotification, in free: PagingPlan.FreeSpan) -> Double {
         let stop = record.troubles.restarts.map(\.span.lowerBound).first {
             free.span.lowerBound < $0 && $0 < first.second
@@ -170,8 +171,8 @@ struct CallChecks {
         return duty.startTime.earliest < end ? outage : nil
     }
 
-    /// Whether the push message that reports an earlier incident as resolved was failing when a call was
-    /// decided. While the call timer runs, this makes the call due early, like any other failed push message.
+    /// Whether the previous incident's resolved notification, a push message, was failing when the call was
+    /// decided. Like any other failed push message, it makes the call due before the call timer is over.
     private func hasEndFailed(in duty: Duty, before call: ReceivedNotification) -> Bool {
         guard duty.isOpen else { return false }
         let last = record.attempts.last {

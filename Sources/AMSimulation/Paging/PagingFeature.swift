@@ -39,7 +39,8 @@ final class PagingFeature: Feature {
                 }
             site.schedule(at: at) {
                 let id = site.anyReadyMachine().flatMap { site.post(draft, on: $0) }
-                // A node that does not know the alert yet has nothing to acknowledge.
+                // A node rejects an acknowledgement if it does not know the alert yet. So allow a rejection
+                // while a node may have missed updates.
                 if id == nil, !site.plan.disruptedTimes(of: self.timelines).contains(at) {
                     site.world.reportFault("a post was refused at \(at.shown)")
                 }

@@ -78,7 +78,8 @@ struct PagingPlan {
         route.escalation = [EscalationStep(receiver: "second", after: .seconds(Int64(delays.step)))]
     }
 
-    /// Overrides are made early enough for every node to know them when they begin.
+    /// Plans a schedule and its overrides. Each override is posted minutes before it begins, so that every
+    /// node knows it in time.
     private mutating func planRoster(_ name: String, participants: [String]) {
         var roster = Roster(
             name: name, participants: participants, start: random.whole(0..<900),

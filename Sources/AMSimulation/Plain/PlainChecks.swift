@@ -69,9 +69,10 @@ struct PlainChecks {
         faults.append("the end was never sent: \(truth.timeline.labels), last sent at \(last.second.shown)")
     }
 
-    /// Whether the resolved notification may be missing because all nodes were down when the alert resolved,
-    /// and the group's next message came from a node that never had the alert. Peers do not share expired
-    /// alerts, so that node writes a log entry without the alert, and the cluster forgets it.
+    /// Whether the resolved notification may be missing for this reason: all nodes were down when the alert
+    /// resolved, and the group's next message came from a node that never had the alert. That node cannot get
+    /// the alert from its peers, because they do not share expired alerts. So it writes a log entry without
+    /// the alert, and the cluster forgets it.
     private func isDroppedByAbsentNode(_ truth: AlertTruth, after last: ReceivedNotification) -> Bool {
         let next = messages.first {
             last.second < $0.second && $0.notification.groupKey == last.notification.groupKey

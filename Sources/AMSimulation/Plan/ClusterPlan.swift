@@ -33,8 +33,8 @@ package struct ClusterPlan: Sendable, Equatable {
     package var strangers = 0
     package var strangersLabel = "theirs"
     package var sharesAlerts = true
-    /// How many of the last nodes act as an older version that does not support offers, with which peers
-    /// announce changed annotations by their hash.
+    /// How many nodes, counted from the last one, act as an older AMServer that does not support *offers*. An
+    /// offer tells a peer only the hash of an alert's changed annotations.
     package var withoutOffers = 0
     /// This and the following intervals are in seconds.
     package var peerTimeout = 15.0

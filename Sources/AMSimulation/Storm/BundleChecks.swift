@@ -31,9 +31,9 @@ struct BundleChecks {
         }
     }
 
-    /// Returns when the timers that led to two calls were started. As in Alertmanager, a group's timer runs
-    /// from the first update that a node gets, so a node that missed this update stays out of step while the
-    /// group exists.
+    /// Returns the earliest time at which the group timers behind two calls may have started. As in
+    /// Alertmanager, each node starts a group's timer at the first update that it gets. If a node missed the
+    /// first update, its timer differs from those of its peers for as long as the group exists.
     private func timersSetAt(_ first: ReceivedNotification, _ second: ReceivedNotification) -> Double {
         let services = (first.notification.parts + second.notification.parts).map {
             $0.groupLabels["service"]
@@ -42,9 +42,9 @@ struct BundleChecks {
         return starts.reduce(first.second - CallsFeature.pause, min)
     }
 
-    /// Whether the node of `next` may have lost the time of `call`: it restarted between the two, when each
-    /// group of `call` had a resolved alert. Such an alert replaces the group's log entry, from which a new
-    /// process reads the time of the last call.
+    /// Whether the node that sent `next` may have forgotten when `call` was made. A restarted node reads that
+    /// time from the log entries of the call's groups, but a resolved alert replaces its group's entry. So
+    /// the time is lost if each of those groups had a resolved alert at the restart.
     private func isForgotten(_ call: ReceivedNotification, byNodeOf next: ReceivedNotification) -> Bool {
         let starts = plan.troubles.filter { $0.endsProcess && $0.machine == next.machine }.map(
             \.span.upperBound)

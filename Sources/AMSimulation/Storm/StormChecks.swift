@@ -29,7 +29,8 @@ struct StormChecks {
     }
 
     private mutating func checkPace(_ world: World) {
-        // Partitioned nodes each apply the rate limit separately.
+        // Allow a block during a partition, because the nodes on each side then apply the rate limit
+        // separately.
         for second in world.chatBot?.blocks ?? [] where !plan.stateLossTimes.contains(second) {
             faults.append("the robot was blocked at \(second)")
         }
@@ -78,8 +79,8 @@ struct StormChecks {
         }
         let hadTime =
             !disruptedTimes.touches(from: StormFeature.phases.over, to: plan.end)
-        // If the firing notification was never delivered, only the nodes that attempted it know that. So its
-        // resolution is required only if no trouble can have made them forget.
+        // If the firing notification was never delivered, only the nodes that attempted it know that a
+        // resolved notification is due. So require one only if those nodes cannot have lost their state.
         let knowsMissed = disruptedTimes.isEmpty && !plan.troubles.contains(where: \.isEmpty)
         if ends.isEmpty, hadTime,
             knowsMissed || starts.contains(where: { !plan.mayForget($0, among: [alert]) })

@@ -46,9 +46,9 @@ struct EscalationChecks {
         }
     }
 
-    /// Extends `possibleTimerSpans` for timers that pass from one alert to others. If an alert resolves, or
-    /// is muted or acknowledged before the first line has got it, its timer keeps running for the alerts that
-    /// still wait for their first page.
+    /// Extends `possibleTimerSpans` for timers that pass from one alert to others. An alert may resolve, or
+    /// be muted or acknowledged, before its page reaches the first line. Its timer then keeps running for the
+    /// other alerts that still wait for their first page.
     private mutating func continueTimers() {
         let exits = group.firings.flatMap { firing in
             firing.possiblyFree.ranges.compactMap { free -> Range<Double>? in
@@ -216,8 +216,9 @@ struct EscalationChecks {
         // Add a millisecond for rounding, because a timer may start at the same instant as the event that
         // causes it.
         let start = decided - step.after.inSeconds + 0.001
-        // Skip the check if a node that knew only one sender has notified meanwhile. Its log entry carries
-        // its escalation timer to the other nodes.
+        // A restarted node may wrongly consider an acknowledged alert free (`knowsOneSender`). If it
+        // notifies, its log entry passes its escalation timer to the other nodes. So skip the check in that
+        // case.
         let sentMeanwhile = group.messages.filter {
             (start...max(start, message.second)).contains($0.second)
         }
@@ -237,9 +238,9 @@ struct EscalationChecks {
         }
     }
 
-    /// Whether the sending node has just restarted without an alert, or after the alert expired, and has
-    /// since heard only from the sender that reports the later `startsAt`. No acknowledgement covers that
-    /// later start, so the node considers the alert free.
+    /// Whether the sending node considers an alert free because it has heard from only one of the two
+    /// senders. This happens just after a restart, if the node lacks the alert or the alert has expired. That
+    /// sender reports a later `startsAt`, which no acknowledgement covers.
     private func knowsOneSender(_ message: ReceivedNotification) -> Bool {
         let trouble = group.plan.troubles.troubles.last {
             $0.endsProcess && $0.machine == message.machine
@@ -257,8 +258,8 @@ struct EscalationChecks {
     }
 
     /// Whether the sending node restarted with an empty disk while one sender wrongly reported an alert as
-    /// resolved, and still lacks that alert or its true start. The node cannot know that this alert kept the
-    /// escalation timer running.
+    /// resolved. Until the other sender repeats the alert, the node lacks it or has a later `startsAt`. So
+    /// the node cannot know that this alert has kept the escalation timer running.
     private func isFromEmptyNodeInDoubt(_ message: ReceivedNotification) -> Bool {
         let returned = group.plan.troubles.troubles.last {
             $0.isEmpty && $0.machine == message.machine && $0.span.upperBound <= message.flushSecond

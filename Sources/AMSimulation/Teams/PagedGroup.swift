@@ -162,8 +162,8 @@ struct PagedGroup {
         firing.possiblyFree.formUnion(possiblyFiring.intersection(disputed))
     }
 
-    /// Whether another node changed the same acknowledgement before it could learn that a user had used the
-    /// link.
+    /// Whether two nodes changed the same acknowledgement at almost the same time. The other node's change
+    /// may then overwrite `press`.
     private func isOverwritten(_ press: TeamsRecord.Acknowledgement) -> Bool {
         (presses + extensions).contains {
             $0.id == press.id && $0.machine != press.machine

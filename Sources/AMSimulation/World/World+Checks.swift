@@ -75,7 +75,8 @@ extension World {
         if sizes.deliveries > 4 * (sizes.groups + schedules) {
             checkers.fault("deliveries pile up: \(sizes.deliveries)")
         }
-        // The few timers of a group that has ended stay until they are due, at most for a `group_interval`.
+        // When a group ends, its timers stay until they are due, at most for a `group_interval`. So allow a
+        // few more timers for each group that has ended recently.
         let ended = notifications.count {
             $0.notification.reason == .allAlertsResolved && second - $0.second < TroublePlan.recovery
         }

@@ -103,8 +103,9 @@ extension World {
                     isAnswered: getsResponse && !isCancelled))
         }
         if isStrict, !checkers.isOnCallRun { checkTruth(notification, from: process.machine) }
-        // A paused node cannot inform its peers, and may abandon the attempt before it reads the response. A
-        // reload that moves alerts also abandons it, although the cancellation may still wait for the disk.
+        // Count the response as lost in two more cases. First, the node is paused: it cannot inform its
+        // peers, and may abandon the attempt. Second, a reload has moved alerts to other groups: the attempt
+        // is then cancelled, but `cancelled` shows that only after the next disk write.
         let machine = machines[process.machine]
         let isMoved = workload.moves && notification.generation != machine.node?.value.generation
         let isAnswerReceived = getsResponse && !isCancelled && machine.standstill == nil && !isMoved
@@ -131,8 +132,8 @@ extension World {
     /// a node may flush within this time and send the same notification.
     var raceWindow: Double { 0.5 + 4 * plan.cluster.gossipInterval }
 
-    /// Whether this node gets alerts only through its one peer, and that peer was recently paused or down
-    /// until the alerts timed out.
+    /// Whether this node may have missed posts because it gets alerts only through its one peer. That is the
+    /// case if the peer was recently paused or down for so long that the alerts timed out.
     private func missedPostsThroughPeer(by machine: Int) -> Bool {
         guard plan.cluster.senderRoute == .gapped, clusterNodes.count == 2, workload.senders == 1,
             machine == 0

@@ -104,8 +104,8 @@ extension World {
         }
         options.exportsFiles = isCluster
         options.cluster = clusterSettings(machine)
-        // In some runs, lower the limit at which attempts in flight delay flushes. No simulation has enough
-        // groups to reach the default.
+        // Groups delay their flushes while `backlog` attempts are in flight. No simulation has enough groups
+        // to reach the default limit, so lower it in some runs.
         if plan.seed % 4 == 3 { options.limits.backlog = 1 }
         if injectedBug == .neverCatchesUp {
             options.limits.standstill = .hours(1_000)
@@ -223,7 +223,8 @@ extension World {
     private mutating func endSilence(_ i: Int) {
         guard let id = silenceIDs[i] else { return }
         let machine = anyMachine()
-        // The clock of this node may be ahead of the clock of the node that created the silence.
+        // An expired silence is kept for the retention from now on. Use this node's clock for that, because
+        // it may differ from the clock of the node that created the silence.
         checkers.recordExpiryRequest(id, forgottenAt: now(machine).wall + plan.cluster.retention)
         if isCluster, machines[machine].node == nil { return after(20, .endSilence(i)) }
         ask(machine, .endOfSilence(workloadIndex: i)) { .expireSilence(id: id, $0) }

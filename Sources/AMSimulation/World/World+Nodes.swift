@@ -148,7 +148,8 @@ extension World {
     mutating func heal() {
         trace("the network works again")
         connections.cuts = []
-        // Updates from the other side may have times from a wrong clock.
+        // The nodes now exchange log entries whose times may come from a wrong clock. Such an entry can cause
+        // a duplicate notification, so allow one.
         if !isStrict, faultPlan.clockJumps > 0 || network.clockSkew > 0 { checkers.excuseAll() }
     }
 

@@ -27,12 +27,13 @@ extension World {
         let flushedAt = second - (now(machine).wall - notification.flushedAt).inSeconds
         let known = flushedAt - Self.propagationDelay
         guard let newest = valuesPosted.last(where: { $0 < known }) else { return }
-        // Skip the check soon after a pause. A paused node does not share the updates that it gets, and
-        // treats them as new when it resumes.
+        // Skip the check soon after a pause. A paused node handles its queued updates only when it resumes,
+        // so an old description may then look like the newest one.
         guard clusterNodes.allSatisfy({ machines[$0].lastPause.upperBound < newest - 2 * workload.resend })
         else { return }
-        // Allow older values if some clock was ahead. Until real time catches up, the timestamps of updates
-        // are mere counters, which cannot order updates that have not reached all nodes yet.
+        // If some clock was ahead, the stamps of updates stay at that future time until real time catches up,
+        // and only their counters grow. Nodes then cannot tell which of two concurrent updates is newer, so
+        // allow older values.
         let hasStampsAhead = checkers.furthestWrongTime > Self.moment(newest)
         let oldest = newest - (hasStampsAhead ? Self.propagationDelay : Self.transit)
         for alert in notification.alerts where !alert.isResolved {

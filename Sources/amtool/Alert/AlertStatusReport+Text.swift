@@ -124,9 +124,9 @@ extension OutputFormats {
         for message: APIExplanation.Integration.Told, of integration: APIExplanation.Integration,
         in group: APIExplanation.Group, about alert: APIAlert
     ) -> String {
-        // The alert has not been sent if it began after the message. But trust `startsAt` only if it is not
-        // after `updatedAt`: an alert that is posted with only `endsAt` gets that as its `startsAt`, and is
-        // sent long before that time.
+        // The alert has not been sent if it began after the message. But ignore a `startsAt` that is after
+        // `updatedAt`. If a sender posts only `endsAt`, the server copies it to `startsAt`, so the alert is
+        // sent long before it seems to begin.
         if message.at.moment < alert.startsAt.moment && alert.startsAt.moment <= alert.updatedAt.moment {
             return "this alert has not been sent; last message of the group"
         }

@@ -121,7 +121,8 @@ extension Route {
 extension PostableSilence {
     /// A warning if the matchers contradict each other, or nil.
     var contradiction: String? {
-        // If a regular expression is valid only on another server, no contradiction can be proved.
+        // Another server may accept a regular expression that is invalid here. Give no warning then, because
+        // the matchers cannot be compared.
         let parsed = matchers.compactMap { try? Matcher($0) }
         return parsed.count == matchers.count ? SilenceContradiction.warning(about: parsed) : nil
     }

@@ -93,7 +93,7 @@ extension TestSuite.Alerts {
             let wishes = wanted.map { one in
                 Pairing<Label?>.Wish(keys: one.isEmpty ? [nil] : one.labels.map { $0 }, range: nil)
             }
-            // The index finds alerts by only one of the expected labels, so check all of them.
+            // `Pairing` looks up alerts by only one of the expected labels, so check all of them here.
             let partners = pairing.find(wishes) { Self.has(alerts[$1].labels, wanted[$0]) }
             return partners.allSatisfy { $0 != nil }
         }

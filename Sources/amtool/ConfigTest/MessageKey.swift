@@ -18,7 +18,7 @@ enum MessageKey: Hashable {
             keys.append(.counts(receiver, firing: firing.count, resolved: resolved.count))
         }
         for alerts in [expected.firing, expected.resolved] {
-            // One alert is enough to distinguish messages.
+            // The keys only narrow down the search, so the labels of the first alert are enough.
             guard case .each(let sets)? = alerts, let first = sets.first else { continue }
             keys += first.labels.map { .label(receiver, $0) }
         }

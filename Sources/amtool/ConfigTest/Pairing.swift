@@ -151,7 +151,8 @@ private struct Remaining {
 
     init(count: Int) { next = Array(0...count) }
 
-    /// The first number that is left, from `start` on; the count if there is none.
+    /// Returns the smallest number in the set that is at least `start`, or the initial `count` if there is
+    /// none.
     mutating func first(from start: Int) -> Int {
         var found = min(start, next.count - 1)
         while next[found] != found { found = next[found] }

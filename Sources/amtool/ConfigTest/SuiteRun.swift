@@ -89,7 +89,8 @@ struct SuiteRun: Sendable {
                         + error.placedLines(in: file))
             }
         case .inline(let bytes, _):
-            // The bytes have the same line numbers as the suite.
+            // The inline configuration has the same line numbers as the suite, so errors can point into the
+            // suite's file.
             do throws(ConfigError) {
                 return try loader.load(
                     try ConfigSources(bytes, path: path, adding: additions, files: resources.files))

@@ -4,7 +4,8 @@ import AMNotify
 import AMText
 
 extension TestSuite {
-    /// A user presses the acknowledge button in the latest of a receiver's messages that has one.
+    /// A user presses an acknowledge button. The press applies to the receiver's latest message with such a
+    /// button.
     struct Press: Sendable {
         var place: SourceLocation
         var at: Timestamp

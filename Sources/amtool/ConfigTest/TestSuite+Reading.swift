@@ -118,8 +118,8 @@ extension TestSuite {
         case .scalar(let text) where !text.isEmpty && !text.contains("\n"):
             return .file(FilePath.join(FilePath.folder(of: path), text), member.value.place)
         case .scalar(let text) where !text.isEmpty:
-            // A block starts on the line below `|`. Prepend that many empty lines, so that errors have the
-            // line numbers of the suite.
+            // A YAML block starts on the line below its `|`. Prepend one empty line for each line above the
+            // block, so that errors have the line numbers of the suite.
             let above = [UInt8](repeating: 0x0A, count: member.value.place.line)
             return .inline(above + text.utf8, member.value.place)
         case .map:

@@ -37,7 +37,7 @@ struct HistorySummary {
     /// Alerts that are meant to fire all the time.
     private static let alwaysFiring = ["Watchdog", "DeadMansSwitch"]
     /// Deliveries through different integrations of a receiver count as one notification if they are less
-    /// than this apart. An integration that is delayed with `after` may come later.
+    /// than this apart. A delivery that was delayed with `after` counts as part of it however late it comes.
     private static let maxDeliveryGap = GoDuration.minutes(10)
 
     /// The newest comes first.

@@ -38,8 +38,9 @@ extension Tool {
         }
     }
 
-    /// For a user who may acknowledge only alerts with certain labels, returns the values of those labels in
-    /// the matching alerts that the user may acknowledge. Each label set needs a separate acknowledgement.
+    /// Some users may acknowledge only alerts with certain labels, such as `team`. Returns the values that
+    /// those labels have in the matching alerts, leaving out alerts that the user may not acknowledge. Each
+    /// returned label set needs a separate acknowledgement.
     /// - Throws: `refusal` if the user's permission is not restricted by labels, or an error that says why
     ///   there is nothing to acknowledge.
     private func scopeLabelsOfOwnAlerts(
@@ -75,7 +76,8 @@ extension Tool {
     func postForOnCall(_ silence: PostableSilence) async throws(ToolError) {
         let client = try await client()
         let schedules = try await onCall(client, from: nil, to: nil)
-        // Version 0.1.0 lists no members, and would store an override as an ordinary silence.
+        // A server that runs the old AMServer 0.1.0 would store an override as an ordinary silence. It can be
+        // recognized by its schedules, which list no members.
         if silence.annotations[SilenceAnnotation.override] != nil, schedules.allSatisfy(\.members.isEmpty) {
             throw ToolError(
                 schedules.isEmpty

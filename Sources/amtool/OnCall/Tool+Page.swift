@@ -37,8 +37,8 @@ extension Tool {
         }
     }
 
-    /// Resolves those alerts that are manual pages through the page API, which requires only the permission
-    /// `page`.
+    /// Resolves the manual pages among `alerts`. It uses the page API, because that requires only the
+    /// permission `page`.
     /// - Returns: The fingerprints of the alerts that the caller was allowed to resolve.
     func resolveOwnPages(among alerts: [APIAlert], _ client: AlertmanagerClient) async throws(ToolError)
         -> Set<String>

@@ -22,7 +22,7 @@ extension Tool {
         let (result, warning) = MatcherParser(dialect: features.dialect).parseList(text, origin: .amtool)
         if let warning { log(warning.logLine) }
         let matchers = try result.get()
-        // An empty list would select everything.
+        // Reject `{}`, because it would select everything.
         if matchers.isEmpty { throw MatcherError(text: "no matcher in braces: \(text)") }
         return matchers
     }

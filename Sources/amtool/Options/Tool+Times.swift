@@ -30,8 +30,9 @@ extension Tool {
         return APITime(time.moment(in: zone))
     }
 
-    /// Parses a time for a command that Alertmanager's amtool has too. It accepts the same forms as the other
-    /// commands, but a string with a `T` must be RFC 3339, and error messages match Alertmanager's amtool.
+    /// Parses a time for a command that also exists in Alertmanager's amtool. It accepts the forms of
+    /// `time(_:flag:_:from:)`, but a string with a `T` must be RFC 3339. Error messages are those of
+    /// Alertmanager's amtool.
     func compatibleTime(_ text: String, from origin: APITime? = nil) throws(ToolError) -> APITime? {
         if !text.contains("T"), let time = try? time(text, flag: "", from: origin) { return time }
         return try time(text)

@@ -37,8 +37,8 @@ struct RecordedIncidents {
                 }
             case .resolved(let alert, let start, let end): resolve(alert, start, end, at: entry.time)
             case .notified(let firing, let reason, let took) where reason != .handover && reason != .silenced:
-                // An export has no list of current alerts, so an alert that fires throughout it appears only
-                // in repeated notifications.
+                // An export has no list of current alerts, so an alert that fires throughout the export
+                // appears only in repeated notifications. Create an incident for such an alert.
                 let isOld = present == nil && reason == .repeatIntervalElapsed
                 for alert in firing { see(alert, at: entry.time - took, isOld: isOld) }
             case .serverStarted: starts.append(entry.time)

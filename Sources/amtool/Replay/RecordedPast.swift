@@ -56,7 +56,8 @@ struct RecordedPast {
     mutating func add(alerts: [APIAlert], silences: [APISilence]) {
         var present = Present()
         for alert in alerts {
-            // A `startsAt` that the server has filled in may be in the future.
+            // If a sender posts no `startsAt`, the server may fill in a future time. Use `updatedAt` in that
+            // case.
             present.alerts.append(
                 (registerLabels(alert.labels), min(alert.startsAt.moment, alert.updatedAt.moment)))
         }

@@ -20,8 +20,8 @@ struct ReplayInputs {
     let end: Timestamp
     /// Sorted by time.
     private(set) var steps: [Step] = []
-    /// The alerts that fired in the window, each with the arrival time of its first incident that reaches
-    /// into the window.
+    /// The alerts that fired in the window, each with the time at which it arrived. If an alert fired several
+    /// times in the window, the first incident counts.
     private(set) var alerts: [Fingerprint: Timestamp] = [:]
     private(set) var incidentCount = 0
     /// The number of silences that were active in the window.
@@ -99,7 +99,8 @@ struct ReplayInputs {
             // comes after its alerts are notified.
             let at = max(time, start + .milliseconds(1))
             silence.updatedAt = max(at, (before?.updatedAt ?? .zero) + GoDuration(nanoseconds: 1))
-            // The engine would ignore an update, such as an expiry, of a silence that is past its retention.
+            // The engine ignores an update of a silence that is past its retention. So extend the retention
+            // to the time of this update.
             silence.expiresAt = max(silence.expiresAt, at)
             latest[silence.id] = silence
             var state = PeerState()

@@ -7,8 +7,9 @@ import AMText
 extension Tool {
     /// The maximum time that a replay plays. A wrong year in a record would otherwise keep it busy for hours.
     private static let maxReplayDuration = GoDuration.hours(24 * 400)
-    /// The maximum number of alerts that are read from each notification record. A few suffice, because they
-    /// serve only to correct an `endsAt` that a sender has backdated.
+    /// The maximum number of alerts that are read from each notification record. They show that an alert
+    /// still fired at that time, which matters only if its sender later reports an earlier `endsAt`. So a few
+    /// are enough.
     private static let alertsOfNotification = 10
 
     /// Replays the history through both configurations. Returns nil if no replay was requested.
@@ -89,7 +90,7 @@ extension Tool {
             progress.show("Reading the history", reached.inSeconds / (span + ReplayInputs.leadIn).inSeconds)
             return true
         }
-        // A silence may be much older than the alerts that it mutes.
+        // Also read all earlier silences, because a silence may be much older than the alerts that it mutes.
         (query.end, query.start, query.kinds) = (query.start, nil, ["silence", "config"])
         try await readHistory(query, from: client) { records in
             for record in records { past.add(record) }
@@ -106,7 +107,8 @@ extension Tool {
         let alerts = try await ask { () async throws(ClientError) in try await client.alerts() }
         let silences = try await ask { () async throws(ClientError) in try await client.silences() }
         past.add(alerts: alerts, silences: silences)
-        // The server's clock may be a little ahead.
+        // End at the newest record if that is later than `now`, because the server's clock may be a little
+        // ahead.
         let end = min(max(now, past.span?.upperBound ?? now), now + ReplayInputs.leadIn)
         return (past, min(max(now - span, oldest), end)...end)
     }

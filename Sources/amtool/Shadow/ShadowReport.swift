@@ -63,7 +63,8 @@ struct ShadowReport {
         return shadow.differences.isEmpty ? [] : ["These differences do not fail the trial."]
     }
 
-    /// The causes of the differences. Version 0.3.0 reports none, so all its differences get one heading.
+    /// The causes of the differences. A server that runs the old AMServer 0.3.0 reports no causes, so all its
+    /// differences get one heading.
     private var causes: [APIShadow.Cause] {
         let different = shadow.counts.values.reduce(0, +)
         guard shadow.causes.isEmpty, different > 0 else { return shadow.causes }

@@ -29,7 +29,7 @@ extension Tool {
         return try await ask { () async throws(ClientError) in try await client.silences(asked) }
     }
 
-    /// The first version whose API filters silences by state.
+    /// The first Alertmanager version (major and minor) whose API filters silences by state.
     private static var firstWithStates: [Int] { [0, 34] }
 
     /// Source: cli/silence_add.go.

@@ -38,7 +38,8 @@ struct MatcherListIndex {
         return Set(starts).map { Label(matcher.name, $0) }
     }
 
-    /// The labels of which an alert needs one to match, or nil if the matcher requires no particular label.
+    /// Returns the labels that satisfy a matcher. An alert matches only if it has one of them. Returns nil if
+    /// there is no such fixed set.
     private static func labels(of matcher: Matcher) -> [Label]? {
         let values: [String]?
         switch matcher.op {
