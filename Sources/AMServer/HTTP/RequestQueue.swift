@@ -2,8 +2,8 @@ import AMSystem
 import Synchronization
 
 /// Runs a few requests at a time and queues the others. When something changes, all open browser tabs send
-/// requests at once. Without this queue, the concurrency limit would reject most of them, along with health
-/// checks and scrapes.
+/// requests at once. Without this queue, the concurrency limit would reject most of them, and other
+/// requests too.
 final class RequestQueue: Sendable {
     /// A request counts as running until it releases its permit.
     typealias Job = @Sendable (Permit) -> Void
