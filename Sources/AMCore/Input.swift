@@ -70,7 +70,7 @@ package enum Input: Sendable {
 package enum Reply: Sendable, Equatable {
     case done
     /// The alerts were accepted, except for those that these error messages describe.
-    case alerts(refusals: [String])
+    case alerts(rejections: [String])
     /// The id of the silence that was created or changed.
     case silence(id: String)
     /// The id of an acknowledgement that was created, changed or expired while the journal cannot write, and

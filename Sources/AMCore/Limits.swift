@@ -165,7 +165,7 @@ package struct Limits: Sendable {
     package var handoverAttempt: GoDuration = .minutes(1)
     /// The retry delay after a service has rejected a handover notice. A group would try again at its next
     /// flush, but a notice has no flushes.
-    package var refusedHandoverRetry: GoDuration = .minutes(5)
+    package var rejectedHandoverRetry: GoDuration = .minutes(5)
     /// Peers reject expired records, but sometimes need one: a silence, or a log entry whose resolved
     /// notification is still due. Such a record is sent with an expiry this far in the future. A joining node
     /// then keeps the log entry long enough to receive its alerts.

@@ -63,21 +63,21 @@ package struct TargetURL: Sendable, Equatable {
             case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"): continue
             case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "+"), UInt8(ascii: "-"),
                 UInt8(ascii: "."):
-                if offset == 0 { return try refuseColonInFirstSegment(rest) }
+                if offset == 0 { return try rejectColonInFirstSegment(rest) }
             case UInt8(ascii: ":"):
                 guard offset > 0 else { throw Problem(text: "missing protocol scheme") }
                 scheme = String(decoding: rest.prefix(offset), as: UTF8.self).lowercased()
                 rest = rest.dropFirst(offset + 1)
                 return
             default:
-                return try refuseColonInFirstSegment(rest)
+                return try rejectColonInFirstSegment(rest)
             }
         }
     }
 
     /// Rejects a URL without a valid scheme if it has a colon before the first slash, such as `1.2.3.4:80/x`.
     /// The part before the colon could be mistaken for a scheme. Go rejects such URLs too.
-    private func refuseColonInFirstSegment(_ rest: ArraySlice<UInt8>) throws(Problem) {
+    private func rejectColonInFirstSegment(_ rest: ArraySlice<UInt8>) throws(Problem) {
         let segment = rest.prefix { $0 != UInt8(ascii: "/") }
         if segment.contains(UInt8(ascii: ":")) {
             throw Problem(text: "first path segment in URL cannot contain colon")

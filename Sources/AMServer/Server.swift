@@ -65,7 +65,7 @@ final class Server: Sendable {
         let app = WebApp(webOptions, storage: engine.storage)
         let handler = RequestHandler(app, accessControl, services, engine, reloader)
         listener.bodyPolicy = { handler.bodyPolicy(of: $0) }
-        listener.refused = { handler.noteRefusal(of: $0, with: $1) }
+        listener.refused = { handler.recordRejection(of: $0, with: $1) }
         web = HTTPServer(configuration: listener, handler: { handler.handle($0, $1) })
         (self.services, self.engine, self.reloader, self.handler) = (services, engine, reloader, handler)
         self.ackChannels = ackChannels

@@ -211,11 +211,11 @@ final class FakeServer: Sendable {
         _ = try await server.client("http://u:p@h").receivers()
         var options = ClientOptions()
         options.bearerToken = "t"
-        var refusal = ""
-        do { _ = try server.client("http://u:p@h", options: options) } catch { refusal = "\(error)" }
+        var rejection = ""
+        do { _ = try server.client("http://u:p@h", options: options) } catch { rejection = "\(error)" }
         #expect(
             server.requests.first?.options.authorization
                 == .basic(username: .inline("u"), password: .inline("p")))
-        #expect(refusal == "basic authentication and http.config.file are mutually exclusive")
+        #expect(rejection == "basic authentication and http.config.file are mutually exclusive")
     }
 }

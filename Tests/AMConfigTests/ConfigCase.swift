@@ -64,9 +64,9 @@ enum Loading {
     }
 
     /// Returns the error for a configuration, or nil if it is accepted.
-    static func refusal(_ source: String) -> ConfigError? { refusal(Array(source.utf8)) }
+    static func rejection(_ source: String) -> ConfigError? { rejection(Array(source.utf8)) }
 
-    static func refusal(_ source: [UInt8]) -> ConfigError? {
+    static func rejection(_ source: [UInt8]) -> ConfigError? {
         do throws(ConfigError) {
             _ = try load(source)
             return nil

@@ -92,7 +92,7 @@ struct ConfigVectorTests {
     }
 
     /// The error of the integrations of the used receivers if no file can be read.
-    private static func buildRefusal(_ configuration: Configuration<any Integration>) -> String? {
+    private static func buildRejection(_ configuration: Configuration<any Integration>) -> String? {
         let files = FileAccess(
             read: { (path) throws(FileAccess.Failure) in
                 throw FileAccess.Failure("open \(path): no such file or directory")
@@ -112,8 +112,8 @@ struct ConfigVectorTests {
     @Test func `integrations are created or rejected as in a running server`() throws {
         let wrong = try ConfigCase.all().compactMap { given -> String? in
             guard given.isTaken, let configuration = try? Loading.load(given.source) else { return nil }
-            let refusal = Self.buildRefusal(configuration)
-            return refusal == given.reloadError ? nil : "\(given.name): \(refusal ?? "made")"
+            let rejection = Self.buildRejection(configuration)
+            return rejection == given.reloadError ? nil : "\(given.name): \(rejection ?? "made")"
         }
         #expect(wrong == [])
     }

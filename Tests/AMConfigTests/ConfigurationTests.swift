@@ -138,7 +138,7 @@ struct ConfigurationTests {
     }
 
     @Test func `the dialect decides which label names and matchers are valid`() {
-        func refusal(_ dialect: MatcherDialect, _ source: String) -> String? {
+        func rejection(_ dialect: MatcherDialect, _ source: String) -> String? {
             let environment = DecodingEnvironment(dialect: dialect, zones: SystemZones.database)
             let loader = ConfigurationLoader(catalogue: .known, environment: environment)
             do throws(ConfigError) {
@@ -152,8 +152,8 @@ struct ConfigurationTests {
         let dotted = "route: {receiver: a, group_by: [a.b]" + tail
         let bare = "route: {receiver: a, routes: [{matchers: ['a=']}]" + tail
         let outcomes = [
-            refusal(.fallback, dotted), refusal(.utf8, dotted), refusal(.classic, dotted),
-            refusal(.fallback, bare), refusal(.utf8, bare), refusal(.classic, bare),
+            rejection(.fallback, dotted), rejection(.utf8, dotted), rejection(.classic, dotted),
+            rejection(.fallback, bare), rejection(.utf8, bare), rejection(.classic, bare),
         ]
         #expect(
             outcomes == [

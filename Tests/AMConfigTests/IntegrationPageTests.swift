@@ -41,8 +41,8 @@ struct IntegrationPageTests {
     private static func isKnown(_ path: [String]) -> Bool {
         entries(path.dropFirst()).contains { entry in
             let file = "route: {receiver: a}\nreceivers: [{name: a, \(path[0]): [\(entry)]}]\n"
-            let refusal = Loading.refusal(file)?.text ?? ""
-            return !refusal.contains(" not found in type ") && !refusal.contains("cannot unmarshal")
+            let rejection = Loading.rejection(file)?.text ?? ""
+            return !rejection.contains(" not found in type ") && !rejection.contains("cannot unmarshal")
         }
     }
 

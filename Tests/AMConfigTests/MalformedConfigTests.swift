@@ -15,7 +15,7 @@ struct MalformedConfigTests {
 
     private static let nested = 100_000
 
-    private static var cases: [(name: String, source: [UInt8], refusal: String)] {
+    private static var cases: [(name: String, source: [UInt8], rejection: String)] {
         let tooDeep = "exceeded max depth of \(ConfigLimits.depth)"
         return [
             ("lists in lists", Array(String(repeating: "[", count: nested).utf8), tooDeep),
@@ -66,9 +66,10 @@ struct MalformedConfigTests {
         let clock = ContinuousClock()
         let wrong = Self.cases.compactMap { given in
             let start = clock.now
-            let text = Loading.refusal(given.source)?.text
+            let text = Loading.rejection(given.source)?.text
             let isSoon = start.duration(to: clock.now) < .seconds(20)
-            return isSoon && text?.contains(given.refusal) == true ? nil : "\(given.name): \(text ?? "taken")"
+            return isSoon && text?.contains(given.rejection) == true
+                ? nil : "\(given.name): \(text ?? "taken")"
         }
         #expect(wrong == [])
     }
@@ -86,8 +87,8 @@ struct MalformedConfigTests {
             - {source_match: {e: f}, target_match_re: {g: h}, equal: [i]}
 
             """.utf8)
-        let outcomes = text.indices.map { Loading.refusal(Array(text[..<$0])) }
-        #expect(outcomes.contains { $0 == nil } && Loading.refusal(text) == nil)
+        let outcomes = text.indices.map { Loading.rejection(Array(text[..<$0])) }
+        #expect(outcomes.contains { $0 == nil } && Loading.rejection(text) == nil)
     }
 
     @Test func `a text with any byte replaced is accepted or rejected`() {
@@ -98,7 +99,7 @@ struct MalformedConfigTests {
             for byte in [0, 0x22, 0x26, 0x2A, 0x3A, 0x5B, 0x7B, 0x80, 0xFF] as [UInt8] {
                 var changed = text
                 changed[position] = byte
-                if Loading.refusal(changed) != nil { refused += 1 }
+                if Loading.rejection(changed) != nil { refused += 1 }
             }
         }
         #expect(refused > text.count)

@@ -70,7 +70,7 @@ struct OnCallKeysTests {
         ("on_call: [{receivers: [b]}], webhook_configs: [{url: 'http://x/'}]", "both on_call and"),
     ])
     func `a wrong rotation is refused with its receiver and its line`(keys: String, cause: String) throws {
-        let text = try #require(Loading.refusal(Self.file(receiver: keys))).text
+        let text = try #require(Loading.rejection(Self.file(receiver: keys))).text
         #expect(text.contains(cause))
         #expect(text.contains("on_call of receiver \"a\""))
         #expect(text.contains("line 2"))
@@ -79,11 +79,11 @@ struct OnCallKeysTests {
     @Test func `an error beside a rotation names no rotation`() throws {
         let keys = "webhook_configs: [{url: 'http://x/', send_resolved: no, notify_resolved_when_muted: yes}]"
         #expect(
-            Loading.refusal(Self.file(receiver: keys))?.text
+            Loading.rejection(Self.file(receiver: keys))?.text
                 == "notify_resolved_when_muted needs send_resolved: true")
         let twice =
             "route: {receiver: b}\nreceivers: [{name: b}, {name: &b b}, {name: a, on_call: [{receivers: [*b]}]}]"
-        #expect(Loading.refusal(twice)?.text == "notification config name \"b\" is not unique")
+        #expect(Loading.rejection(twice)?.text == "notification config name \"b\" is not unique")
     }
 
     @Test(arguments: ["2026-01-05 09:00", "2026-01-05T09:00", "2026-01-05T09:00:00", "'2026-01-05 09:00:00'"])
@@ -103,6 +103,6 @@ struct OnCallKeysTests {
     ])
     func `a wrong step is refused`(step: String, cause: String) throws {
         let text = Self.file(route: "routes: [{escalate: [\(step)]}]")
-        #expect(try #require(Loading.refusal(text)).text.contains(cause))
+        #expect(try #require(Loading.rejection(text)).text.contains(cause))
     }
 }

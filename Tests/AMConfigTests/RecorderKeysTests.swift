@@ -23,7 +23,7 @@ struct RecorderKeysTests {
             (file("a", "a"), "is duplicated"), (file("a b"), "only letters"), (file("é"), "only letters"),
             (file(String(repeating: "a", count: 129)), "128 characters"),
         ] {
-            #expect(Loading.refusal(wrong)?.text.contains(words) == true)
+            #expect(Loading.rejection(wrong)?.text.contains(words) == true)
         }
     }
 }

@@ -61,8 +61,8 @@ struct SharedKeysTests {
     }
 
     @Test(arguments: ["-1s", "25h"]) func `a pause out of range is refused`(pause: String) {
-        let refusal = Loading.refusal(Self.file("  - {url: 'http://x/', pause: \(pause)}\n"))
-        #expect(refusal?.text == "pause must be between 0s and 24h")
+        let rejection = Loading.rejection(Self.file("  - {url: 'http://x/', pause: \(pause)}\n"))
+        #expect(rejection?.text == "pause must be between 0s and 24h")
     }
 
     @Test func `the error text of Alertmanager is known`() throws {
@@ -74,13 +74,13 @@ struct SharedKeysTests {
     }
 
     @Test func `every kind has it, and error texts stay the same`() {
-        let refusals = IntegrationCatalogue.known.kinds.map { kind in
+        let rejections = IntegrationCatalogue.known.kinds.map { kind in
             let entry = "{nope: 1, notify_missed: x, send_resolved: z, notify_missed: true}"
             let file = "route: {receiver: a}\nreceivers: [{name: a, \(kind.name)_configs: [\(entry)]}]\n"
-            return Loading.refusal(file)?.text ?? "\(kind.name) takes it"
+            return Loading.rejection(file)?.text ?? "\(kind.name) takes it"
         }
-        let lines = refusals.map { refusal in
-            refusal.split(separator: "\n").dropFirst().map { line in
+        let lines = rejections.map { rejection in
+            rejection.split(separator: "\n").dropFirst().map { line in
                 line.split(separator: " in type ")[0].drop { $0 == " " }
             }
         }
@@ -88,7 +88,7 @@ struct SharedKeysTests {
             "line 2: field nope not found", "line 2: cannot unmarshal !!str `x` into bool",
             "line 2: cannot unmarshal !!str `z` into bool", "line 2: field notify_missed already set",
         ]
-        let wrong = zip(refusals, lines).filter { $0.1.map(String.init) != expected }.map(\.0)
-        #expect(refusals.count >= 18 && wrong == [])
+        let wrong = zip(rejections, lines).filter { $0.1.map(String.init) != expected }.map(\.0)
+        #expect(rejections.count >= 18 && wrong == [])
     }
 }

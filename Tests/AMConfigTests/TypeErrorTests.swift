@@ -10,7 +10,7 @@ struct TypeErrorTests {
         "yaml: unmarshal errors:\n  " + lines.joined(separator: "\n  ")
     }
 
-    private static let cases: [(source: String, refusal: String?)] = [
+    private static let cases: [(source: String, rejection: String?)] = [
         (hook, nil),
         (hook + "    max_alerts: -1\n", types("line 6: cannot unmarshal !!int `-1` into uint64")),
         (hook + "    max_alerts: '1'\n", types("line 6: cannot unmarshal !!str `1` into uint64")),
@@ -95,8 +95,8 @@ struct TypeErrorTests {
 
     @Test func `an invalid text is rejected with Alertmanager's error text`() {
         let wrong = Self.cases.compactMap { given in
-            let text = Loading.refusal(given.source)?.text
-            return text == given.refusal ? nil : "\(given.source)→ \(text ?? "taken")"
+            let text = Loading.rejection(given.source)?.text
+            return text == given.rejection ? nil : "\(given.source)→ \(text ?? "taken")"
         }
         #expect(wrong == [])
     }

@@ -14,7 +14,7 @@ struct WebConfigurationTests {
         glob: { (_) throws(FileAccess.Failure) in [] })
 
     /// Returns the startup error for a file, or nil if it is accepted.
-    private static func refusal(_ source: String) -> String? {
+    private static func rejection(_ source: String) -> String? {
         do throws(ConfigError) {
             let web = try WebConfiguration(Array(source.utf8), folder: "conf")
             try web.checkUsers()
@@ -28,7 +28,7 @@ struct WebConfigurationTests {
     private static let pair = "cert_file: cert.pem, key_file: /abs/key.pem"
     private static let hash = "$2y$10$QOauhQNbBCuQDKes6eFzPeMqBSjb7Mr5DUmpZ/VcEd00UAV/LDeSi"
 
-    private static let cases: [(source: String, refusal: String?)] = [
+    private static let cases: [(source: String, rejection: String?)] = [
         ("", nil),
         ("{}", nil),
         ("tls_server_config:\nhttp_server_config:\nbasic_auth_users:\n", nil),
@@ -95,8 +95,8 @@ struct WebConfigurationTests {
 
     @Test func `a web configuration is accepted or rejected with Alertmanager's error text`() {
         let wrong = Self.cases.compactMap { given in
-            let text = Self.refusal(given.source)
-            return text == given.refusal ? nil : "\(given.source) → \(text ?? "taken")"
+            let text = Self.rejection(given.source)
+            return text == given.rejection ? nil : "\(given.source) → \(text ?? "taken")"
         }
         #expect(wrong == [])
     }

@@ -3,7 +3,7 @@ import Testing
 
 struct WrappingRangeTests {
     private static func error(_ entries: String) -> String? {
-        Loading.refusal(
+        Loading.rejection(
             "{route: {receiver: a}, receivers: [{name: a}], time_intervals: [{name: t, time_intervals: [\(entries)]}]}"
         )?.text
     }

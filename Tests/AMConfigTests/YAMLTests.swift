@@ -61,9 +61,9 @@ struct YAMLTests {
 
     @Test func `a scalar is read and written as in Alertmanager`() {
         let wrong = Self.scalars.compactMap { given in
-            let isRefusal = given.written.hasPrefix("yaml:")
+            let isRejection = given.written.hasPrefix("yaml:")
             let space = given.written.hasPrefix("\n") ? "" : " "
-            let wanted = isRefusal ? given.written : "v:\(space)\(given.written)\n"
+            let wanted = isRejection ? given.written : "v:\(space)\(given.written)\n"
             let text = Self.written("v: " + given.source + "\n")
             return text == wanted ? nil : "\(given.source) → \(text ?? "")"
         }

@@ -42,7 +42,7 @@ import Testing
                 "send HTTP/1.1 200 OK", "send HTTP/1.1 400 Bad Request", "send 400 Bad Request",
                 "close output",
             ])
-        #expect(client.counters.current.refusedRequests == 1)
+        #expect(client.counters.current.rejectedRequests == 1)
     }
 
     @Test func `a header section has the date of the response, and what the version needs`() {
@@ -192,12 +192,12 @@ import Testing
 
     @Test func `a body beyond the limit is refused, declared or not`() {
         var declared = SimulatedConnection { $0.limits.bodyBytes = 5 }
-        let refusal = "send HTTP/1.1 413 Request Entity Too Large"
-        #expect(declared.sendHead("POST /", ["Content-Length": "6"]).first == refusal)
+        let rejection = "send HTTP/1.1 413 Request Entity Too Large"
+        #expect(declared.sendHead("POST /", ["Content-Length": "6"]).first == rejection)
         var chunked = SimulatedConnection { $0.limits.bodyBytes = 5 }
         chunked.sendHead("POST /", ["Transfer-Encoding": "chunked"])
         #expect(chunked.sendBody("12345") == [])
-        #expect(chunked.sendBody("6").first == refusal)
+        #expect(chunked.sendBody("6").first == rejection)
         #expect(chunked.counters.current.heldBodyBytes == 0)
     }
 

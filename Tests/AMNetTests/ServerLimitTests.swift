@@ -62,7 +62,7 @@ import Testing
         client.send(request)
         let answer = try #require(client.answer())
         #expect(answer.body == text && answer.line.hasSuffix(text.prefix { $0 != ":" }))
-        #expect(client.readToEnd() == "" && server.server.counts.refusedRequests == 1)
+        #expect(client.readToEnd() == "" && server.server.counts.rejectedRequests == 1)
     }
 
     @Test func `an error response follows the responses to earlier requests`() throws {

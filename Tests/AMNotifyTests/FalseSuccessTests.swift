@@ -37,9 +37,9 @@ import Testing
             http: { _ in .success(Self.signInPage) }, readFile: { _ in .success([]) }, externalURL: "",
             userAgent: "", millisecondsLeft: { _ in 9_000 })
         let ending = await DeliveryAttempt.make(notification, by: ready.integration, over: context)
-        var refusal = ""
-        if case .failed(let text, false, _) = ending.result { refusal = text }
-        #expect(refusal.hasPrefix("a redirect turned the request into a GET"))
+        var rejection = ""
+        if case .failed(let text, false, _) = ending.result { rejection = text }
+        #expect(rejection.hasPrefix("a redirect turned the request into a GET"))
     }
 
     @Test(arguments: [

@@ -78,13 +78,13 @@ import Testing
         #expect(try await !node.get("/api/v2/status").text.contains("dutty"))
 
         mount(3, url + ", timeout: '${HOOK}'")
-        let refusal = try await node.send("POST", "/-/reload")
-        #expect(refusal.status == 500)
-        #expect(refusal.text.contains("teams/db.yml:4:"))
+        let rejection = try await node.send("POST", "/-/reload")
+        #expect(rejection.status == 500)
+        #expect(rejection.text.contains("teams/db.yml:4:"))
         _ = try await node.post("A")
         #expect(await pager.next()?.target == "/hunter2hunter2")
 
-        var shown = node.log.all + [refusal.text]
+        var shown = node.log.all + [rejection.text]
         for target in ["/api/v2/status", "/api/amserver/v1/status", "/api/amserver/v1/history", "/metrics"] {
             let answer = try await node.get(target)
             #expect(answer.status == 200, "\(target)")
@@ -115,7 +115,7 @@ import Testing
         Self.mount(
             "te[a]ms", ["db.yml": "receivers: [{name: '${AMSERVER_NEVER_SET}'}]"], version: 1, in: folder)
         let flags = ["--config.dir=\(folder.path)/te[a]ms", "--config.expand-env"]
-        let refusal = "te[a]ms/db.yml:1:20: environment variable AMSERVER_NEVER_SET is not set"
+        let rejection = "te[a]ms/db.yml:1:20: environment variable AMSERVER_NEVER_SET is not set"
         func parsed<Options>(_ set: FlagSet<Options>, _ more: [String]) throws -> Options {
             switch try set.parse(flags + more, readFile: { .failure(FlagError($0)) }) {
             case .run(let options, _): return options
@@ -124,10 +124,10 @@ import Testing
         }
         let check = try parsed(CheckConfigCommand.flagSet(program: "amserver"), ["\(folder.path)/main.yml"])
         let out = CheckConfigCommand(options: check, environment: .system()).run().out
-        #expect(String(decoding: out, as: UTF8.self).contains(refusal))
+        #expect(String(decoding: out, as: UTF8.self).contains(rejection))
         let test = try parsed(
             TestReceiverCommand.flagSet(program: "amserver"),
             ["--config.file=\(folder.path)/main.yml", "--receiver=duty"])
-        #expect(TestReceiverCommand(options: test, environment: .system()).run().problem.contains(refusal))
+        #expect(TestReceiverCommand(options: test, environment: .system()).run().problem.contains(rejection))
     }
 }

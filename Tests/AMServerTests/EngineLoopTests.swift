@@ -87,9 +87,9 @@ import Testing
             }
         }
         inbox.stop()
-        var isRefused = false
-        if case .unavailable = reply { isRefused = true }
-        #expect(isRefused, "\(reply)")
+        var isRejected = false
+        if case .unavailable = reply { isRejected = true }
+        #expect(isRejected, "\(reply)")
     }
 
     @Test func `a small request is answered before an earlier large one, each once`() throws {

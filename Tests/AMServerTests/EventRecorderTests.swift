@@ -276,7 +276,7 @@ import Testing
     @Test func `what a broker refuses is counted`() async throws {
         let kafka = try MockKafka(topic: "events")
         let notAuthorized: CInt = 29
-        try kafka.refuseNextRequest(code: notAuthorized)
+        try kafka.rejectNextRequest(code: notAuthorized)
         let node = try TestNode(
             Self.configuration("kafka_outputs: [{brokers: ['\(kafka.address)'], topic: events}]"), Self.flags)
         let labels = #"{error_type="broker",output="kafka:\#(kafka.address)/events"}"#

@@ -41,7 +41,7 @@ import Testing
         for flag in Self.names {
             for value in ["0", "-1", "-1s"] where (try? TestNode.options(["--\(flag)=\(value)"])) != nil {
                 // Only the start is checked here.
-                let outcome = Self.refusal(["--\(flag)=\(value)"])
+                let outcome = Self.rejection(["--\(flag)=\(value)"])
                 if outcome == nil, value == "0" { allowed.append("--\(flag)=0") }
                 if let outcome, !outcome.contains("--\(flag)") {
                     failures.append("\(flag)=\(value): \(outcome)")
@@ -64,7 +64,7 @@ import Testing
     }
 
     /// Why the server does not start with these flags, or nil if it starts.
-    private static func refusal(_ flags: [String]) -> String? {
+    private static func rejection(_ flags: [String]) -> String? {
         do {
             try TestNode("route: {receiver: a}\nreceivers: [{name: a}]", cluster + flags).server.stop()
             return nil
@@ -91,8 +91,8 @@ import Testing
         }
         #expect(try await Self.trial(flags + ["--cluster.settle-timeout=1ms"]) == "works")
         // Nothing is notified for centuries, and everything else works.
-        #expect(Self.refusal(["--dispatch.start-delay=2562047h"]) == nil)
-        #expect(Self.refusal(["--cluster.settle-timeout=2562047h"]) == nil)
+        #expect(Self.rejection(["--dispatch.start-delay=2562047h"]) == nil)
+        #expect(Self.rejection(["--cluster.settle-timeout=2562047h"]) == nil)
     }
 
     @Test func `the smallest times work`() async throws {

@@ -56,7 +56,7 @@ import Testing
     @Test func `a producer that may not begin is replaced, and its events arrive`() throws {
         let kafka = try MockKafka(topic: "events")
         let (clusterNotAuthorized, initProducerID): (CInt, Int16) = (31, 22)
-        try kafka.refuseNextRequest(code: clusterNotAuthorized, kind: initProducerID)
+        try kafka.rejectNextRequest(code: clusterNotAuthorized, kind: initProducerID)
         let output = try output(kafka.address) { $0.acks = "all" }
         let sent = try send("first", to: output)
         try drain(output)
@@ -71,7 +71,7 @@ import Testing
         var sent = [try send("before", to: output)]
         try drain(output)
         let outOfOrderSequence: CInt = 45
-        try kafka.refuseNextRequest(code: outOfOrderSequence)
+        try kafka.rejectNextRequest(code: outOfOrderSequence)
         for key in ["refused", "after"] {
             sent.append(try send(key, to: output))
             try drain(output)
@@ -86,7 +86,7 @@ import Testing
     func `a retry keeps the order`(code: CInt, acks: String) throws {
         let kafka = try MockKafka(topic: "events")
         let output = try output(kafka.address) { $0.acks = acks }
-        try kafka.refuseNextRequest(code: code)
+        try kafka.rejectNextRequest(code: code)
         let padding = String(repeating: "x", count: 200_000)
         let sent = try (0..<12).map { try send("\($0)" + padding, to: output) }
         try drain(output)

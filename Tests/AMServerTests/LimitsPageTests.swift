@@ -113,10 +113,10 @@ import Testing
 
     @Test func `the table of descriptors matches the program`() {
         let minDescriptors = [false, true].map(DescriptorBudget.minDescriptors)
-        let refusal =
+        let rejection =
             "Below \(minDescriptors[0]), and \(minDescriptors[1]) in a cluster, the server does not start."
         // The sentence may be wrapped.
-        var failures = Self.lines.joined(separator: " ").contains(refusal) ? [] : [refusal]
+        var failures = Self.lines.joined(separator: " ").contains(rejection) ? [] : [rejection]
         for descriptors in [64, 1_024, 4_096, 65_536] {
             for hasPeers in [false, true] {
                 let budget = DescriptorBudget(descriptors: descriptors, hasPeers: hasPeers)

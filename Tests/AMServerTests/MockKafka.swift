@@ -45,7 +45,7 @@ final class MockKafka {
 
     /// - Parameter code: an error of Kafka's protocol.
     /// - Parameter kind: the key of the request; the default is Produce.
-    func refuseNextRequest(code: CInt, kind: Int16 = 0) throws {
+    func rejectNextRequest(code: CInt, kind: Int16 = 0) throws {
         let push: @convention(c) (Handle, Int16, Int, UnsafePointer<CInt>) -> Void = try library.function(
             "mock_push_request_errors_array")
         push(cluster, kind, 1, [code])

@@ -205,7 +205,7 @@ import Testing
             (["--web.config.file=/none.yml"], plain, "alertmanager: HTTP listener failed: open /none.yml: "),
         ]
         var failures: [String] = []
-        for (flags, configuration, expected) in table + Self.clusterRefusals.map({ ($0.0, plain, $0.1) }) {
+        for (flags, configuration, expected) in table + Self.clusterRejections.map({ ($0.0, plain, $0.1) }) {
             do {
                 let node = try Self.start(flags, configuration)
                 node.server.stop()
@@ -218,7 +218,7 @@ import Testing
     }
 
     /// Invalid flags of the cluster, and their errors.
-    private static let clusterRefusals: [([String], String)] = [
+    private static let clusterRejections: [([String], String)] = [
         (
             ["--cluster.listen-address=bad"],
             "unable to initialize gossip mesh: invalid listen address: address bad: missing port in address"

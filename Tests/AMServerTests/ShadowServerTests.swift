@@ -65,8 +65,8 @@ import Testing
         #expect(
             try await Self.json(member, "/api/v2/status")["cluster"]?["peers"]?[1]?["name"]?.string == "~a")
         #expect(try await shadow.metric(#"amserver_shadow_notifications_total{outcome="same"}"#) ?? 0 > 0)
-        let refusal = try await shadow.silence("X")
-        #expect(refusal.status == 403 && refusal.text.contains("--shadow"))
+        let rejection = try await shadow.silence("X")
+        #expect(rejection.status == 403 && rejection.text.contains("--shadow"))
         shadow.server.stop()
 
         shadow = try await Self.shadow(pretended, of: member, in: folder)

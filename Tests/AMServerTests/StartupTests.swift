@@ -15,7 +15,7 @@ struct StartupTests {
         """
 
     /// Returns the startup error for a configuration, or nil if the server starts.
-    private static func refusal(_ configuration: String, _ flags: [String] = []) throws -> String? {
+    private static func rejection(_ configuration: String, _ flags: [String] = []) throws -> String? {
         do {
             let node = try TestNode(configuration, flags)
             node.server.stop()
@@ -35,24 +35,25 @@ struct StartupTests {
         let fields = "receiver=team field=\(words) line=6 err=\"template \\\"nope\\\" is not defined\""
         #expect(warnings.count == 1 && warnings[0].contains(fields), "\(warnings)")
 
-        let refusal = try Self.refusal(Self.undefined, ["--config.strict-templates"])
+        let rejection = try Self.rejection(Self.undefined, ["--config.strict-templates"])
         #expect(
-            refusal == "failed to apply initial configuration: template check: line 6: \(words): "
+            rejection == "failed to apply initial configuration: template check: line 6: \(words): "
                 + "template \"nope\" is not defined")
     }
 
     @Test func `valid templates start in strict mode`() throws {
         let sound = Self.undefined.replacing("nope", with: "__subject")
-        #expect(try Self.refusal(sound, ["--config.strict-templates"]) == nil)
+        #expect(try Self.rejection(sound, ["--config.strict-templates"]) == nil)
     }
 
     @Test func `tracing that cannot work is refused at the start`() throws {
         let head = "route: {receiver: a}\nreceivers: [{name: a}]\n"
-        #expect(try Self.refusal(head + "tracing: {endpoint: '127.0.0.1:4317'}\n") == nil)
-        #expect(try Self.refusal(head + "event_recorder: {file_outputs: [{path: events}]}\n") == nil)
+        #expect(try Self.rejection(head + "tracing: {endpoint: '127.0.0.1:4317'}\n") == nil)
+        #expect(try Self.rejection(head + "event_recorder: {file_outputs: [{path: events}]}\n") == nil)
         let tracing = "tracing: {endpoint: '127.0.0.1:4317', tls_config: {ca_file: missing.pem}}\n"
-        let refusal = try #require(try Self.refusal(head + tracing))
-        #expect(refusal.hasPrefix("failed to apply initial configuration: failed to apply tracing config: "))
-        #expect(refusal.contains("missing.pem"))
+        let rejection = try #require(try Self.rejection(head + tracing))
+        #expect(
+            rejection.hasPrefix("failed to apply initial configuration: failed to apply tracing config: "))
+        #expect(rejection.contains("missing.pem"))
     }
 }

@@ -35,11 +35,11 @@ import Testing
     {
         var settings = TracingSettings()
         (settings.clientType, settings.endpoint) = ("grpc", "collector.invalid:4317")
-        let refusal = IncomingResponse(
+        let rejection = IncomingResponse(
             status: 200, headers: HTTPFields([.init("grpc-status", "16"), .init("grpc-message", "no%20key")]))
         let lines = ConditionLock<[[LogField]]>([])
         let exporter = SpanExporter(
-            send: { $1(.success(refusal)) }, log: { line in lines.change { $0.append(line.fields) } })
+            send: { $1(.success(rejection)) }, log: { line in lines.change { $0.append(line.fields) } })
         exporter.use(try TraceCollector(settings, .system))
         let span = try #require(TraceContext(traceparent: Self.header)).begin("span")
         exporter.export(Array(repeating: span, count: SpanExporter.queueLength + 7))

@@ -41,7 +41,7 @@ import Testing
         return contents
     }
 
-    private func refusal(_ backup: Backup, _ target: String) -> String {
+    private func rejection(_ backup: Backup, _ target: String) -> String {
         do throws(FileFailure) { _ = try backup.write(toFolder: target) } catch { return error.text }
         return ""
     }
@@ -100,7 +100,7 @@ import Testing
                 try journal.checkpoint()
             }
         }
-        #expect(refusal(backup, target).contains("amserver.db changed during each of 20 copies"))
+        #expect(rejection(backup, target).contains("amserver.db changed during each of 20 copies"))
         #expect(outside.names == [])
     }
 
@@ -143,12 +143,12 @@ import Testing
         symlink(storage.path, outside.path + "/link")
         outside.write("file", [1])
         for inside in [storage.path, storage.path + "/new/", outside.path + "/link/new"] {
-            #expect(refusal(backup, inside).contains("is in the storage folder \(storage.path)"))
+            #expect(rejection(backup, inside).contains("is in the storage folder \(storage.path)"))
         }
         for taken in [outside.path, outside.path + "/file"] {
-            #expect(refusal(backup, taken).hasPrefix("\(taken) exists already"))
+            #expect(rejection(backup, taken).hasPrefix("\(taken) exists already"))
         }
-        #expect(refusal(backup, target + "/a") == "open \(target)/: no such file or directory")
+        #expect(rejection(backup, target + "/a") == "open \(target)/: no such file or directory")
         #expect(storage.names == before)
         #expect(outside.names == ["file", "link"])
     }
@@ -158,7 +158,7 @@ import Testing
         var bytes = storage.read("amserver.db")
         bytes[bytes.count / 2 + 100] ^= 1
         storage.write("amserver.db", bytes)
-        let text = refusal(try Backup(of: storage.path), target)
+        let text = rejection(try Backup(of: storage.path), target)
         #expect(text.hasPrefix("\(storage.path)/amserver.db is damaged"))
         #expect(outside.names == [])
     }

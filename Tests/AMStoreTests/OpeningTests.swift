@@ -7,7 +7,7 @@ import Testing
 
 /// Opening a journal: what it creates, rejects and sets aside.
 @Suite struct OpeningTests {
-    private static func refusal(of path: String) -> String? {
+    private static func rejection(of path: String) -> String? {
         do throws(JournalFailure) {
             try SQLiteJournal.open(directory: path, at: .epoch).close()
             return nil
@@ -54,14 +54,14 @@ import Testing
         let folder = TestFolder()
         folder.write("file", [])
         let texts = ["/a/b/c/", "/a/b/c", "/file", "/file/x/y", "/a//b"].map {
-            Self.refusal(of: folder.path + $0)
+            Self.rejection(of: folder.path + $0)
         }
         #expect(
             texts == [
                 nil, nil, "mkdir \(folder.path)/file: not a directory",
                 "mkdir \(folder.path)/file: not a directory", nil,
             ])
-        #expect(Self.refusal(of: "/proc/amserver/x") == "mkdir /proc/amserver: no such file or directory")
+        #expect(Self.rejection(of: "/proc/amserver/x") == "mkdir /proc/amserver: no such file or directory")
     }
 
     @Test func `a closed journal is one file, and a new one is empty`() throws {
@@ -76,17 +76,17 @@ import Testing
     @Test func `two journals never share a folder`() throws {
         let folder = TestFolder()
         let journal = try folder.open()
-        let text = Self.refusal(of: folder.path)
+        let text = Self.rejection(of: folder.path)
         journal.close()
         #expect(text == "\(folder.path) is in use by another process (pid \(getpid()))")
-        #expect(Self.refusal(of: folder.path) == nil)
+        #expect(Self.rejection(of: folder.path) == nil)
     }
 
     @Test func `a file of a newer version is refused and left alone`() throws {
         let (folder, _) = try Self.filled()
         Self.sql(folder, "PRAGMA user_version = 8")
         let before = folder.read("amserver.db")
-        let text = Self.refusal(of: folder.path)
+        let text = Self.rejection(of: folder.path)
         #expect(
             text == "\(folder.path)/amserver.db was written by a newer version of AMServer "
                 + "(format 8, this one knows 7)")

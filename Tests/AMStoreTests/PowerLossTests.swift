@@ -29,7 +29,7 @@ import Testing
             path = folder.path + "/amserver.db"
             self.disk = disk
             writer = JournalWriter(journal) { number, result in
-                if case .success = result { disk.noteAnswered(Int(number / 100)) }
+                if case .success = result { disk.recordAnswered(Int(number / 100)) }
             }
         }
 

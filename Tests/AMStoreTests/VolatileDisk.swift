@@ -102,7 +102,7 @@ final class VolatileDisk: Sendable {
     var failedCall: String? { state.withLock { $0.failedCall } }
     var images: [Image] { state.withLock { $0.images } }
 
-    func noteAnswered(_ number: Int) { state.withLock { $0.answered = number } }
+    func recordAnswered(_ number: Int) { state.withLock { $0.answered = number } }
     func takeImage() { state.withLock { $0.takeImage() } }
 
     private static func name(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }

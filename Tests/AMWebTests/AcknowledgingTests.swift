@@ -74,9 +74,9 @@ struct AcknowledgingTests {
 
     @Test mutating func `without a journal acknowledgements get a warning, and silences the cause`() throws {
         server.take(.journal(failure: "the disk is full"))
-        let refusal = post("")
-        #expect(refusal.status == 503)
-        #expect(text(refusal).contains("the disk is full"))
+        let rejection = post("")
+        #expect(rejection.status == 503)
+        #expect(text(rejection).contains("the disk is full"))
         let posted = acknowledge()
         let id = try #require(silences.first).id
         #expect(text(posted).contains(id))

@@ -99,8 +99,9 @@ struct EscalateEndpointTests {
         let right = SilencePermission(
             scopes: [[try Matcher(name: "team", op: .equal, value: "db")]], bypassScopes: [])
         #expect(
-            [["team": "db"], ["team": "web"], ["a": "b"]].map { right.refusal(ofEscalating: $0) == nil } == [
-                true, false, false,
-            ])
+            [["team": "db"], ["team": "web"], ["a": "b"]].map { right.rejection(ofEscalating: $0) == nil }
+                == [
+                    true, false, false,
+                ])
     }
 }

@@ -39,7 +39,7 @@ struct InboundEndpointTests {
         return try #require(try JSONValue(parsing: bytes(answer))["url"]?.string)
     }
 
-    private static func refusals(_ scene: inout AccessScene) -> [Substring] {
+    private static func rejections(_ scene: inout AccessScene) -> [Substring] {
         text(scene.ask(reader, "GET", "/metrics")).split(separator: "\n")
             .filter { $0.hasPrefix("amserver_inbound_refused_total") && !$0.hasSuffix(" 0") }
             .map { $0.drop { $0 != "{" } }
@@ -69,10 +69,10 @@ struct InboundEndpointTests {
         #expect(
             scene.server.log.contains { $0.fields.contains(LogField("body", String(body.prefix(2_048)))) })
         #expect(
-            Self.refusals(&scene) == [#"{reason="body",webhook="up"} 1"#, #"{reason="name",webhook=""} 1"#])
-        let shown = scene.server.http.refusedBodies.warnings(at: scene.server.now.steady)
+            Self.rejections(&scene) == [#"{reason="body",webhook="up"} 1"#, #"{reason="name",webhook=""} 1"#])
+        let shown = scene.server.http.rejectedBodies.warnings(at: scene.server.now.steady)
         #expect(shown.count == 2 && shown[1].contains(#"webhook "up" were refused"#))
-        #expect(scene.server.http.refusedBodies.warnings(at: scene.server.now.steady + .hours(1)) == [])
+        #expect(scene.server.http.rejectedBodies.warnings(at: scene.server.now.steady + .hours(1)) == [])
     }
 
     @Test func `a signed URL needs no credentials, and ends with its key`() throws {
@@ -82,7 +82,7 @@ struct InboundEndpointTests {
         #expect(scene.ask(AccessScene.Person(), "POST", url, Self.down).status == 200)
         #expect(try Self.alerts(&scene).count == 1)
         #expect(rotated.ask(AccessScene.Person(), "POST", url, Self.down).status == 403)
-        #expect(Self.refusals(&rotated) == [#"{reason="signature",webhook="up"} 1"#])
+        #expect(Self.rejections(&rotated) == [#"{reason="signature",webhook="up"} 1"#])
     }
 
     @Test func `no other spelling of a token passes, and a flood of them is logged only in part`() throws {
@@ -104,7 +104,7 @@ struct InboundEndpointTests {
         }
         #expect(scene.ask(AccessScene.Person(), "GET", "/inbound/wrong").status == 405)
         #expect(
-            Self.refusals(&scene) == [
+            Self.rejections(&scene) == [
                 #"{reason="method",webhook="up"} 2"#, #"{reason="signature",webhook=""} 1"#,
             ])
     }

@@ -142,10 +142,10 @@ private let file = """
         limit.leave(method: "GET")
         let third = limit.enter(method: "GET")
         let texts = [first, post, second, third].map { $0.map(text) }
-        let refusal = "Limit of concurrent GET requests reached (1), try again later.\n\n"
+        let rejection = "Limit of concurrent GET requests reached (1), try again later.\n\n"
         let late = RequestTimeout(GoDuration.milliseconds(1500)).map { text($0.response) }
         #expect(
-            texts == [nil, nil, refusal, nil] && limit.refused == 1
+            texts == [nil, nil, rejection, nil] && limit.refused == 1
                 && late == "Exceeded configured timeout of 1.5s.\n" && RequestTimeout(.zero) == nil)
     }
 }

@@ -143,7 +143,7 @@ struct OverrideAPITests {
             id: "s", matcherSets: [try posted.map { .matcher(try matcher($0)) }], startsAt: now, endsAt: now,
             updatedAt: now, expiresAt: now)
         let permission = SilencePermission(scopes: [try grant.map(matcher)], bypassScopes: [])
-        #expect((permission.refusal(of: silence, isStored: false) == nil) == isAllowed)
+        #expect((permission.rejection(of: silence, isStored: false) == nil) == isAllowed)
     }
 
     @Test mutating func `the author is warned if another override may keep the shift`() {
@@ -173,7 +173,7 @@ struct OverrideAPITests {
         ("amserver_on_call=managers", "chat", "amserver_on_call=db", #"every route to "db""#),
     ])
     mutating func `a team hands over only its own shifts, to its own people`(
-        scope: String, standIn: String, shifts: String, refusal: String
+        scope: String, standIn: String, shifts: String, rejection: String
     ) throws {
         let (limit, named) = (scope.split(separator: "="), shifts.split(separator: "="))
         let matcher = try Matcher(name: String(limit[0]), op: .equal, value: String(limit[1]))
@@ -183,7 +183,7 @@ struct OverrideAPITests {
             annotations: ["amserver_override": standIn])
         draft.permission = SilencePermission(scopes: [[matcher]], bypassScopes: [])
         let reply = ask { .setSilence(draft, $0) }
-        #expect(refusal.isEmpty ? reply == "" : reply.contains(refusal), "\(reply)")
+        #expect(rejection.isEmpty ? reply == "" : reply.contains(rejection), "\(reply)")
     }
 
     @Test(arguments: [("db", true), ("web", false)])

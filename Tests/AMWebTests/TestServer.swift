@@ -126,10 +126,12 @@ struct TestServer {
         if let timeout, timeout.deadline(from: now.steady) <= now.steady + pace { return timeout.response }
         let route = match.route(caller)
         log += route.log
-        if let refusal = concurrencyLimit.enter(method: request.method) { return security.marked(refusal) }
+        if let rejection = concurrencyLimit.enter(method: request.method) {
+            return security.marked(rejection)
+        }
         let answer = perform(route.action, request)
-        if let refusal = app.refusal(of: request, with: answer, { context }),
-            let line = http.refusedBodies.note(refusal, of: request, at: now.steady)
+        if let rejection = app.rejection(of: request, with: answer, { context }),
+            let line = http.rejectedBodies.note(rejection, of: request, at: now.steady)
         {
             log.append(line)
         }

@@ -92,15 +92,15 @@ import Testing
             "silence", "import", "list", "-w1")
         let shown = await Self.machine(file: list, known: [Self.silence("a")], terminals: [1, 2]).run(
             "silence", "import", "list", "-w1")
-        let refusal = "[POST /silences][400] postSilencesBadRequest \"no\"\n"
+        let rejection = "[POST /silences][400] postSilencesBadRequest \"no\"\n"
         let result = "amtool: error: couldn't import 1 out of 3 silences\n\n"
         #expect(
             quiet
                 == .init(
-                    out: "a\nnew1\n", errors: "Error adding silence id='': \(refusal)\(result)", code: 1))
+                    out: "a\nnew1\n", errors: "Error adding silence id='': \(rejection)\(result)", code: 1))
         #expect(
             shown.errors
-                == "Error adding silence id='': \(refusal)\r\u{1B}[K2 of 3 silences, 1 failed\r\u{1B}[K"
+                == "Error adding silence id='': \(rejection)\r\u{1B}[K2 of 3 silences, 1 failed\r\u{1B}[K"
                 + "1 imported, 1 there already, 1 failed, of 3 silences in 0.0s\n\(result)")
     }
 }

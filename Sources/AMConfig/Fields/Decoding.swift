@@ -61,10 +61,10 @@ package final class Decoding {
 
     /// Records whether Alertmanager would accept a key as the current section uses it. This is for keys that
     /// Alertmanager knows, but rejects in some uses. An accepted key is removed from `ownKeys`.
-    /// - Parameter refusal: Alertmanager's error message, or nil if it accepts the key as it is used here.
-    package func recordCompatibility(_ name: String, refusal: String?) {
-        while let last = ownKeys.lastIndex(where: { $0.name == name && $0.refusal == nil }) {
-            if refusal == nil { ownKeys.remove(at: last) } else { ownKeys[last].refusal = refusal }
+    /// - Parameter rejection: Alertmanager's error message, or nil if it accepts the key as it is used here.
+    package func recordCompatibility(_ name: String, rejection: String?) {
+        while let last = ownKeys.lastIndex(where: { $0.name == name && $0.rejection == nil }) {
+            if rejection == nil { ownKeys.remove(at: last) } else { ownKeys[last].rejection = rejection }
         }
     }
 

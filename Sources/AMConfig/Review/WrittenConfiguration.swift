@@ -25,9 +25,9 @@ package struct OwnKey: Sendable, Hashable {
     package let typeName: String
     package let place: SourceLocation
     /// Why Alertmanager rejects this use of a key that it knows, or nil if it does not know the key.
-    var refusal: String?
+    var rejection: String?
 
-    package var reason: String { refusal ?? "field \(name) not found in type \(typeName)" }
+    package var reason: String { rejection ?? "field \(name) not found in type \(typeName)" }
     /// Alertmanager's error message for it.
     package var errorText: String { "line \(place.line): \(reason)" }
 }

@@ -89,7 +89,7 @@ package struct EventRecorderSettings: Sendable, Equatable {
     {
         let output = "event_recorder \(kind) output"
         decoding.recordCompatibility(
-            kind + "_outputs", refusal: names.contains("") ? "\(output) requires a name" : nil)
+            kind + "_outputs", rejection: names.contains("") ? "\(output) requires a name" : nil)
         var seen: Set<String> = []
         for name in names where !name.isEmpty {
             if name.utf8.count > maxNameLength {

@@ -56,12 +56,12 @@ package struct AlertBatch: Sendable {
     package var trace: TraceContext?
 
     package init(
-        bytes: [UInt8] = [], alerts: [PostedAlert] = [], refusals: [String] = [], firing: Int = 0,
+        bytes: [UInt8] = [], alerts: [PostedAlert] = [], rejections: [String] = [], firing: Int = 0,
         resolved: Int = 0
     ) {
         self.bytes = bytes
         self.alerts = alerts
-        self.errors = refusals
+        self.errors = rejections
         self.firing = firing
         self.resolved = resolved
     }

@@ -23,7 +23,7 @@ extension Alertmanager {
         counters.receivedResolved += UInt64(batch.resolved)
         counters.invalid += UInt64(batch.errors.count)
         for line in batch.log { log(line) }
-        let reply = Effect.reply(request, .alerts(refusals: batch.errors))
+        let reply = Effect.reply(request, .alerts(rejections: batch.errors))
         // Reply at once if all new and resolved alerts are on disk. Mere repeats do not wait for the disk.
         guard pending.hasUnwrittenAlertChanges else { return out.effects.append(reply) }
         pending.add(batch.willBeRepeated ? .replyToRepeatingSender(reply) : .effect(reply))

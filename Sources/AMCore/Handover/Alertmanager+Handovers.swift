@@ -72,7 +72,7 @@ extension Alertmanager {
         // After a non-retryable failure, retry after a fixed delay. A group would retry at its next flush,
         // but a notice has no flushes.
         let asked = Backoff.asked(in: outcome, options.limits)
-        let wait = max(mayRetry ? .zero : options.limits.refusedHandoverRetry, asked)
+        let wait = max(mayRetry ? .zero : options.limits.rejectedHandoverRetry, asked)
         let (id, firing) = (owed.id, [owed.notice.alertHash])
         if !mayRetry, queues.index(of: id.integration) != nil { return owed.dueAt = now.steady + wait }
         owed.dueAt = arrangeRetry(of: &owed.delivery, as: id, firing: firing, from: now.steady, atLeast: wait)

@@ -14,10 +14,10 @@ extension Alertmanager {
 
     /// Responds to the request of a beat, once the beat is on disk or the journal has failed.
     mutating func confirmBeat(_ request: RequestID) {
-        let refusal = journalFailure.map {
+        let rejection = journalFailure.map {
             Reply.unavailable("the beat counts, but a restart would lose it: the journal cannot write: \($0)")
         }
-        out.effects.append(.reply(request, refusal ?? .done))
+        out.effects.append(.reply(request, rejection ?? .done))
     }
 
     mutating func recordBeats(in batch: AlertBatch) {

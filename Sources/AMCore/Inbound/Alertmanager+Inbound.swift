@@ -45,9 +45,9 @@ extension Alertmanager {
         counters.receivedFiring += UInt64(batch.firing)
         counters.receivedResolved += UInt64(batch.resolved)
         for text in post.warnings { warn(text, of: post.webhook) }
-        let refusal =
+        let rejection =
             "a limit on alerts is reached: \(refused) of \(batch.firing) firing alerts were not taken"
-        pending.add(.effect(.reply(request, refused == 0 ? .done : .unavailable(refusal))))
+        pending.add(.effect(.reply(request, refused == 0 ? .done : .unavailable(rejection))))
     }
 
     /// Whether an alert from the journal or from a peer is an inbound alert that fits into the reserve. If

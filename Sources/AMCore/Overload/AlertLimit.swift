@@ -34,8 +34,8 @@ struct AlertLimit: Sendable {
     private var leavingWeight = 0
 
     private var refused: UInt64 = 0
-    private var refusedAt: SteadyTime?
-    private var refusedNames: [(hash: UInt64, text: String)] = []
+    private var rejectedAt: SteadyTime?
+    private var rejectedNames: [(hash: UInt64, text: String)] = []
     private var logged: (refused: UInt64, next: SteadyTime) = (0, SteadyTime(nanoseconds: 0))
     /// When `review` is due, or nil if no review is needed.
     private(set) var wakeAt: SteadyTime?
@@ -87,10 +87,10 @@ struct AlertLimit: Sendable {
         let (stored, left) = (weights[hash, default: 0], reserve - (used - limit))
         if stored == 0 ? left > 0 : 4 * stored < left - reserve / 4 { return true }
         refused += 1
-        refusedAt = now
+        rejectedAt = now
         wakeAt = min(wakeAt ?? now + limits.reviewInterval, max(now, logged.next))
-        if refusedNames.count < Self.listedNames, !refusedNames.contains(where: { $0.hash == hash }) {
-            refusedNames.append(
+        if rejectedNames.count < Self.listedNames, !rejectedNames.contains(where: { $0.hash == hash }) {
+            rejectedNames.append(
                 (hash, body.withAlertname { String(decoding: $0.prefix(200), as: UTF8.self) }))
         }
         return false
@@ -134,7 +134,7 @@ struct AlertLimit: Sendable {
         for slot in tables.alerts.slots.indices where tables.alerts.slots[slot] != nil {
             add(tables.body(of: slot), in: slot)
         }
-        if !isReached { refusedNames = [] }
+        if !isReached { rejectedNames = [] }
     }
 
     /// Call at `wakeAt`. Returns the lines to log.
@@ -143,15 +143,15 @@ struct AlertLimit: Sendable {
         if refused > logged.refused, now >= logged.next {
             let fields = [
                 LogField("limit", .int(limit)), LogField("refused", .int(Int(refused - logged.refused))),
-                LogField("alertnames", .list(refusedNames.map(\.text))),
+                LogField("alertnames", .list(rejectedNames.map(\.text))),
             ]
             let words =
                 "The limit on all alerts is reached: new alerts of the names that have most are refused"
             lines.append(LogLine(.error, words, component: "provider", fields))
             logged = (refused, now + limits.logInterval)
         }
-        if let refusedAt, now - refusedAt >= limits.warningKept {
-            (self.refusedAt, refusedNames) = (nil, [])
+        if let rejectedAt, now - rejectedAt >= limits.warningKept {
+            (self.rejectedAt, rejectedNames) = (nil, [])
             lines.append(LogLine(.info, "No alerts are refused any more", component: "provider"))
         }
         if let safeUntil, now >= safeUntil {
@@ -162,13 +162,13 @@ struct AlertLimit: Sendable {
             let words = "The safe start is over: the usual limit on all alerts applies"
             lines.append(LogLine(.info, words, component: "provider"))
         }
-        wakeAt = refusedAt == nil ? safeUntil : now + limits.reviewInterval
+        wakeAt = rejectedAt == nil ? safeUntil : now + limits.reviewInterval
         return lines
     }
 
     var status: AlertLimitStatus {
         AlertLimitStatus(
-            limit: limit, used: total, refused: refused, refusedNames: refusedNames.map(\.text),
+            limit: limit, used: total, refused: refused, rejectedNames: rejectedNames.map(\.text),
             isAfterSafeStart: safeUntil != nil, isLowered: lowered != nil)
     }
 

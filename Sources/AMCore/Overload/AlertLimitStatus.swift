@@ -10,7 +10,7 @@ package struct AlertLimitStatus: Sendable, Equatable {
     /// Rejections since startup. An alert counts each time that it is received.
     package var refused: UInt64 = 0
     /// The first few alertnames that were rejected. Cleared when the rejections have stopped.
-    package var refusedNames: [String] = []
+    package var rejectedNames: [String] = []
     /// Whether stored alerts were recently dropped to break a crash loop (`SafeStart`), and whether the limit
     /// is lowered because of that.
     package var isAfterSafeStart = false
@@ -26,8 +26,8 @@ package struct AlertLimitStatus: Sendable, Equatable {
             all.append(
                 "safe start: several starts did not last, so this one left out the stored alerts" + rest)
         }
-        if !refusedNames.isEmpty {
-            let names = refusedNames.map { Quote.quote($0) }.joined(separator: ", ")
+        if !rejectedNames.isEmpty {
+            let names = rejectedNames.map { Quote.quote($0) }.joined(separator: ", ")
             all.append(
                 "the limit of \(limit) alerts is reached: new alerts of the names that have most are "
                     + "refused, such as \(names)")

@@ -22,8 +22,8 @@ extension Alertmanager {
             case .refused(.invalid(let text)): return answer(request, .refused(text))
             case .refused(.notFound): return answer(request, .notFound)
             case .create(let silence, _), .update(let silence):
-                if let refusal = refusal(of: silence, replacing: part.id, posted.permission) {
-                    return answer(request, refusal)
+                if let rejection = rejection(of: silence, replacing: part.id, posted.permission) {
+                    return answer(request, rejection)
                 }
             }
             if case .create = decision { count += 1 }
@@ -53,12 +53,13 @@ extension Alertmanager {
 
     /// Returns why a client may not store a valid silence, or nil if it may.
     /// - Parameter id: The id of the silence to change, or empty for a new silence.
-    private func refusal(of silence: Silence, replacing id: String, _ permission: SilencePermission) -> Reply?
+    private func rejection(of silence: Silence, replacing id: String, _ permission: SilencePermission)
+        -> Reply?
     {
         let ofOld = tables.silences[id].flatMap {
-            permission.refusal(of: $0, isStored: true, tables.settings)
+            permission.rejection(of: $0, isStored: true, tables.settings)
         }
-        if let text = ofOld ?? permission.refusal(of: silence, isStored: false, tables.settings) {
+        if let text = ofOld ?? permission.rejection(of: silence, isStored: false, tables.settings) {
             return .forbidden(text)
         }
         guard let policy = tables.settings.silencePolicy, !silence.isOverride,
@@ -66,7 +67,7 @@ extension Alertmanager {
         else {
             return nil
         }
-        let text = policy.refusal(of: silence, now: now.wall) {
+        let text = policy.rejection(of: silence, now: now.wall) {
             SilencedSlots.find(silence, tables.labels, tables.alerts).count {
                 !tables.isResolved($0, at: now.wall)
             }
@@ -133,7 +134,7 @@ extension Alertmanager {
             answer(request, .notFound)
             return
         }
-        if let text = permission.refusal(of: silence, isStored: true, tables.settings) {
+        if let text = permission.rejection(of: silence, isStored: true, tables.settings) {
             return answer(request, .forbidden(text))
         }
         expire(silence, by: .init(user: user))

@@ -23,7 +23,7 @@ package struct SilencePermission: Sendable, Equatable {
 
     /// Returns why the client may not modify a silence, or nil if it may.
     /// - Parameter isStored: Whether the silence exists already, or is the posted one.
-    package func refusal(of silence: Silence, isStored: Bool) -> String? {
+    package func rejection(of silence: Silence, isStored: Bool) -> String? {
         if silence.lies(within: scopes) { return nil }
         let allowed = scopes.map(\.listText).joined(separator: " or ")
         return "the right silence is confined to \(allowed): "
@@ -31,10 +31,10 @@ package struct SilencePermission: Sendable, Equatable {
             + " pin these labels to such values, with = or with =~ and a list such as a|b"
     }
 
-    /// Like `refusal(of:isStored:)`, but also handles silences that are overrides.
-    package func refusal(of silence: Silence, isStored: Bool, _ settings: Settings) -> String? {
-        guard let candidate = Override(silence) else { return refusal(of: silence, isStored: isStored) }
-        return refusal(of: candidate, isStored: isStored, settings)
+    /// Like `rejection(of:isStored:)`, but also handles silences that are overrides.
+    package func rejection(of silence: Silence, isStored: Bool, _ settings: Settings) -> String? {
+        guard let candidate = Override(silence) else { return rejection(of: silence, isStored: isStored) }
+        return rejection(of: candidate, isStored: isStored, settings)
     }
 
     package func bypassesPolicy(for silence: Silence) -> Bool { silence.lies(within: bypassScopes) }

@@ -11,14 +11,14 @@ final class ClientCertificateCheck: ChannelInboundHandler {
 
     private let layer: NIOSSLServerHandler
     private let settings: ServerTLSContext
-    private let refuse: (String) -> Void
+    private let reject: (String) -> Void
     private var isAccepted = false
 
-    /// `layer` has the client's certificate; `refuse` closes the connection.
-    init(layer: NIOSSLServerHandler, _ settings: ServerTLSContext, refuse: @escaping (String) -> Void) {
+    /// `layer` has the client's certificate; `reject` closes the connection.
+    init(layer: NIOSSLServerHandler, _ settings: ServerTLSContext, reject: @escaping (String) -> Void) {
         self.layer = layer
         self.settings = settings
-        self.refuse = refuse
+        self.reject = reject
     }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
@@ -26,7 +26,7 @@ final class ClientCertificateCheck: ChannelInboundHandler {
             context.fireUserInboundEventTriggered(event)
             return
         }
-        if let problem = settings.problem(atHandshakeOf: layer.peerCertificate) { return refuse(problem) }
+        if let problem = settings.problem(atHandshakeOf: layer.peerCertificate) { return reject(problem) }
         isAccepted = true
         context.fireUserInboundEventTriggered(event)
     }

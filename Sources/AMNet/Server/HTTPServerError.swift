@@ -41,5 +41,5 @@ package struct HTTPServerCounts: Sendable, Equatable {
     /// The bytes of request bodies held now, from their arrival until the response is sent.
     package var heldBodyBytes: Int
     /// The requests that the server itself rejected since startup (malformed, too large, too slow).
-    package var refusedRequests: Int
+    package var rejectedRequests: Int
 }

@@ -49,7 +49,7 @@ extension ServerConnection {
         case .head(let head): begin(head)
         case .body(let bytes): append(bytes)
         case .end: finishRequest()
-        case .malformed(let error): refuse(error)
+        case .malformed(let error): reject(error)
         }
     }
 
@@ -71,15 +71,15 @@ extension ServerConnection {
             IncomingRequest(
                 request: request, pending: pending, declaredLength: head.bodyLength,
                 expectsContinue: head.expectsContinue && !head.isHTTP10, bodyLimit: bodyLimit))
-        guard head.fields.count <= limits.headFields else { return refuse(ServerErrorResponse(status: 431)) }
-        if let error = head.problem(bodyLimit: bodyLimit) { return refuse(error) }
+        guard head.fields.count <= limits.headFields else { return reject(ServerErrorResponse(status: 431)) }
+        if let error = head.problem(bodyLimit: bodyLimit) { return reject(error) }
         if policy == .skip { finishRequest() }
     }
 
     private mutating func append(_ bytes: [UInt8]) {
         guard case .body(var incoming) = receiving else { return }
         guard incoming.request.body.count + bytes.count <= incoming.bodyLimit else {
-            return refuse(ServerErrorResponse(status: 413))
+            return reject(ServerErrorResponse(status: 413))
         }
         receivedBytes += bytes.count
         incoming.pending.heldBytes += bytes.count
@@ -88,7 +88,7 @@ extension ServerConnection {
         receiving = .nothing
         if isWithinLimit { incoming.append(bytes) }
         receiving = .body(incoming)
-        if !isWithinLimit { refuse(ServerErrorResponse(status: 503)) }
+        if !isWithinLimit { reject(ServerErrorResponse(status: 503)) }
     }
 
     /// Passes the complete request to the application.
@@ -105,8 +105,8 @@ extension ServerConnection {
     }
 
     /// Responds with an error after the earlier responses, and accepts no further requests.
-    mutating func refuse(_ error: ServerErrorResponse) {
-        counters.requestRefused()
+    mutating func reject(_ error: ServerErrorResponse) {
+        counters.requestRejected()
         var request = PendingRequest()
         if case .body(let incoming) = receiving {
             request = incoming.pending

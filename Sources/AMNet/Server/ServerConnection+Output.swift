@@ -167,7 +167,7 @@ extension ServerConnection {
     }
 
     /// Responds to a plain HTTP request on a TLS port. Source: Go net/http server.go `serve`.
-    mutating func refusePlainRequest() {
+    mutating func rejectPlainRequest() {
         send("HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n")
         closeOutput()
     }

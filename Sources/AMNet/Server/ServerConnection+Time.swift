@@ -102,12 +102,12 @@ extension ServerConnection {
             close()
         case .head:
             // During a handshake, no response can be sent.
-            if isInHandshake { close() } else { refuse(ServerErrorResponse(status: 408)) }
+            if isInHandshake { close() } else { reject(ServerErrorResponse(status: 408)) }
         case .body:
             if receivedBytes - ended.bytesBefore >= limits.stallBytes {
                 readWindow = window(limits.stallMilliseconds, receivedBytes)
             } else {
-                refuse(ServerErrorResponse(status: 408))
+                reject(ServerErrorResponse(status: 408))
             }
         }
     }

@@ -197,7 +197,7 @@ struct ServerConnection {
         self.now = now
         switch event {
         case .handshakeCompleted: receiving = .nothing
-        case .plainRequest: refusePlainRequest()
+        case .plainRequest: rejectPlainRequest()
         case .bytesArrived: if case .nothing = receiving { receiving = .head }
         case .received(let input): receive(input)
         case .response(let response, let number): take(response, to: number)

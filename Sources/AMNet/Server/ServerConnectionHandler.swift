@@ -82,7 +82,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
     }
 
     /// Closes the connection because the client is not accepted.
-    func refuseClient(_ text: String) {
+    func rejectClient(_ text: String) {
         notice(.handshakeFailed(remote: connection.remote, text: text))
         if stream != nil { context?.channel.parent?.close(promise: nil) }
         close()
@@ -184,10 +184,10 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         switch error {
-        case HTTPParserError.headerOverflow: refuse(431)
-        case HTTPParserError.invalidVersion: refuse(505, "unsupported protocol version")
+        case HTTPParserError.headerOverflow: reject(431)
+        case HTTPParserError.invalidVersion: reject(505, "unsupported protocol version")
         case HTTPParserError.invalidEOFState, NIOSSLError.uncleanShutdown: inputHasEnded()
-        case let error as HTTPParserError: refuse(400, error.cause)
+        case let error as HTTPParserError: reject(400, error.cause)
         case is ByteToMessageDecoderError: break
         default:
             if connection.isInHandshake, self.context != nil {
@@ -199,7 +199,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
         }
     }
 
-    private func refuse(_ status: Int, _ detail: String = "") {
+    private func reject(_ status: Int, _ detail: String = "") {
         handle(.received(.malformed(ServerErrorResponse(status: status, detail: detail))))
     }
 
@@ -245,12 +245,12 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
     /// Sends a piece of an endless body, such as an event stream. The client's certificate is checked again
     /// for each piece, because no further request arrives at which it could be checked.
     private func sendLive(_ piece: [UInt8], of number: Int) {
-        if context != nil, let problem = admission?.problem() { return refuseClient(problem) }
+        if context != nil, let problem = admission?.problem() { return rejectClient(problem) }
         handle(.piece(piece, of: number))
     }
 
     private func pass(_ request: HTTPRequest, _ number: Int) {
-        if let problem = admission?.problem() { return refuseClient(problem) }
+        if let problem = admission?.problem() { return rejectClient(problem) }
         let bound = NIOLoopBound(self, eventLoop: loop.eventLoop)
         let shared = loop.shared
         let responder = HTTPResponder { response in

@@ -11,7 +11,7 @@ final class ServerCounters: Sendable {
         HTTPServerCounts(
             openConnections: openConnections, acceptedConnections: accepted.load(ordering: .relaxed),
             heldBodyBytes: bodyBytes.load(ordering: .relaxed),
-            refusedRequests: refused.load(ordering: .relaxed))
+            rejectedRequests: refused.load(ordering: .relaxed))
     }
 
     var openConnections: Int { open.load(ordering: .relaxed) }
@@ -24,7 +24,7 @@ final class ServerCounters: Sendable {
     func connectionClosed() { open.subtract(1, ordering: .relaxed) }
 
     /// The server itself has rejected a request.
-    func requestRefused() { refused.add(1, ordering: .relaxed) }
+    func requestRejected() { refused.add(1, ordering: .relaxed) }
 
     /// Counts bytes of a request body, and returns the total size of all bodies in memory.
     func holdBody(_ bytes: Int) -> Int { bodyBytes.add(bytes, ordering: .relaxed).newValue }

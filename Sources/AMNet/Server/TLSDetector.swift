@@ -52,7 +52,7 @@ final class TLSDetector: ChannelInboundHandler, RemovableChannelHandler {
         let layer = settings.layer(on: context.channel)
         if settings.checksClients {
             let handler = handler
-            let check = ClientCertificateCheck(layer: layer, settings) { handler.refuseClient($0) }
+            let check = ClientCertificateCheck(layer: layer, settings) { handler.rejectClient($0) }
             try pipeline.addHandler(check, position: .after(self))
         }
         handler.admission = ClientAdmission(source: source, layer: layer, settings)

@@ -17,8 +17,9 @@ extension CheckedConfig {
 
     private var json: JSONValue {
         var members: [(String, JSONValue)] = [("path", .string(path)), ("ok", .bool(!isFailed))]
-        if let refusal {
-            members.append(("error", .object([("text", .string(refusal.text))] + Self.json(refusal.place))))
+        if let rejection {
+            members.append(
+                ("error", .object([("text", .string(rejection.text))] + Self.json(rejection.place))))
         }
         if let found {
             members.append(

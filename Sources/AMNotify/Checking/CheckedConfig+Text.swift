@@ -9,7 +9,7 @@ extension CheckedConfig {
     /// Source: cli/check_config.go CheckConfig.
     package var report: String {
         guard let found else {
-            return "Checking '\(path)'  \(refusal.map { "FAILED: " + $0.text } ?? "SUCCESS")\n\n"
+            return "Checking '\(path)'  \(rejection.map { "FAILED: " + $0.text } ?? "SUCCESS")\n\n"
         }
         var text = """
             Checking '\(path)'  SUCCESS
@@ -34,7 +34,7 @@ extension CheckedConfig {
             text += line(finding.place, finding.severity, finding.message, code: finding.code)
             if !finding.suggestion.isEmpty { text += "    \(finding.suggestion)\n" }
         }
-        if refusal != nil { return text + "\n" }
+        if rejection != nil { return text + "\n" }
         if findings.isEmpty { text = "No findings.\n" }
         return text + "\n" + (routes.isEmpty ? "" : timetables + "\n")
     }

@@ -30,7 +30,7 @@ package struct CheckedConfig: Sendable {
     /// The path as it was given.
     package let path: String
     /// Why the file cannot be loaded, or nil if it can.
-    package let refusal: LoadError?
+    package let rejection: LoadError?
     /// The counts, or nil if the file is invalid or is a `--web.access-file` instead of a configuration.
     package let found: Found?
     /// Why the template files cannot be used, or nil if they can.
@@ -49,15 +49,15 @@ package struct CheckedConfig: Sendable {
     /// All routes, each before its children. Empty unless `ConfigCheck.Options.explains` is set.
     package var routes: [PlacedTimetable] = []
 
-    init(path: String, refusal: LoadError) {
+    init(path: String, rejection: LoadError) {
         self.path = path
-        self.refusal = refusal
+        self.rejection = rejection
         found = nil
     }
 
     init(path: String, found: Found) {
         self.path = path
-        refusal = nil
+        rejection = nil
         self.found = found
     }
 
@@ -71,12 +71,12 @@ package struct CheckedConfig: Sendable {
         } catch {
             all = [ReviewFinding(.error, "refused", at: ConfigPath(), error.text)]
         }
-        refusal = all.first { $0.severity == .error }.map { LoadError(text: $0.message) }
+        rejection = all.first { $0.severity == .error }.map { LoadError(text: $0.message) }
         if explains { findings = all }
     }
 
     /// Whether a server would fail to start with the file.
-    package var isFailed: Bool { refusal != nil || templatesError != nil }
+    package var isFailed: Bool { rejection != nil || templatesError != nil }
 
     /// Whether the configuration works only with AMServer. Alertmanager would reject it, ignore a part of it,
     /// or fail to render its templates.

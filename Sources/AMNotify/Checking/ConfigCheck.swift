@@ -47,7 +47,7 @@ package struct ConfigCheck: Sendable {
     }
 
     private func unreadable(_ path: String, _ text: String) -> CheckedConfig {
-        var checked = CheckedConfig(path: path, refusal: CheckedConfig.LoadError(text: text))
+        var checked = CheckedConfig(path: path, rejection: CheckedConfig.LoadError(text: text))
         if options.explains { checked.findings = [ReviewFinding(.error, "refused", at: ConfigPath(), text)] }
         return checked
     }
@@ -90,7 +90,7 @@ package struct ConfigCheck: Sendable {
         do throws(TextFailure) {
             let loading = TemplateLoading(zones: options.environment.zones)
             set = try loading.load(configuration.templates, files: files) { path, reason in
-                nonUnicodeErrors.append(TemplateLoading.refusal(path, reason))
+                nonUnicodeErrors.append(TemplateLoading.rejection(path, reason))
             }
         } catch {
             checked.templatesError = error.text
@@ -103,7 +103,7 @@ package struct ConfigCheck: Sendable {
     private func refused(_ error: ConfigError, _ sources: ConfigSources, _ path: String) -> CheckedConfig {
         let findings = sources.findings(about: error)
         var checked = CheckedConfig(
-            path: path, refusal: CheckedConfig.LoadError(text: error.text, place: findings.first?.place))
+            path: path, rejection: CheckedConfig.LoadError(text: error.text, place: findings.first?.place))
         if options.explains { checked.findings = findings }
         return checked
     }
@@ -124,9 +124,9 @@ package struct ConfigCheck: Sendable {
             findings += PayloadCheck(set: set).findings(configuration)
             findings += EscapingCheck(TemplateCache(set)).findings(configuration)
         }
-        let refusals = set == nil ? [checked.templatesError ?? ""] : nonUnicodeErrors
-        findings += refusals.map { refusal in
-            ReviewFinding(.error, "template-broken", at: ConfigPath().key("templates"), refusal)
+        let rejections = set == nil ? [checked.templatesError ?? ""] : nonUnicodeErrors
+        findings += rejections.map { rejection in
+            ReviewFinding(.error, "template-broken", at: ConfigPath().key("templates"), rejection)
         }
         for case (let path, let text)? in texts where TypographicQuotes.areInActions(text) {
             findings.append(

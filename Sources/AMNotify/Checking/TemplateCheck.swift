@@ -184,7 +184,7 @@ extension TemplateCheck.Fault {
     }
 
     /// The error message with which loading the configuration fails in strict mode.
-    package var refusal: String {
+    package var rejection: String {
         let line = place.map { "\($0.words): " } ?? ""
         return "\(line)\(template.path): \(words)"
     }

@@ -22,7 +22,7 @@ package struct TemplateLoading: Sendable {
     /// - Throws: `TextFailure` with Alertmanager's error message, `template: bad.tmpl:4: unexpected EOF`.
     /// Source: template/template.go FromGlobs.
     package func load(
-        _ patterns: [String], files: FileAccess, check: EncodingCheck = TemplateLoading.refuse
+        _ patterns: [String], files: FileAccess, check: EncodingCheck = TemplateLoading.reject
     ) throws(TextFailure) -> TemplateSet {
         var set = builtIn
         for pattern in patterns {
@@ -39,12 +39,12 @@ package struct TemplateLoading: Sendable {
     }
 
     /// Rejects a file that is not Unicode.
-    package static func refuse(_ path: String, _ reason: FileText.InvalidEncoding) throws(TextFailure) {
-        throw refusal(path, reason)
+    package static func reject(_ path: String, _ reason: FileText.InvalidEncoding) throws(TextFailure) {
+        throw rejection(path, reason)
     }
 
     /// The error for a file that is not Unicode, in the form of the template language's errors.
-    static func refusal(_ path: String, _ reason: FileText.InvalidEncoding) -> TextFailure {
+    static func rejection(_ path: String, _ reason: FileText.InvalidEncoding) -> TextFailure {
         TextFailure("template: " + reason.message(in: name(of: path)))
     }
 

@@ -17,7 +17,7 @@ extension TestReceiverCommand.Environment {
                 IntegrationContext(
                     NetworkClients(environment: ProcessEnvironment.proxiesAndTrust),
                     TemplateFallbacks(log: log),
-                    RefusedRecipients(log: log), externalURL: externalURL, zone: local, log: log)
+                    RejectedRecipients(log: log), externalURL: externalURL, zone: local, log: log)
             })
     }
 }

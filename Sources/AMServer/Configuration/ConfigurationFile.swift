@@ -216,7 +216,7 @@ struct ConfigurationFile: Sendable {
         let faults = TemplateCheck(templates).faults(of: configuration)
         if options.isStrictWithTemplates, let first = faults.first {
             let more = faults.count > 1 ? " (and \(faults.count - 1) more)" : ""
-            throw LoadFailure(step: .applying, text: "template check: \(first.refusal)\(more)")
+            throw LoadFailure(step: .applying, text: "template check: \(first.rejection)\(more)")
         }
         for fault in faults { log(fault.logLine) }
     }

@@ -11,7 +11,7 @@ extension IntegrationContext {
     /// Creates a context that uses the real network, files and clock. If `clients` is nil, no HTTP request or
     /// email can be sent.
     init(
-        _ clients: NetworkClients?, _ fallbacks: TemplateFallbacks, _ refusedRecipients: RefusedRecipients,
+        _ clients: NetworkClients?, _ fallbacks: TemplateFallbacks, _ rejectedRecipients: RejectedRecipients,
         externalURL: String, ackBaseURL: String? = nil, zone: Zone,
         log: @escaping @Sendable (LogLine) -> Void
     ) {
@@ -49,7 +49,7 @@ extension IntegrationContext {
         self.ackBaseURL = ackBaseURL ?? externalURL
         localZone = zone
         reportTemplateFailure = { fallbacks.note($0, $1) }
-        reportRejectedRecipient = { refusedRecipients.note($0, $1, $2) }
+        reportRejectedRecipient = { rejectedRecipients.note($0, $1, $2) }
         if let clients { mail = clients.mailConnector(zone) }
     }
 }

@@ -13,7 +13,7 @@ final class JournalMonitor: Sendable {
         /// A failure that `run` has not handled yet.
         var failure: (cause: JournalFailure, isOfWholeState: Bool)?
         /// Whether the journal rejects commits, as it does from a failure until the whole state is written.
-        var isRefusing = false
+        var isRejecting = false
         /// The number of the turn that rewrites the whole state, or nil if no rewrite is in progress.
         var wholeState: UInt64?
         /// The last logged failure, or nil if the whole state has been rewritten since.
@@ -92,7 +92,7 @@ final class JournalMonitor: Sendable {
     /// A warning about a write that failed within the last hour, shown after the journal has recovered.
     private var recentFailures: [String] {
         state.withLock { state in
-            guard !state.isRefusing, state.logged == nil, let (text, end) = state.failedWrite,
+            guard !state.isRejecting, state.logged == nil, let (text, end) = state.failedWrite,
                 !SystemClock.isDue(end)
             else { return [] }
             return ["the journal has been written anew after a failure within the last hour: \(text)"]
@@ -172,7 +172,7 @@ final class JournalMonitor: Sendable {
     ) {
         guard case .failure(let failure) = result else {
             let hadFailed = state.withLock { state in
-                state.isRefusing = false
+                state.isRejecting = false
                 guard turn == state.wholeState else { return false }
                 state.wholeState = nil
                 return state.logged.take() != nil
@@ -186,9 +186,9 @@ final class JournalMonitor: Sendable {
             let isOfWholeState = turn == state.wholeState
             if isOfWholeState { state.wholeState = nil }
             // After a failure the writer rejects all commits. Do not treat those rejections as new failures.
-            if !state.isRefusing || isOfWholeState { state.failure = (failure, isOfWholeState) }
-            if !state.isRefusing { state.failedWrite = (failure.text, SystemClock.steady() + .hours(1)) }
-            state.isRefusing = true
+            if !state.isRejecting || isOfWholeState { state.failure = (failure, isOfWholeState) }
+            if !state.isRejecting { state.failedWrite = (failure.text, SystemClock.steady() + .hours(1)) }
+            state.isRejecting = true
         }
     }
 

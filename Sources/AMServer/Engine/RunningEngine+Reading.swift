@@ -52,7 +52,7 @@ extension RunningEngine {
         server.waitingInputs = inbox.count
         server.deliveriesInFlight = sender.count
         server.templateFallbacks = fallbacks.counts
-        server.refusedRecipients = refusedRecipients.count
+        server.rejectedRecipients = rejectedRecipients.count
         server.droppedLogLines = services.droppedLogLines()
         server.droppedSpans = spans.lostCount
         server.ackChannels = services.ackChannels.states

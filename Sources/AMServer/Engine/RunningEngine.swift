@@ -31,7 +31,7 @@ final class RunningEngine: Sendable {
     /// The context in which integrations run and route labels are rendered.
     let integrationContext: IntegrationContext
     let fallbacks: TemplateFallbacks
-    let refusedRecipients: RefusedRecipients
+    let rejectedRecipients: RejectedRecipients
     let events: EventConsumers
     let spans: SpanExporter
 
@@ -50,9 +50,9 @@ final class RunningEngine: Sendable {
         configurations = ConfigurationStore(configuration)
 
         fallbacks = TemplateFallbacks(log: log)
-        refusedRecipients = RefusedRecipients(log: log)
+        rejectedRecipients = RejectedRecipients(log: log)
         integrationContext = IntegrationContext(
-            clients, fallbacks, refusedRecipients, externalURL: services.externalURL,
+            clients, fallbacks, rejectedRecipients, externalURL: services.externalURL,
             ackBaseURL: services.ackBaseURL, zone: services.zones.local, log: log)
         spans = SpanExporter(send: { clients?.http.send($0, completion: $1) }, log: log)
         spans.use(configuration.collector)

@@ -9,7 +9,7 @@ import Synchronization
 /// metrics after its last chunk, or when the client disconnects.
 final class ActiveRequest: Sendable {
     private struct State {
-        var wasRefused = false
+        var wasRejected = false
         var permit: Permit?
         /// The status of a streamed response, and its bytes so far.
         var streamed: (status: Int, bytes: Int)?
@@ -37,7 +37,7 @@ final class ActiveRequest: Sendable {
     }
 
     /// Records that the concurrency limit rejected the request.
-    func refuse() { state.withLock { $0.wasRefused = true } }
+    func reject() { state.withLock { $0.wasRejected = true } }
 
     /// Holds a permit until the request ends or `takePermit` is called.
     func hold(_ permit: Permit) { state.withLock { $0.permit = permit } }
@@ -71,6 +71,6 @@ final class ActiveRequest: Sendable {
             route,
             HTTPMetrics.AnsweredRequest(
                 method: method, status: status, seconds: seconds, bytes: bytes,
-                wasRefused: state.withLock { $0.wasRefused }))
+                wasRejected: state.withLock { $0.wasRejected }))
     }
 }

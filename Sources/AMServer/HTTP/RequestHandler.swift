@@ -73,11 +73,15 @@ final class RequestHandler: @unchecked Sendable {
     }
 
     /// Counts and logs the response if it rejects a POST request to an inbound webhook.
-    func noteRefusal(of request: HTTPRequest, with response: HTTPResponse) {
-        let refusal = app.refusal(of: request, with: response) { engine.context(of: engine.views.bareView) }
-        guard let refusal else { return }
+    func recordRejection(of request: HTTPRequest, with response: HTTPResponse) {
+        let rejection = app.rejection(of: request, with: response) {
+            engine.context(of: engine.views.bareView)
+        }
+        guard let rejection else { return }
         let now = SystemClock.now().steady
-        if let line = lock.inside({ metrics.refusedBodies.note(refusal, of: request, at: now) }) { log(line) }
+        if let line = lock.inside({ metrics.rejectedBodies.note(rejection, of: request, at: now) }) {
+            log(line)
+        }
     }
 
     private func follow(
@@ -88,7 +92,7 @@ final class RequestHandler: @unchecked Sendable {
         case .denied(let answer):
             if match.isFromSender {
                 let now = SystemClock.now().steady
-                let line = lock.inside { metrics.refusedPosts.note(request, refusedWith: answer, at: now) }
+                let line = lock.inside { metrics.rejectedPosts.note(request, rejectedWith: answer, at: now) }
                 if let line { log(line) }
             }
             responder.respond(answer)
@@ -109,7 +113,7 @@ final class RequestHandler: @unchecked Sendable {
             route: match.route(caller), request: request, handler: self, spans: engine.spans)
         for line in activeRequest.route.log { log(line) }
         let finish: @Sendable (HTTPResponse) -> Void = { [self] response in
-            noteRefusal(of: request, with: response)
+            recordRejection(of: request, with: response)
             if let origin = caller.uncheckedOrigin, response.status / 100 == 2 {
                 lock.inside { originWarnings = [OriginRule.warning(ofChangeBy: origin)] }
             }
@@ -132,9 +136,9 @@ final class RequestHandler: @unchecked Sendable {
         // healthy server restarted.
         if match.access == .open { return perform(activeRequest.route.action, request, finish) }
         if activeRequest.route.isQueued { return enqueue(activeRequest, request, finish) }
-        if let refusal = lock.inside({ limit.enter(method: request.method) }) {
-            activeRequest.refuse()
-            finish(refusal)
+        if let rejection = lock.inside({ limit.enter(method: request.method) }) {
+            activeRequest.reject()
+            finish(rejection)
             return
         }
         activeRequest.hold(
@@ -189,7 +193,7 @@ final class RequestHandler: @unchecked Sendable {
                 var context = engine.context(of: view)
                 context.buttonWarnings = engine.services.ackChannels.warnings
                 context.senderWarnings = lock.inside { [now = context.now.steady] in
-                    metrics.refusedPosts.warnings(at: now) + metrics.refusedBodies.warnings(at: now)
+                    metrics.rejectedPosts.warnings(at: now) + metrics.rejectedBodies.warnings(at: now)
                 }
                 context.senderWarnings += lock.inside { originWarnings }
                 context.configuration.warnings += accessControl.problems

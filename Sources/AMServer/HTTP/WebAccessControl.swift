@@ -31,7 +31,7 @@ final class WebAccessControl: @unchecked Sendable {
     private var loaded: Result<WebConfiguration, ConfigError>
     private var gate: WebGate
     private var cache = BasicAuthCache()
-    private var refusedOrigins = RefusedOrigins()
+    private var rejectedOrigins = RejectedOrigins()
     private var bucket: TokenBucket?
     /// The cached TLS configuration, with the settings and file stamps from which it was built.
     private var cachedTLS: CachedTLS?
@@ -174,8 +174,8 @@ final class WebAccessControl: @unchecked Sendable {
             }
             if bucket?.allow(at: now) == false { return .denied(WebSecurity.tooManyRequests) }
             let decision = Self.decide(request, access, gate, cache)
-            if case .denied = decision, let cause = gate.originRefusal(of: request, needing: access),
-                let line = refusedOrigins.line(about: request, cause: cause, at: now)
+            if case .denied = decision, let cause = gate.originRejection(of: request, needing: access),
+                let line = rejectedOrigins.line(about: request, cause: cause, at: now)
             {
                 log(line)
             }

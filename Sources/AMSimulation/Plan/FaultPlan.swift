@@ -25,7 +25,7 @@ package struct FaultPlan: Sendable, Equatable {
     /// The probabilities that a delivery fails with a retryable error, fails permanently, hangs, or succeeds
     /// but loses its response.
     package var serverErrors = 0.0
-    package var refusals = 0.0
+    package var rejections = 0.0
     package var hangs = 0.0
     package var lostAnswers = 0.0
     /// The maximum response time of a receiver.
@@ -51,7 +51,7 @@ package struct FaultPlan: Sendable, Equatable {
         frozenClocks = random.fraction() < 0.5 ? 0 : 0.5
         slowestCommit = random.fraction() < 0.8 ? 0.02 : 3
         serverErrors = maybe(0.3)
-        refusals = maybe(0.1)
+        rejections = maybe(0.1)
         hangs = maybe(0.1)
         lostAnswers = maybe(0.1)
         slowestAnswer = random.fraction() < 0.8 ? 0.2 : 15

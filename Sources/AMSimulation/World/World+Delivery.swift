@@ -52,7 +52,7 @@ extension World {
         if draw < limit {
             return fail(notification, process, latency, retry: true)
         }
-        limit += faultPlan.refusals
+        limit += faultPlan.rejections
         if draw < limit { return fail(notification, process, latency, retry: false) }
         limit += faultPlan.hangs
         if draw < limit { return }

@@ -91,13 +91,13 @@ package final class History: Sendable {
     /// Reads one page. It sees all events that were submitted before.
     package func page(_ query: HistoryQuery) -> Result<HistoryPage, HistoryFailure> {
         let answer = Answer(nil)
-        let refusal: HistoryFailure? = state.change { state in
+        let rejection: HistoryFailure? = state.change { state in
             if state.work.isLast { return HistoryFailure("the server is stopping") }
             if state.hangs { return Self.stuck }
             state.work.queries.append((query, answer))
             return nil
         }
-        if let refusal { return .failure(refusal) }
+        if let rejection { return .failure(rejection) }
         if let result = answer.wait(until: SystemClock.steady() + patience, { $0 }) { return result }
         let late: Result<HistoryPage, HistoryFailure>? = state.withLock { state in
             if let late = answer.withLock({ $0 }) { return late }

@@ -6,7 +6,7 @@ internal import AMText
 enum PostAlerts {
     static func post(_ call: inout EndpointCall) -> WebAction {
         let (request, options) = (call.request, call.options)
-        if let refusal = RequestBody.problem(request, name: "alerts") { return .answer(refusal) }
+        if let rejection = RequestBody.problem(request, name: "alerts") { return .answer(rejection) }
         return .decode { context in Self.decodeAndSubmit(request.body, options, context) }
     }
 
@@ -63,8 +63,8 @@ enum PostAlerts {
     @Sendable
     static func answer(_ reply: Reply) -> HTTPResponse {
         switch reply {
-        case .alerts(let refusals) where !refusals.isEmpty:
-            Responses.problem(400, refusals.joined(separator: "\n"))
+        case .alerts(let rejections) where !rejections.isEmpty:
+            Responses.problem(400, rejections.joined(separator: "\n"))
         case .refused(let text): Responses.problem(400, text)
         case .forbidden(let text): Responses.problem(403, text)
         case .unavailable(let text): Responses.problem(503, text)

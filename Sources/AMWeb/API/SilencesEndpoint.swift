@@ -58,7 +58,7 @@ enum SilencesEndpoint {
     /// POST /silences. If the caller is a known user, that name replaces the posted `createdBy`.
     static func post(_ call: inout EndpointCall) -> WebAction {
         let (request, caller) = (call.request, call.caller)
-        if let refusal = RequestBody.problem(request, name: "silence") { return .answer(refusal) }
+        if let rejection = RequestBody.problem(request, name: "silence") { return .answer(rejection) }
         return .decode { context in
             do throws(BodyError) {
                 switch try SilenceDecoder.decode(request.body) {

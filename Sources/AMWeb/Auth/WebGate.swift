@@ -33,7 +33,7 @@ package struct WebGate: Sendable {
         // are ignored, because such requests bypass the login proxy.
         if access.isSigned { return .allowed(Caller(named: nil)) }
         let origin = origins.permission(of: request, listed: rules?.origins)
-        if let cause = originRefusal(of: request, needing: access) { return deny(403, cause, origin) }
+        if let cause = originRejection(of: request, needing: access) { return deny(403, cause, origin) }
         guard let rules else { return decideByUsers(request, access, origin, passwords) }
         let identity: Identity
         switch access {
@@ -66,7 +66,7 @@ package struct WebGate: Sendable {
     ///
     /// With an access file there is no such exception. The request then carries a user's rights, and a proxy
     /// that responds to preflights itself could let a foreign page use them.
-    package func originRefusal(of request: HTTPRequest, needing access: Access) -> String? {
+    package func originRejection(of request: HTTPRequest, needing access: Access) -> String? {
         guard !access.isSigned, origins.permission(of: request, listed: rules?.origins) == .refused,
             origins.isChangeFromElsewhere(request, needing: access.right),
             rules != nil || !CrossOrigin.needsPreflight(request)

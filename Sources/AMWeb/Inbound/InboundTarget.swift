@@ -54,18 +54,18 @@ extension WebApp {
     /// Describes a rejected request to an inbound webhook, whether the endpoint rejected it or an earlier
     /// check did.
     /// - Returns: Nil if the request has succeeded or is not for an inbound webhook.
-    package func refusal(
+    package func rejection(
         of request: HTTPRequest, with response: HTTPResponse, _ context: () -> ResponseContext
     )
-        -> RefusedBodies.Refusal?
+        -> RejectedBodies.Rejection?
     {
         guard response.status >= 400, let target = path(of: request).flatMap(InboundTarget.init) else {
             return nil
         }
         let context = context()
         let reason =
-            target.hasWrongSignature(context) ? .signature : RefusedBodies.Reason(status: response.status)
-        return RefusedBodies.Refusal(
+            target.hasWrongSignature(context) ? .signature : RejectedBodies.Reason(status: response.status)
+        return RejectedBodies.Rejection(
             name: target.name, reason: reason, status: response.status,
             text: response.status == 405
                 ? "the method is \(request.method), not POST or PUT" : response.cause,

@@ -95,7 +95,7 @@ struct PostedObject {
         on request: HTTPRequest, name: String,
         _ respond: @escaping @Sendable (PostedObject, ResponseContext) throws(APIError) -> WebAction
     ) -> WebAction {
-        if let refusal = problem(request, name: name) { return .answer(refusal) }
+        if let rejection = problem(request, name: name) { return .answer(rejection) }
         return .inspect { context in
             do throws(APIError) {
                 return try respond(try PostedObject(try parse(request.body)), context)
@@ -107,7 +107,7 @@ struct PostedObject {
 
     /// The error response for a body that is missing, has the wrong type or is too large. Otherwise nil.
     static func problem(_ request: HTTPRequest, name: String) -> HTTPResponse? {
-        if let refusal = RequestBody.problem(request, name: name) { return refusal }
+        if let rejection = RequestBody.problem(request, name: name) { return rejection }
         return request.body.count > maxBytes
             ? Responses.problem(413, "the body is larger than \(maxBytes >> 20) MiB") : nil
     }

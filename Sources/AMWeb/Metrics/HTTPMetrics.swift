@@ -18,8 +18,8 @@ package struct HTTPMetrics: Sendable {
     private(set) var scrapes: [Int: UInt64] = [200: 0, 500: 0, 503: 0]
     /// The number of scrapes in flight. The caller updates it.
     package var scrapesInFlight = 0
-    package var refusedPosts = RefusedPosts()
-    package var refusedBodies = RefusedBodies()
+    package var rejectedPosts = RejectedPosts()
+    package var rejectedBodies = RejectedBodies()
 
     private static let sizeBounds: [Double] = [100, 1000, 10_000, 100_000, 1e6, 1e7, 1e8]
     private static let methods: Set<String> = [
@@ -37,18 +37,18 @@ package struct HTTPMetrics: Sendable {
         /// The size of the response's body as sent, in bytes.
         package var bytes: Int
         /// Whether the limit of concurrent requests rejected it.
-        package var wasRefused: Bool
-        package init(method: String, status: Int, seconds: Double, bytes: Int, wasRefused: Bool = false) {
+        package var wasRejected: Bool
+        package init(method: String, status: Int, seconds: Double, bytes: Int, wasRejected: Bool = false) {
             self.method = method
             self.status = status
             self.seconds = seconds
             self.bytes = bytes
-            self.wasRefused = wasRefused
+            self.wasRejected = wasRejected
         }
     }
 
     package mutating func record(_ route: WebRoute, _ request: AnsweredRequest) {
-        guard let handler = route.handler, route.isAPI || !request.wasRefused else { return }
+        guard let handler = route.handler, route.isAPI || !request.wasRejected else { return }
         let lower = request.method.lowercased()
         let method = Self.methods.contains(lower) ? lower : "unknown"
         let key = DurationKey(handler: handler, method: method, code: request.status)

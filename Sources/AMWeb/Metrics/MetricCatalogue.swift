@@ -9,11 +9,11 @@ enum MetricCatalogue {
         "alertmanager_alerts_received_total", "Alerts received, including invalid ones.")
     static let invalid = counter("alertmanager_alerts_invalid_total", "Alerts received that were not valid.")
     /// By `code`.
-    static let refusedPosts = counter(
+    static let rejectedPosts = counter(
         "amserver_alert_posts_refused_total",
         "POST requests with alerts or beats that were rejected for their credentials or by a rate limit.")
     /// By `webhook`, which is empty for an unknown name, and `reason`.
-    static let refusedBodies = counter(
+    static let rejectedBodies = counter(
         "amserver_inbound_refused_total", "Requests rejected by inbound webhooks.")
     /// By `alertname` with the feature `alert-names-in-metrics`.
     static let limited = counter(
@@ -54,7 +54,7 @@ enum MetricCatalogue {
     static let templateFallbacks = counter(
         "alertmanager_notification_template_fallbacks_total",
         "Fields of messages whose template failed: sent with the plain facts in their place, or left out.")
-    static let refusedRecipients = counter(
+    static let rejectedRecipients = counter(
         "amserver_mail_refused_recipients_total",
         "Recipients rejected by an SMTP server while other recipients got the email.")
     /// By `integration`.
@@ -187,7 +187,7 @@ enum MetricCatalogue {
     static let totalLimit = gauge("amserver_alerts_limit", "The total alert limit; 0: no limit.")
     static let totalLimitUsed = gauge(
         "amserver_alerts_limit_used", "How much of the total alert limit the stored alerts use.")
-    static let refusedAlerts = counter(
+    static let rejectedAlerts = counter(
         "amserver_alerts_refused_total", "New alerts rejected by the total alert limit.")
     static let logFrames = gauge(
         "amserver_journal_log_frames", "Pages in the journal's write-ahead log, of 4 KiB each.")

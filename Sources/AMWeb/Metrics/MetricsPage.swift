@@ -129,7 +129,7 @@ struct MetricsPage {
         {
             page.add(MetricCatalogue.templateFallbacks, fallbacks[kind] ?? 0, ("integration", kind))
         }
-        page.add(MetricCatalogue.refusedRecipients, facts.server.refusedRecipients)
+        page.add(MetricCatalogue.rejectedRecipients, facts.server.rejectedRecipients)
         for reason in Counters.Suppression.allCases {
             guard let count = view.counters.suppressed[reason] else { continue }
             page.add(MetricCatalogue.suppressed, count, ("reason", reason.rawValue))
@@ -251,8 +251,8 @@ struct MetricsPage {
         }
         page.add(MetricCatalogue.httpInFlight, Double(facts.concurrencyLimit.inFlight), ("method", "get"))
         page.add(MetricCatalogue.httpLimited, facts.concurrencyLimit.refused, ("method", "get"))
-        for (code, count) in facts.http.refusedPosts.counts {
-            page.add(MetricCatalogue.refusedPosts, count, ("code", String(code)))
+        for (code, count) in facts.http.rejectedPosts.counts {
+            page.add(MetricCatalogue.rejectedPosts, count, ("code", String(code)))
         }
         for (code, count) in facts.http.scrapes {
             page.add(MetricCatalogue.scrapes, count, ("code", String(code)))
@@ -289,7 +289,7 @@ struct MetricsPage {
         page.add(MetricCatalogue.safeStart, limit.isAfterSafeStart ? 1.0 : 0.0)
         page.add(MetricCatalogue.totalLimit, Double(limit.limit))
         page.add(MetricCatalogue.totalLimitUsed, Double(limit.used))
-        page.add(MetricCatalogue.refusedAlerts, limit.refused)
+        page.add(MetricCatalogue.rejectedAlerts, limit.refused)
         page.add(MetricCatalogue.logFrames, Double(server.logFrames))
         page.add(MetricCatalogue.droppedLogLines, server.droppedLogLines)
         page.add(MetricCatalogue.mailboxDepth, Double(server.waitingInputs))

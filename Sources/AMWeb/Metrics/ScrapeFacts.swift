@@ -87,7 +87,7 @@ package struct ServerSnapshot: Sendable {
     /// Messages sent as plain text because their template failed, by kind of integration.
     package var templateFallbacks: [String: UInt64] = [:]
     /// Recipients that mail servers rejected, while others received the mail.
-    package var refusedRecipients: UInt64 = 0
+    package var rejectedRecipients: UInt64 = 0
     /// Connections to receivers, by kind of integration.
     package var dials: [String: DialSnapshot] = [:]
     /// For each kind of integration from which this node fetches presses of the Acknowledge button, whether

@@ -54,7 +54,7 @@ struct EscalateEndpoint {
             fingerprint == nil || view.alerts[$0]?.fingerprint == fingerprint
         }
         for alert in slots.compactMap({ view.alerts[$0] }) {
-            if let text = caller.silences.refusal(ofEscalating: view.labels.set(alert.labels)) {
+            if let text = caller.silences.rejection(ofEscalating: view.labels.set(alert.labels)) {
                 return .answer(Responses.problem(403, text))
             }
         }

@@ -11,7 +11,7 @@ enum ResolveEndpoint {
 
     static func post(_ call: inout EndpointCall) -> WebAction {
         let (request, caller) = (call.request, call.caller)
-        if let refusal = PostedObject.problem(request, name: "fingerprints") { return .answer(refusal) }
+        if let rejection = PostedObject.problem(request, name: "fingerprints") { return .answer(rejection) }
         return .inspect { context in
             do throws(APIError) {
                 return try resolve(try PostedObject(try PostedObject.parse(request.body)), caller, context)

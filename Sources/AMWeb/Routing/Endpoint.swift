@@ -83,7 +83,7 @@ struct Endpoint: Sendable {
         // A read-only server rejects changes to silences here. A key press in a phone call is passed on,
         // because `CallEndpoint` must reject it with a spoken response.
         if access.right == .silence, call.options.interface.isReadOnly, path != Self.callPath {
-            return .answer(readOnlyRefusal(isShadow: call.options.interface.isShadow))
+            return .answer(readOnlyRejection(isShadow: call.options.interface.isShadow))
         }
         if access.right == .page, method != Method.get.rawValue, call.options.interface.isReadOnly {
             let flag = call.options.interface.isShadow ? "a shadow (--shadow)" : "read-only (--web.read-only)"
@@ -97,7 +97,7 @@ struct Endpoint: Sendable {
         }
     }
 
-    private func readOnlyRefusal(isShadow: Bool) -> HTTPResponse {
+    private func readOnlyRejection(isShadow: Bool) -> HTTPResponse {
         let reason =
             isShadow
             ? "this server is a shadow (--shadow): change silences at another node"

@@ -42,8 +42,8 @@ struct ExpectationChecker {
         var report = SuiteReport.Case(name: test.name, place: "\(suite):\(test.place.line)")
         report.notifications = outcome.notified.count { $0.failure == nil }
         report.simulated = test.end - test.start
-        for refusal in outcome.refusals {
-            report.faults.append("\(place(refusal.place)): \(refusal.text)")
+        for rejection in outcome.rejections {
+            report.faults.append("\(place(rejection.place)): \(rejection.text)")
         }
         let (lines, isSame) = lines()
         if !isSame { report.faults.append(Self.table(lines)) }

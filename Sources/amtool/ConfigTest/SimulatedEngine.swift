@@ -31,21 +31,21 @@ struct SimulatedEngine {
     /// - Returns: The notifications whose outcomes the engine awaits, and the requests that it has rejected.
     mutating func turn(
         _ inputs: [Input]
-    ) -> (notifications: [Notification], refusals: [(request: RequestID, text: String)]) {
+    ) -> (notifications: [Notification], rejections: [(request: RequestID, text: String)]) {
         let turn = value.turn(inputs, at: now)
         wakeAt = turn.wakeAt
         var notifications: [Notification] = []
         var cancelled: Set<DeliveryID> = []
-        var refusals: [(request: RequestID, text: String)] = []
+        var rejections: [(request: RequestID, text: String)] = []
         for effect in turn.effects {
             switch effect {
             case .deliver(let notification): notifications.append(notification)
             case .cancel(let id): cancelled.insert(id)
-            case .reply(let request, .refused(let text)): refusals.append((request, text))
+            case .reply(let request, .refused(let text)): rejections.append((request, text))
             default: break
             }
         }
         notifications.removeAll { cancelled.contains($0.id) }
-        return (notifications, refusals)
+        return (notifications, rejections)
     }
 }

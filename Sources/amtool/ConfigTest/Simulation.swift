@@ -24,7 +24,7 @@ struct Simulation {
         /// In the order of delivery.
         var notified: [SimulatedMessage] = []
         /// Alerts and silences that the server rejected, with their locations in the suite.
-        var refusals: [SourceError] = []
+        var rejections: [SourceError] = []
     }
 
     /// The clock and the random source of the integrations.
@@ -134,8 +134,8 @@ struct Simulation {
     private mutating func turn(_ first: [Input]) async {
         var inputs = first
         while !inputs.isEmpty {
-            let (notifications, refusals) = engine.turn(inputs)
-            outcome.refusals += refusals.map { SourceError(places[$0.request.number], $0.text) }
+            let (notifications, rejections) = engine.turn(inputs)
+            outcome.rejections += rejections.map { SourceError(places[$0.request.number], $0.text) }
             inputs = []
             for notification in notifications {
                 inputs.append(.delivered(await deliver(notification)))
@@ -157,7 +157,7 @@ extension Simulation {
             // apply.
             draft.permission = .unlimited
             if let text = draft.requestError(now: now.wall) {
-                outcome.refusals.append(SourceError(silence.place, text))
+                outcome.rejections.append(SourceError(silence.place, text))
             } else {
                 inputs.append(.setSilence(draft, request(for: silence.place)))
             }
@@ -172,7 +172,7 @@ extension Simulation {
                 let draft = try press.draft(after: outcome.notified, in: engine.value.view())
                 await turn([.setSilence(draft, request(for: press.place))])
             } catch {
-                outcome.refusals.append(error)
+                outcome.rejections.append(error)
             }
         }
     }
@@ -195,7 +195,7 @@ extension Simulation {
                 let batch = batch(of: posted, &sender)
                 if let text = batch.errors.first {
                     // Its labels or times are invalid, so later posts would fail as well.
-                    outcome.refusals.append(SourceError(sender.alert.place, text))
+                    outcome.rejections.append(SourceError(sender.alert.place, text))
                     sender.nextAt = nil
                 } else {
                     nextRequest += 1

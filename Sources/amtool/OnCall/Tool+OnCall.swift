@@ -22,14 +22,14 @@ extension Tool {
             annotations: APILabels([(SilenceAnnotation.acknowledgement, "true")]))
         let client = try await client()
         try await requireOnCall(client)
-        let refusal: ClientError
+        let rejection: ClientError
         do throws(ClientError) {
             return try await post(silence, to: client)
         } catch {
-            refusal = error
+            rejection = error
         }
-        guard refusal.kind == .refused(status: 403) else { throw ToolError(posting: refusal) }
-        for pins in try await scopeLabelsOfOwnAlerts(matching: matchers, client, refusal: refusal) {
+        guard rejection.kind == .refused(status: 403) else { throw ToolError(posting: rejection) }
+        for pins in try await scopeLabelsOfOwnAlerts(matching: matchers, client, rejection: rejection) {
             silence.matchers =
                 matchers.map(APIMatcher.init) + pins.labels.map { APIMatcher(name: $0.name, value: $0.value) }
             do throws(ClientError) { try await post(silence, to: client) } catch {
@@ -41,15 +41,15 @@ extension Tool {
     /// Some users may acknowledge only alerts with certain labels, such as `team`. Returns the values that
     /// those labels have in the matching alerts, leaving out alerts that the user may not acknowledge. Each
     /// returned label set needs a separate acknowledgement.
-    /// - Throws: `refusal` if the user's permission is not restricted by labels, or an error that says why
+    /// - Throws: `rejection` if the user's permission is not restricted by labels, or an error that says why
     ///   there is nothing to acknowledge.
     private func scopeLabelsOfOwnAlerts(
-        matching matchers: [Matcher], _ client: AlertmanagerClient, refusal: ClientError
+        matching matchers: [Matcher], _ client: AlertmanagerClient, rejection: ClientError
     )
         async throws(ToolError) -> [LabelSet]
     {
         let scopes = try await ask { () async throws(ClientError) in try await client.silenceScopes() }
-        guard !scopes.isEmpty else { throw ToolError(posting: refusal) }
+        guard !scopes.isEmpty else { throw ToolError(posting: rejection) }
         let grants = scopes.map { $0.compactMap { try? Matcher($0) } }
         let matching = try await ask { () async throws(ClientError) in try await client.alerts() }
             .map { LabelSet($0.labels.pairs.map { Label($0.name, $0.value) }) }.filter {

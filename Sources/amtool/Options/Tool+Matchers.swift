@@ -77,9 +77,9 @@ extension Tool {
     }
 
     /// Labels from matchers with `=`.
-    /// - Parameter refusal: The error text for other matchers.
-    static func labels(_ matchers: [Matcher], orElse refusal: String) throws(ToolError) -> APILabels {
-        if matchers.contains(where: { $0.op != .equal }) { throw ToolError(refusal) }
+    /// - Parameter rejection: The error text for other matchers.
+    static func labels(_ matchers: [Matcher], orElse rejection: String) throws(ToolError) -> APILabels {
+        if matchers.contains(where: { $0.op != .equal }) { throw ToolError(rejection) }
         return APILabels(matchers.map { ($0.name, $0.value) })
     }
 

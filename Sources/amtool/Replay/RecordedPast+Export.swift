@@ -32,7 +32,7 @@ extension RecordedPast {
             }
             throw ToolError("the export is damaged, or has not one record in each line: \(error.text)")
         }
-        if let refusal = json.string { throw ToolError("the server has refused the export: \(refusal)") }
+        if let rejection = json.string { throw ToolError("the server has refused the export: \(rejection)") }
         guard json["kind"]?.string?.isEmpty == false else {
             if let failure = json["error"]?.string { throw ToolError("the export is incomplete: \(failure)") }
             throw ToolError("this is not a record of the history; \(advice)")

@@ -53,7 +53,7 @@ struct ConfigFolderTests {
     }
 
     @Test func `the main file may lie in the folder`() {
-        #expect(TeamFiles(folder: "etc/").refusal == nil)
+        #expect(TeamFiles(folder: "etc/").rejection == nil)
     }
 
     @Test func `a receiver takes the place of its placeholder`() throws {
@@ -128,7 +128,7 @@ struct ConfigFolderTests {
             time_intervals: [{name: day}]
             """
         let files = TeamFiles(main: main, added: ["a.yml": Self.team("db"), "b.yml": text])
-        #expect(files.refusal?.hasPrefix("teams/b.yml:" + start) == true, "\(files.refusal ?? "")")
+        #expect(files.rejection?.hasPrefix("teams/b.yml:" + start) == true, "\(files.rejection ?? "")")
         #expect(files.checked.explanation.hasPrefix("teams/b.yml:\(start.prefix { $0 != " " }) error: "))
     }
 
@@ -142,21 +142,21 @@ struct ConfigFolderTests {
         "receivers: &list [&route {routes: *list}]\nroute: *route",
     ])
     func `a main file of the wrong shape is refused`(main: String) {
-        let refusal = TeamFiles(main: main, added: ["a.yml": Self.team("db")]).refusal
-        #expect(refusal?.hasPrefix("etc/main.yml:") == true, "\(refusal ?? "")")
+        let rejection = TeamFiles(main: main, added: ["a.yml": Self.team("db")]).rejection
+        #expect(rejection?.hasPrefix("etc/main.yml:") == true, "\(rejection ?? "")")
     }
 
     @Test func `a folder that is missing or a file is refused`() {
-        #expect(TeamFiles(folder: "team").refusal == "open team: no such file or directory")
-        #expect(TeamFiles(folder: "etc/main.yml").refusal == "open etc/main.yml: not a directory")
+        #expect(TeamFiles(folder: "team").rejection == "open team: no such file or directory")
+        #expect(TeamFiles(folder: "etc/main.yml").rejection == "open etc/main.yml: not a directory")
     }
 
     @Test func `the limits hold for all files together`() {
         let many = Dictionary(uniqueKeysWithValues: (0...ConfigLimits.addedFiles).map { ("\($0).yml", "") })
         let half = String(repeating: "#", count: ConfigLimits.documentBytes / 2)
-        #expect(TeamFiles(added: many).refusal == "teams has more than 1000 files")
+        #expect(TeamFiles(added: many).rejection == "teams has more than 1000 files")
         #expect(
-            TeamFiles(added: ["a.yml": half, "b.yml": half]).refusal
+            TeamFiles(added: ["a.yml": half, "b.yml": half]).rejection
                 == "teams/b.yml: the files are longer than 16777216 bytes together")
     }
 

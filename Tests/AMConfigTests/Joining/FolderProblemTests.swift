@@ -123,16 +123,17 @@ struct FolderProblemTests {
 
     @Test func `a name of an object is refused in the main file, and twice in the folder`() {
         let main = "route: {receiver: all, routes: [{receiver: a/b/c}]}\nreceivers: [{name: all}]"
-        #expect(TeamFiles(main: main, added: ["a.yml": Self.filling]).refusal?.contains("undefined") == true)
+        #expect(
+            TeamFiles(main: main, added: ["a.yml": Self.filling]).rejection?.contains("undefined") == true)
         let twice = "receivers: [{name: shop/kept/empty}, {name: shop/kept/empty}]"
-        #expect(Self.joined(twice).refusal?.contains("already defined") == true)
+        #expect(Self.joined(twice).rejection?.contains("already defined") == true)
     }
 
     @Test(arguments: [
         "routes: &l [{routes: *l}]", "routes: [1, null, [a/b/c]]", "receivers: [{on_call: [1]}]",
     ])
     func `a file of the wrong shape is still refused`(file: String) {
-        #expect(Self.joined(file).refusal != nil)
+        #expect(Self.joined(file).rejection != nil)
     }
 
     @Test(arguments: [

@@ -41,7 +41,7 @@ struct TeamFiles {
     }
 
     /// The text of the error, or nil if the files are accepted.
-    var refusal: String? {
+    var rejection: String? {
         do throws(ConfigError) {
             _ = try load()
             return nil

@@ -49,7 +49,7 @@ struct VariableTests {
 
     @Test func `all variables of a file that are not set are refused by name`() {
         #expect(
-            Self.receiver("labels:\n    a: ${X}\n    b: ${Y}").refusal == """
+            Self.receiver("labels:\n    a: ${X}\n    b: ${Y}").rejection == """
                 teams/a.yml:4:8: environment variable X is not set
                 teams/a.yml:5:8: environment variable Y is not set
                 """)
@@ -57,15 +57,16 @@ struct VariableTests {
 
     @Test(arguments: ["${A", "${A-d}", "${A:?no}", "${A B}", "${UNSET:-${A}}"])
     func `other forms of a shell are refused`(written: String) {
-        let refusal = Self.receiver("labels:\n    a: " + written).refusal
-        #expect(refusal?.hasPrefix("teams/a.yml:4:8: a variable is written ${NAME}") == true)
+        let rejection = Self.receiver("labels:\n    a: " + written).rejection
+        #expect(rejection?.hasPrefix("teams/a.yml:4:8: a variable is written ${NAME}") == true)
     }
 
     @Test func `variables cannot make a small file large`() {
         let long = ["A": String(repeating: "a", count: ConfigLimits.scalarBytes)]
         let many = (0...16).map { "a\($0): '${A}'" }.joined(separator: ", ")
-        #expect(Self.receiver("labels: {a: '${A}b'}", long).refusal?.contains("value is longer than") == true)
-        #expect(Self.receiver("labels: {\(many)}", long).refusal?.contains("bytes together") == true)
+        #expect(
+            Self.receiver("labels: {a: '${A}b'}", long).rejection?.contains("value is longer than") == true)
+        #expect(Self.receiver("labels: {\(many)}", long).rejection?.contains("bytes together") == true)
     }
 
     @Test(
@@ -79,7 +80,7 @@ struct VariableTests {
         ], ["hunterhunter", "Hunter2:hunter/3", "hunter\"\nhunter"])
     func `an error names the variable and has no piece of its value`(keys: String, value: String) {
         let files = Self.receiver(keys, ["X": value])
-        let shown = (files.refusal ?? "") + files.checked.explanation
+        let shown = (files.rejection ?? "") + files.checked.explanation
         #expect(!shown.lowercased().contains("hunter"), "\(shown)")
         // A check across the keys of a receiver is reported where the receiver begins.
         #expect(shown.contains("teams/a.yml:\(keys.hasPrefix("labels: {name") ? 2 : 3):"))

@@ -6,7 +6,7 @@ import Testing
 /// The location of an error, hidden characters there, and the advice.
 struct ErrorReviewTests {
     private static func findings(_ source: [UInt8]) -> [ReviewFinding] {
-        guard let error = Loading.refusal(source) else { return [] }
+        guard let error = Loading.rejection(source) else { return [] }
         return ErrorReview(of: error, in: source).findings
     }
 
@@ -125,7 +125,7 @@ struct ErrorReviewTests {
 
     @Test func `every captured error has a place in its file`() throws {
         var faults: [String] = []
-        for given in try ConfigCase.all() where Loading.refusal(given.source) != nil {
+        for given in try ConfigCase.all() where Loading.rejection(given.source) != nil {
             let lines = FileTextLines.count(given.source)
             for finding in Self.findings(given.source) {
                 guard let place = finding.place, (1...lines).contains(place.line), place.column > 0 else {

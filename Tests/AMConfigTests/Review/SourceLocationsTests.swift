@@ -50,7 +50,7 @@ struct SourceLocationsTests {
     }
 
     /// Each row has an invalid file and the location of its error.
-    private static let refusals: [(String, String)] = [
+    private static let rejections: [(String, String)] = [
         ("route: {receiver: ghost}\nreceivers: [{name: a}]", "1:19"),
         ("route: {receiver: a}\nreceivers: [{name: a}, {name: a}]", "2:31"),
         ("route: {receiver: a}\nreceivers: [{name: a, webhook_configs: [{max_alerts: 1}]}]", "2:41"),
@@ -62,11 +62,11 @@ struct SourceLocationsTests {
 
     @Test func `an error has the place of its cause`() {
         var faults: [String] = []
-        for (source, expected) in Self.refusals {
-            let refusal = Loading.refusal(source)
-            let place = refusal?.place.map { "\($0.line):\($0.column)" } ?? "none"
-            if refusal == nil || place != expected {
-                faults.append("\(source): \(place) \(refusal?.text ?? "")")
+        for (source, expected) in Self.rejections {
+            let rejection = Loading.rejection(source)
+            let place = rejection?.place.map { "\($0.line):\($0.column)" } ?? "none"
+            if rejection == nil || place != expected {
+                faults.append("\(source): \(place) \(rejection?.text ?? "")")
             }
         }
         #expect(faults == [])

@@ -103,8 +103,8 @@ struct InboundSceneTests {
         }
         for i in 0..<40 { scene.post(["alertname": "A", "i": "\(i)"], until: 900) }
         let replies = (1...4).map { scene.report("A", "\($0)", isIdentified: false) }
-        let refusal = Reply.unavailable("a limit on alerts is reached: 1 of 1 firing alerts were not taken")
-        #expect(replies == [.done, .done, .done, refusal])
+        let rejection = Reply.unavailable("a limit on alerts is reached: 1 of 1 firing alerts were not taken")
+        #expect(replies == [.done, .done, .done, rejection])
         for shortStarts in [0, 3] {
             scene.value = scene.disk.engine(
                 scene.value.options, scene.value.settings, at: scene.now, shortStarts: shortStarts)

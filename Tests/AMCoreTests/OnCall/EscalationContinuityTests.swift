@@ -253,8 +253,8 @@ struct EscalationContinuityTests {
     func `an acknowledgement does not stop the count for an alert whose page was refused`(restarts: Bool) {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 50, if: .failed)]), firing: "A")
         scene.fire("B", at: 50)
-        let refusal = DeliveryOutcome.Result.failed(text: "no", retry: false, reason: .clientError)
-        scene.answer = { $0.receiver == "team" ? refusal : .delivered(keep: nil) }
+        let rejection = DeliveryOutcome.Result.failed(text: "no", retry: false, reason: .clientError)
+        scene.answer = { $0.receiver == "team" ? rejection : .delivered(keep: nil) }
         scene.acknowledge("A", 120...9_000)
         scene.advance(to: 130)
         if restarts { scene.restart() }
@@ -275,8 +275,8 @@ struct EscalationContinuityTests {
     @Test func `a step that fails does not keep the count for an alert that fires anew`() {
         let steps: [EscalationStep] = [.to("backup", after: 5), .to("all", after: 8)]
         var scene = EngineScene(.onCall(steps: steps), firing: "A", "B")
-        let refusal = DeliveryOutcome.Result.failed(text: "no", retry: false, reason: .clientError)
-        scene.answer = { $0.receiver == "backup" ? refusal : .delivered(keep: nil) }
+        let rejection = DeliveryOutcome.Result.failed(text: "no", retry: false, reason: .clientError)
+        scene.answer = { $0.receiver == "backup" ? rejection : .delivered(keep: nil) }
         scene.resolve("B", at: 50)
         scene.fire("B", at: 150)
         scene.acknowledge("A", 160...9_000)

@@ -87,8 +87,8 @@ struct ManualPageTests {
         var scene = EngineScene(try Self.settings())
         for number in 0..<ManualPage.maxPerWindow { try scene.page("\(number)", at: Double(number)) }
         scene.resolvePages(at: 30)
-        let refusal = "too many pages: the limit for one sender is 20 in 10m; try again in 1m1s"
-        #expect(try scene.page("late", at: 540) == .refused(refusal))
+        let rejection = "too many pages: the limit for one sender is 20 in 10m; try again in 1m1s"
+        #expect(try scene.page("late", at: 540) == .refused(rejection))
         #expect(try scene.page("late", by: "token:support", at: 540) == .done)
         #expect(try scene.page("late", at: 601) == .done)
     }

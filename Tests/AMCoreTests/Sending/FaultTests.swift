@@ -4,7 +4,7 @@ import Testing
 
 /// Which groups a failed attempt counts against, and which notifications overtake others in a queue.
 struct FaultTests {
-    private static let refusal = DeliveryOutcome.Result.failed(text: "no", retry: false, reason: .authError)
+    private static let rejection = DeliveryOutcome.Result.failed(text: "no", retry: false, reason: .authError)
 
     /// `backup` follows a failure at once.
     private static func scene(pause: Int64, groups: Int) -> EngineScene {
@@ -68,20 +68,22 @@ struct FaultTests {
 
     @Test func `a refusal fails its own notification alone`() {
         var scene = Self.scene(pause: 5, groups: 4)
-        scene.answer = { $0.receiver == "team" && $0.names == "+N0" ? Self.refusal : .delivered(keep: nil) }
+        scene.answer = { $0.receiver == "team" && $0.names == "+N0" ? Self.rejection : .delivered(keep: nil) }
         #expect(Self.steps(&scene) == ["10 +N0"])
     }
 
     @Test func `a topic that has been refused for long does not fail one that waits for a moment`() {
         var scene = Self.scene(pause: 5, groups: 3)
-        scene.answer = { $0.receiver == "team" && $0.names != "+Page" ? Self.refusal : .delivered(keep: nil) }
+        scene.answer = {
+            $0.receiver == "team" && $0.names != "+Page" ? Self.rejection : .delivered(keep: nil)
+        }
         scene.fire("Page", at: 501)
         #expect(Self.steps(&scene).count == 3)
     }
 
     @Test func `behind a key that is always refused nothing waits for more than two minutes`() {
         var scene = Self.scene(pause: 10, groups: 30)
-        scene.answer = { $0.receiver == "team" ? Self.refusal : .delivered(keep: nil) }
+        scene.answer = { $0.receiver == "team" ? Self.rejection : .delivered(keep: nil) }
         #expect(Self.steps(&scene, until: 131).count == 30)
     }
 

@@ -40,7 +40,7 @@ import Testing
             nameless.post(["pod": "\(i)"], until: 3)
         }
         #expect([named.value.tableSizes.alerts, nameless.value.tableSizes.alerts] == [125, 100])
-        #expect(named.limit.refusedNames.count == 5)
+        #expect(named.limit.rejectedNames.count == 5)
         nameless.advance(to: 30)
         #expect(nameless.limit.used == 0)
     }

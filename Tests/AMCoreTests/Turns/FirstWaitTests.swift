@@ -210,14 +210,14 @@ import Testing
 
     @Test(arguments: [false, true])
     mutating func `a request to an unchanged integration finishes, and what joined meanwhile follows it`(
-        isRefused: Bool
+        isRejected: Bool
     ) {
         let id = hang()
         scene.fire("C", at: 332)
         reload(at: 333)
         scene.advance(to: 335)
         let result: DeliveryOutcome.Result =
-            isRefused ? .failed(text: "400", retry: false, reason: .clientError) : .delivered(keep: nil)
+            isRejected ? .failed(text: "400", retry: false, reason: .clientError) : .delivered(keep: nil)
         scene.turn([.delivered(DeliveryOutcome(id: id, result: result, seconds: 5))])
         #expect(pages() == ["330 team +A+B new alerts added", "335 team +A+B+C new alerts added"])
         #expect(scene.cancelled == [])

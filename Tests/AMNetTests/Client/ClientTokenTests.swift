@@ -60,7 +60,7 @@ import Testing
     }
 
     /// The responses of the endpoint to each form, and the resulting error text.
-    private static let refusals:
+    private static let rejections:
         [(first: LoopbackServer.Reply, second: LoopbackServer.Reply, words: String)] = [
             (
                 .answer(401, [("Content-Type", "application/json")], #"{"error":"invalid_client"}"#),
@@ -84,17 +84,17 @@ import Testing
             ),
         ]
 
-    @Test(arguments: refusals.indices)
+    @Test(arguments: rejections.indices)
     func `without a token nothing is sent, and the failure gives the reason`(_ index: Int) async throws {
-        let refusal = Self.refusals[index]
+        let rejection = Self.rejections[index]
         let server = LoopbackServer { request in
             guard Self.isToken(request) else { return .answer(200) }
-            return request.headers["Authorization"] != nil ? refusal.first : refusal.second
+            return request.headers["Authorization"] != nil ? rejection.first : rejection.second
         }
         let client = HTTPClient()
         let request = Self.post(server.url("/hook"), Self.options(server))
         let failure = await #expect(throws: TransportFailure.self) { try await client.send(request) }
-        #expect(failure?.redactedText == "Post \"<redacted>\": " + refusal.words)
+        #expect(failure?.redactedText == "Post \"<redacted>\": " + rejection.words)
         #expect(failure?.kind == .connection)
         #expect(server.received.allSatisfy(Self.isToken))
         client.stop(graceMilliseconds: 0)

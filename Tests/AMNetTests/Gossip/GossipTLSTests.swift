@@ -110,10 +110,10 @@ import Testing
             a.transport.perform(Sample.dial(1, Sample.ping(9), to: b.endpoint))
             return a.next() ?? "nothing"
         }
-        let refusal = "out failed: tls: failed to verify certificate: x509: certificate "
-        #expect(results[0] == refusal + "signed by unknown authority")
+        let rejection = "out failed: tls: failed to verify certificate: x509: certificate "
+        #expect(results[0] == rejection + "signed by unknown authority")
         #expect(results[1] == "out ack 9" && results[3] == "out ack 9")
-        #expect(results[2].hasPrefix(refusal))
+        #expect(results[2].hasPrefix(rejection))
     }
 
     @Test func `several frames in one record, frames across records, and a stream after them are read`()

@@ -278,7 +278,7 @@ import Testing
         #expect(try await MockChat(kind, entry: entry).attempt().hasPrefix(outcome))
     }
 
-    private static let refusals: [(String, String, String)] = [
+    private static let rejections: [(String, String, String)] = [
         ("googlechat", "threading: true", "one of webhook_url or webhook_url_file"),
         ("dingtalk", "+secret_file: f", "at most one of secret & secret_file"),
         ("wecom", "+message_type: card", "message_type must be"),
@@ -301,7 +301,7 @@ import Testing
     ]
 
     /// `+` stands for the keys that the kind needs.
-    @Test(arguments: refusals)
+    @Test(arguments: rejections)
     func `an entry that cannot work is refused`(kind: String, keys: String, words: String) {
         let entry = keys.replacing("+", with: "\(MockChat.entries[kind] ?? ""), ")
         let error = #expect(throws: ConfigError.self) { try SecretEchoTests.load(kind, entry) }

@@ -87,22 +87,24 @@ final class MockChat: Sendable {
         if let answer { return answer }
         let recent = state.posts.count { state.now - $0 < .seconds(60) }
         if kind == "dingtalk", recent >= 20 { state.blockedUntil = state.now + .minutes(10) }
-        let refusal = refusals(request, state, recent: recent).first { $0.0 }
-        if refusal == nil { state.posts.append(state.now) }
-        let (status, code) = (refusal?.1 ?? 200, refusal?.2 ?? "0")
+        let rejection = rejections(request, state, recent: recent).first { $0.0 }
+        if rejection == nil { state.posts.append(state.now) }
+        let (status, code) = (rejection?.1 ?? 200, rejection?.2 ?? "0")
         let body =
             switch kind {
             case "feishu": #"{"code":\#(code),"msg":"\#(code == "11246" ? "ErrCode: 100290;" : "words")"}"#
-            case "googlechat" where refusal != nil: #"{"error":{"status":"\#(code)","message":"words"}}"#
-            case "matrix": refusal == nil ? #"{"event_id":"$1"}"# : #"{"errcode":"\#(code)","error":"words"}"#
-            case "ntfy": refusal == nil ? #"{"id":"1"}"# : #"{"code":\#(code),"error":"words"}"#
+            case "googlechat" where rejection != nil: #"{"error":{"status":"\#(code)","message":"words"}}"#
+            case "matrix":
+                rejection == nil ? #"{"event_id":"$1"}"# : #"{"errcode":"\#(code)","error":"words"}"#
+            case "ntfy": rejection == nil ? #"{"id":"1"}"# : #"{"code":\#(code),"error":"words"}"#
             default: #"{"errcode":\#(code),"errmsg":"words"}"#
             }
         return IncomingResponse(status: status, body: Array(body.utf8))
     }
 
     /// For each rejection: whether it applies, the status and the code.
-    private func refusals(_ request: OutgoingRequest, _ state: State, recent: Int) -> [(Bool, Int, String)] {
+    private func rejections(_ request: OutgoingRequest, _ state: State, recent: Int) -> [(Bool, Int, String)]
+    {
         let json = StrictService.json(request)
         let query = Dictionary((try? GoURL(parsing: request.url))?.query ?? []) { $1 }
         let text = Self.text(json) ?? ""

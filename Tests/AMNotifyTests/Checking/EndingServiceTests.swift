@@ -20,7 +20,7 @@ struct EndingServiceTests {
             environment: DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil }),
             explains: true)
         let checked = ConfigCheck(options, files: files).check(Array(source.utf8), path: "am.yml")
-        if let refusal = checked.refusal { return [refusal.text] }
+        if let rejection = checked.rejection { return [rejection.text] }
         return checked.findings.filter { $0.code.hasPrefix("service-") }.map { finding in
             let key = finding.path.description.split(separator: "].").last ?? ""
             return "\(key): \(finding.severity.word) \(finding.code)"

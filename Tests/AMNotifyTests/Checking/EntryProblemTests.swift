@@ -25,7 +25,7 @@ struct EntryProblemTests {
         options.review.linkBase = linkBase
         let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
         let checked = ConfigCheck(options, files: files).check(Array(source.utf8), path: "am.yml")
-        return checked.refusal.map { [$0.text] }
+        return checked.rejection.map { [$0.text] }
             ?? checked.findings.filter { $0.severity > .note }.map(\.code)
     }
 

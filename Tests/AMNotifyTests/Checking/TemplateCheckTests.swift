@@ -191,6 +191,6 @@ struct TemplateCheckTests {
         #expect(
             fields.prefix(3) == [
                 LogField("receiver", "a"), LogField("field", path), LogField("line", .int(4)),
-            ] && faults.first?.refusal.hasPrefix("line 4: \(path): template: :1: ") == true)
+            ] && faults.first?.rejection.hasPrefix("line 4: \(path): template: :1: ") == true)
     }
 }

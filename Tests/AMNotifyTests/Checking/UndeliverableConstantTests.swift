@@ -22,7 +22,7 @@ struct UndeliverableConstantTests {
         let access = FileAccess(read: { Array((files[$0] ?? "").utf8) }, glob: { _ in [] })
         let checked = ConfigCheck(options, adding: ConfigAdditions { variables[$0] }, files: access)
             .check(Array(source.utf8), path: "am.yml")
-        try #require(checked.refusal == nil)
+        try #require(checked.rejection == nil)
         return checked.findings.filter { $0.severity > .note }.map {
             "\($0.path.description.split(separator: ".").last ?? "") \($0.code)"
         }

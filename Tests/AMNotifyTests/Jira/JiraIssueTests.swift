@@ -112,7 +112,7 @@ import Testing
 
     /// A Jira that rejects these fields of new issues by name. If the list is empty, its error names no
     /// field.
-    private static func refusing(_ names: [String]) -> Attempts.Answer {
+    private static func rejecting(_ names: [String]) -> Attempts.Answer {
         { request in
             guard request.url.hasSuffix("/issue") else { return StrictService.answers(to: "jira")(request) }
             let fields = StrictService.json(request)["fields"]?.object ?? []
@@ -137,7 +137,7 @@ import Testing
         ]
         var faults: [String] = []
         for (refused, expected) in table {
-            let attempts = try Self.attempts(2, entry, answer: Self.refusing(refused))
+            let attempts = try Self.attempts(2, entry, answer: Self.rejecting(refused))
             let result = await attempts.attempt([alert])
             let sent = (Self.fields(attempts)?.object ?? []).map { $0.0 }
             let isRight = expected.map { result == "delivered" && sent == $0 } ?? result.hasPrefix("failed")

@@ -66,17 +66,17 @@ import Testing
     }
 
     @Test func `a response of 200 that reports a refusal by Teams is a failure`() async throws {
-        let refusal =
+        let rejection =
             "Webhook message delivery failed with error: Microsoft Teams endpoint returned HTTP error "
         let shown = "error response from Microsoft Teams: "
         let table = [
             ("1", "delivered"), ("", "delivered"), (#"{"error":null}"#, "delivered"),
             (
-                refusal + "429 with ContextId x.",
-                "retry, rateLimited: \(shown)\(refusal)429 with ContextId x."
+                rejection + "429 with ContextId x.",
+                "retry, rateLimited: \(shown)\(rejection)429 with ContextId x."
             ),
-            (refusal + "502 with x", "retry, serverError: \(shown)\(refusal)502 with x"),
-            (refusal + "403 with x", "failed, authError: \(shown)\(refusal)403 with x"),
+            (rejection + "502 with x", "retry, serverError: \(shown)\(rejection)502 with x"),
+            (rejection + "403 with x", "failed, authError: \(shown)\(rejection)403 with x"),
             ("Something failed\n", "retry, other: \(shown)Something failed"),
         ]
         var faults: [String] = []

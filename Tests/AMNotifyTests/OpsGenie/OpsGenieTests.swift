@@ -63,8 +63,8 @@ import Testing
             "opsgenie", "{api_key_file: /k}", files: ["/k": " k-{{ .Status }} \n"])
         let missing = try Attempts("opsgenie", "{api_key_file: /none}")
         let results = [await attempts.attempt(), await missing.attempt()]
-        let refusal = "failed, other: read key_file error: open /none: no such file or directory"
-        #expect(results == ["delivered", refusal])
+        let rejection = "failed, other: read key_file error: open /none: no such file or directory"
+        #expect(results == ["delivered", rejection])
         #expect(attempts.sent.first?.headers["Authorization"] == "GenieKey k-firing")
     }
 }

@@ -20,7 +20,7 @@ import Testing
         }
     }
 
-    private static func refusal(_ error: String) -> String { #"{"ok":false,"error":"\#(error)"}"# }
+    private static func rejection(_ error: String) -> String { #"{"ok":false,"error":"\#(error)"}"# }
 
     private static func slack(_ more: String = "", reply: String = threaded, update: String = #"{"ok":true}"#)
         throws -> Attempts
@@ -90,13 +90,13 @@ import Testing
 
     @Test(arguments: ["cannot_reply_to_message", "restricted_action_thread_locked", "channel_not_found"])
     func `a reply that is refused is posted as the new first message`(error: String) async throws {
-        let slack = try Self.slack(reply: Self.refusal(error))
+        let slack = try Self.slack(reply: Self.rejection(error))
         #expect(await slack.attempt(kept: Self.first, reason: .repeatIntervalElapsed) == "delivered")
         #expect(Self.places(slack) == ["C1 reply to 1.1", "#a"] && slack.kept == Self.values("2.2"))
     }
 
     @Test func `a reply that fails for a moment is tried again as a reply`() async throws {
-        let slack = try Self.slack(reply: Self.refusal("internal_error"))
+        let slack = try Self.slack(reply: Self.rejection("internal_error"))
         #expect(await slack.attempt(kept: Self.first, reason: .repeatIntervalElapsed).hasPrefix("retry"))
         #expect(Self.places(slack) == ["C1 reply to 1.1"])
     }
@@ -111,7 +111,7 @@ import Testing
         NotifyReason.repeatIntervalElapsed, .someAlertsResolved, .allAlertsResolved, .acknowledged,
     ])
     func `the update comes first, so that a retry repeats no reply`(reason: NotifyReason) async throws {
-        let busy = try Self.slack(Self.updating, update: Self.refusal("ratelimited"))
+        let busy = try Self.slack(Self.updating, update: Self.rejection("ratelimited"))
         #expect(await busy.attempt(kept: Self.first, reason: reason).hasPrefix("retry, rateLimited"))
         #expect(Self.places(busy) == ["C1 update of 1.1"])
         let slack = try Self.slack(Self.updating)
@@ -125,7 +125,7 @@ import Testing
     func `an end that cannot be written into the first message is posted in the channel`(error: String)
         async throws
     {
-        let slack = try Self.slack(Self.updating, update: Self.refusal(error))
+        let slack = try Self.slack(Self.updating, update: Self.rejection(error))
         #expect(await slack.attempt(kept: Self.first, reason: .allAlertsResolved) == "delivered")
         #expect(Self.places(slack) == ["C1 update of 1.1", "#a"] && slack.kept == [])
     }
@@ -145,9 +145,9 @@ import Testing
     @Test func `what fails after a first message does not repeat it, and is made up for at the end`()
         async throws
     {
-        let refusal = Self.refusal("ratelimited")
+        let rejection = Self.rejection("ratelimited")
         let busy = try Self.slack(
-            Self.updating + Self.button + ", text: status 502", reply: refusal, update: refusal)
+            Self.updating + Self.button + ", text: status 502", reply: rejection, update: rejection)
         #expect(await busy.attempt(kept: Self.first, reason: .newAlertsAdded) == "delivered")
         let slack = try Self.slack(Self.updating)
         #expect(await slack.attempt(kept: busy.kept ?? [], reason: .allAlertsResolved) == "delivered")
@@ -156,10 +156,10 @@ import Testing
     }
 
     @Test func `what is kept for later has a bound, and words are quoted once`() async throws {
-        let refusal = Self.refusal("ratelimited")
+        let rejection = Self.rejection("ratelimited")
         let text = String(repeating: "x", count: 900)
         let busy = try Self.slack(
-            Self.updating + Self.button + ", text: \(text)", reply: refusal, update: refusal)
+            Self.updating + Self.button + ", text: \(text)", reply: rejection, update: rejection)
         for _ in 0..<15 { _ = await busy.attempt(kept: busy.kept ?? [], reason: .newAlertsAdded) }
         let slack = try Self.slack(Self.updating)
         _ = await slack.attempt(kept: busy.kept ?? [], reason: .repeatIntervalElapsed)

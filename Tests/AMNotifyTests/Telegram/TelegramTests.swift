@@ -11,7 +11,7 @@ import Testing
         "{api_url: 'http://h', bot_token: t, chat_id: -5\(more)}"
     }
 
-    private static func refusal(_ words: String, _ more: String = "") -> String {
+    private static func rejection(_ words: String, _ more: String = "") -> String {
         #"{"ok":false,"error_code":400,"description":"Bad Request: \#(words)"\#(more)}"#
     }
 
@@ -23,7 +23,7 @@ import Testing
         let answer: Attempts.Answer = { request in
             Self.field(request, "parse_mode") == nil
                 ? Attempts.response(200, #"{"ok":true,"result":{}}"#)
-                : Attempts.response(400, Self.refusal("can't parse entities: Unsupported start tag"))
+                : Attempts.response(400, Self.rejection("can't parse entities: Unsupported start tag"))
         }
         let table = [
             (", message: '<foo>Disk &amp; more</foo>'", "Disk & more"),
@@ -38,7 +38,7 @@ import Testing
 
     @Test func `a refusal that remains after a correction is a failure`() async throws {
         let attempts = try Attempts("telegram", Self.entry()) { _ in
-            Attempts.response(400, Self.refusal("can't parse entities: x"))
+            Attempts.response(400, Self.rejection("can't parse entities: x"))
         }
         #expect(await attempts.attempt().hasPrefix("retry, clientError: telegram:"))
         #expect(attempts.sent.count == 2)
@@ -50,7 +50,7 @@ import Testing
                 ? Attempts.response(200, #"{"ok":true,"result":{}}"#)
                 : Attempts.response(
                     400,
-                    Self.refusal(
+                    Self.rejection(
                         "group chat was upgraded to a supergroup chat",
                         #","parameters":{"migrate_to_chat_id":-1007}"#))
         }
@@ -112,7 +112,7 @@ import Testing
         let attempts = try Attempts("telegram", Self.entry(", parse_mode: \(mode)")) { request in
             Self.field(request, "parse_mode") == nil
                 ? Attempts.response(200, #"{"ok":true,"result":{}}"#)
-                : Attempts.response(400, Self.refusal(words))
+                : Attempts.response(400, Self.rejection(words))
         }
         #expect(await attempts.attempt() == "delivered")
     }

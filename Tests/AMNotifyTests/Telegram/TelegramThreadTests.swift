@@ -15,14 +15,14 @@ import Testing
         -> Attempts
     {
         try Attempts("telegram", "{api_url: 'http://h', bot_token: t, \(keys)}") { request in
-            let (body, refusal) = (StrictService.json(request), #"{"ok":false,"error_code":400,"#)
+            let (body, rejection) = (StrictService.json(request), #"{"ok":false,"error_code":400,"#)
             if body["chat_id"]?.string == "-1" {
-                return Attempts.response(400, refusal + #""parameters":{"migrate_to_chat_id":-5}}"#)
+                return Attempts.response(400, rejection + #""parameters":{"migrate_to_chat_id":-5}}"#)
             }
             return body["reply_parameters"]?["message_id"]?.integer ?? 7 == 7
                 ? Attempts.response(200, #"{"ok":true,"result":{"message_id":8}}"#)
                 : Attempts.response(
-                    400, refusal + #""description":"Bad Request: message to be replied not found"}"#)
+                    400, rejection + #""description":"Bad Request: message to be replied not found"}"#)
         }
     }
 

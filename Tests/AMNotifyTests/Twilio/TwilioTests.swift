@@ -396,8 +396,8 @@ struct TwilioTests {
     @Test func `readers see only the last digits of numbers`() async throws {
         let shown = try Self.load("{\(Sent.account), to: '+12125550101'}").original
         #expect(shown.contains("***0101") && !shown.contains("212555"))
-        let refusal = #"{"code":21211,"message":"Invalid 'To' Phone Number: +12125550101"}"#
-        let result = "\(try await Sent(answer: (400, refusal)).ending.result)"
+        let rejection = #"{"code":21211,"message":"Invalid 'To' Phone Number: +12125550101"}"#
+        let result = "\(try await Sent(answer: (400, rejection)).ending.result)"
         #expect(result.contains("21211") && result.contains("***0101") && !result.contains("212555"))
     }
 

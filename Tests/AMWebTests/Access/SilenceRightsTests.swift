@@ -58,9 +58,9 @@ struct SilenceRightsTests {
         var silence = Silence(
             id: "x", matcherSets: [[.matcher(team)]], startsAt: .zero, endsAt: .zero, updatedAt: .zero,
             expiresAt: .zero)
-        #expect(permission.refusal(of: silence, isStored: true) == nil)
+        #expect(permission.rejection(of: silence, isStored: true) == nil)
         silence.matcherSets.append([SilenceMatcher(name: "team", op: .regexp, value: "db)|(?:.*")])
-        #expect(permission.refusal(of: silence, isStored: true) != nil)
+        #expect(permission.rejection(of: silence, isStored: true) != nil)
     }
 
     // The policy.

@@ -284,7 +284,7 @@ extension AlertmanagerView {
 
 extension SilencePermission {
     /// Why the client may not acknowledge an alert, and so not escalate it. Nil if it may.
-    package func refusal(ofEscalating labels: LabelSet) -> String? {
+    package func rejection(ofEscalating labels: LabelSet) -> String? {
         let matchers = labels.labels.map { SilenceMatcher(name: $0.name, op: .equal, value: $0.value) }
         if matchers.lies(within: scopes) { return nil }
         let allowed = scopes.map(\.listText).joined(separator: " or ")

@@ -43,7 +43,7 @@ package struct ShiftSwap: Sendable {
             var rest = try Self.rest(of: shift, view.settings, at: now)
             rest.participant = standIn
             let (planned, replaced) = try Self.plan(rest, from: shift.participant, &settings, at: now)
-            if let text = permission.refusal(of: planned, isStored: false, view.settings) {
+            if let text = permission.rejection(of: planned, isStored: false, view.settings) {
                 throw .forbidden(text)
             }
             drafts.append(Self.draft(planned, replacing: replaced, by: author, comment: comment))

@@ -7,7 +7,7 @@ internal import AMText
 extension SilencePermission {
     /// Why the client may not create or change an override, or nil if it may.
     /// - Parameter isStored: Whether the override exists already. If so, its stand-in is not checked.
-    func refusal(of candidate: Override, isStored: Bool, _ settings: Settings) -> String? {
+    func rejection(of candidate: Override, isStored: Bool, _ settings: Settings) -> String? {
         if scopes.contains(where: \.isEmpty) { return nil }
         let confinement =
             "the right silence is confined to \(scopes.map(\.listText).joined(separator: " or ")): "

@@ -36,8 +36,8 @@ struct VerdictRule: Sendable {
     func check(_ answer: IncomingResponse) throws(DeliveryFailure) {
         let json = answer.boundedJSON
         // Google nests its errors in an `error` object.
-        let refusal = json["error"]?.object == nil ? json : json["error"] ?? .null
-        let (code, status) = (refusal[keys.code]?.code, answer.status)
+        let rejection = json["error"]?.object == nil ? json : json["error"] ?? .null
+        let (code, status) = (rejection[keys.code]?.code, answer.status)
         let isAccepted = status / 100 == 2
         let body = String(decoding: answer.body, as: UTF8.self)
         var failure = DeliveryFailure(
@@ -45,7 +45,7 @@ struct VerdictRule: Sendable {
             mayRetry: status / 100 == 5, reason: isAccepted ? .clientError : StatusRule.reason(status))
         failure.maxTextLength = Self.maxTextLength
         if let code, code != "0" {
-            let words = refusal[keys.words]?.string.map { ": " + $0 } ?? ""
+            let words = rejection[keys.words]?.string.map { ": " + $0 } ?? ""
             failure.text = "\(service) refused the message with status \(status), code \(code)\(words)"
             if rateLimitCodes.contains(code)
                 || rateLimitMessages[code].map({ words.lowercased().contains($0) }) == true

@@ -164,21 +164,21 @@ struct MailConversation {
         if offers["SMTPUTF8"] != nil && !isPlain { mail += " SMTPUTF8" }
         try expect(try await command(mail, "send MAIL command"), 250, "send MAIL command")
         var taken: [String] = []
-        var refusals: [RejectedRecipient] = []
+        var rejections: [RejectedRecipient] = []
         for recipient in try recipients.get() {
             let reply = try await command("RCPT TO:<\(recipient)>", "send RCPT command")
             if reply.code / 10 == 25 {
                 taken.append(recipient)
             } else {
-                refusals.append(
+                rejections.append(
                     RejectedRecipient(address: recipient, code: reply.code, reply: Self.shown(reply)))
             }
         }
-        if taken.isEmpty, !refusals.isEmpty { refusals[0].wasFirstOfAllRejected = true }
+        if taken.isEmpty, !rejections.isEmpty { rejections[0].wasFirstOfAllRejected = true }
         // This transaction has retried these recipients, so their earlier rejections are obsolete.
         refused.removeAll(where: \.mayExceedRecipientLimit)
-        refused += refusals
-        if let first = refusals.first, taken.isEmpty {
+        refused += rejections
+        if let first = rejections.first, taken.isEmpty {
             throw Failure(text: "send RCPT command: \(first.reply)", mayRetry: true)
         }
         try await transmit(envelope.message)

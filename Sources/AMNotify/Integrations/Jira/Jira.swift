@@ -55,7 +55,7 @@ package struct Jira: Integration {
                 let answer = try await send(method, url(path), fields.body, rendering.notification, context)
                 let refused =
                     answer.status == 400
-                    ? fields.fieldsToOmit(refusedBy: answer.body, isUpdate: issue != nil) : []
+                    ? fields.fieldsToOmit(rejectedBy: answer.body, isUpdate: issue != nil) : []
                 if refused.isEmpty { return try Self.body(of: answer) }
                 rendering.warn(
                     "Left out fields that Jira refuses",

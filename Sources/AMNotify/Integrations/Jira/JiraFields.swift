@@ -30,7 +30,7 @@ struct JiraFields: Sendable {
     /// - If the response only reports a length limit, the result is the description.
     /// - Otherwise the result is all optional fields except the labels, by which the next notification finds
     ///   the issue.
-    func fieldsToOmit(refusedBy answer: [UInt8], isUpdate: Bool) -> [String] {
+    func fieldsToOmit(rejectedBy answer: [UInt8], isUpdate: Bool) -> [String] {
         let errors = (try? JSONValue(parsing: answer))?["errors"]?.object ?? []
         let named = Set(errors.map { $0.0 })
         if !isUpdate && !named.isDisjoint(with: Self.needed) { return [] }

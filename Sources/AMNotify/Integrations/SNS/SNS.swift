@@ -56,8 +56,8 @@ package struct SNS: Integration {
                 _ = try await access.call(url, service: "sns", form, with: keys)
                 break
             } catch {
-                let isRefused = error.reason == .clientError && error.text.contains("Subject")
-                guard isRefused, !subjects.isEmpty else { throw error }
+                let isRejected = error.reason == .clientError && error.text.contains("Subject")
+                guard isRejected, !subjects.isEmpty else { throw error }
             }
         }
         return Receipt(keep: isFIFO ? [LogEntry.ReceiverPair(key: Self.lastID, value: .text(id))] : nil)

@@ -36,7 +36,7 @@ enum SlackResponse {
         }
         guard body.object != nil || body.isNull else { throw unreadable(text, "not a JSON object") }
         guard body["ok"]?.bool == true else {
-            throw refusal(body["error"]?.string ?? "")
+            throw rejection(body["error"]?.string ?? "")
         }
         guard let timestamp = body["ts"]?.string, !timestamp.isEmpty else { return nil }
         return Message(
@@ -56,7 +56,7 @@ enum SlackResponse {
         "rate_limited", "team_added_to_org",
     ]
 
-    private static func refusal(_ error: String) -> DeliveryFailure {
+    private static func rejection(_ error: String) -> DeliveryFailure {
         DeliveryFailure(
             "error response from Slack: \(error)", mayRetry: temporary.contains(error),
             reason: error.hasPrefix("rate") ? .rateLimited : .clientError)

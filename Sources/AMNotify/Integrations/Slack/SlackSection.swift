@@ -112,7 +112,7 @@ extension SlackSection: IntegrationSection {
         for (key, isOn) in [
             ("update_message", slack.updatesMessage), ("post_updates_to_thread", slack.postsToThread),
         ] {
-            decoding.recordCompatibility(key, refusal: isOn && isElsewhere ? refusal(of: key) : nil)
+            decoding.recordCompatibility(key, rejection: isOn && isElsewhere ? rejection(of: key) : nil)
         }
     }
 
@@ -164,7 +164,7 @@ extension SlackSection: IntegrationSection {
     /// The only URL whose messages Alertmanager updates or replies to.
     private static let updatableURL = "https://slack.com/api/chat.postMessage"
 
-    private static func refusal(of key: String) -> String {
+    private static func rejection(of key: String) -> String {
         "\(key) can only be used with bot tokens. api_url must be set to \(updatableURL)"
     }
 
@@ -194,7 +194,7 @@ extension SlackSection: IntegrationSection {
                 "post_updates_to_thread needs app_token, or an api_url that ends in /chat.postMessage: "
                     + "an incoming webhook returns no message id to reply to")
         }
-        if updatesMessage { throw ConfigError(Self.refusal(of: "update_message")) }
+        if updatesMessage { throw ConfigError(Self.rejection(of: "update_message")) }
     }
 
     /// Rejects a `global` section that has both an app token and a webhook URL, unless that URL equals

@@ -71,11 +71,11 @@ package struct Webhook: Integration {
                 .warn,
                 "A redirect turned the request into a GET, which counts as a success; set success_pattern",
                 notification, notification.entryFields)
-        } else if let refusal = WebhookVerdict.refusal(in: answer), warned.isFirst("success_pattern") {
+        } else if let rejection = WebhookVerdict.rejection(in: answer), warned.isFirst("success_pattern") {
             context.log(
                 .warn,
                 "A response that looks like a refusal counts as a success; set success_pattern",
-                notification, notification.entryFields + [LogField("response", refusal)])
+                notification, notification.entryFields + [LogField("response", rejection)])
         }
         return Receipt()
     }

@@ -18,7 +18,7 @@ enum WebhookVerdict {
     }
 
     /// Returns the error code and message of a body that looks like an error, and otherwise nil.
-    static func refusal(in answer: IncomingResponse) -> String? {
+    static func rejection(in answer: IncomingResponse) -> String? {
         let json = answer.boundedJSON
         let flag = ["ok", "success"].first { json[$0]?.bool != nil }
         let words = ["errmsg", "msg", "message", "description", "error"].lazy.compactMap { json[$0]?.string }

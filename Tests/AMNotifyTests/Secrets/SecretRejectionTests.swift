@@ -6,7 +6,7 @@ import AMText
 import Testing
 
 /// The error texts of rejected configurations do not quote secrets.
-@Suite struct SecretRefusalTests {
+@Suite struct SecretRejectionTests {
     /// Invalid URLs with a secret in the part that the error is about.
     private static let broken = [
         "MARK-token", "MARK-token:rest", "mark://x/MARK", "http://far:MARK/x", "http://fa r/MARK",
@@ -14,7 +14,7 @@ import Testing
         "http:///MARK", "ftp://far/MARK", "http://far/MARK{{", "http://far/{{ \"MARK",
     ]
 
-    private static func refusal(_ kind: String, _ settings: String) -> String? {
+    private static func rejection(_ kind: String, _ settings: String) -> String? {
         do {
             _ = try SecretEchoTests.load(kind, settings)
             return nil
@@ -33,7 +33,7 @@ import Testing
         for (kind, key) in keys {
             for address in Self.broken {
                 let quoted = address.replacing("'", with: "''")
-                guard let text = Self.refusal(kind, "\(key): '\(quoted)'") else { continue }
+                guard let text = Self.rejection(kind, "\(key): '\(quoted)'") else { continue }
                 count += 1
                 if text.uppercased().contains("MARK") { leaks.append("\(kind) \(address): \(text)") }
             }
@@ -41,12 +41,12 @@ import Testing
         #expect(leaks == [])
         #expect(count > 60)
         #expect(
-            Self.refusal("slack", "api_url: 'ftp://far/MARK'") == "unsupported scheme \"ftp\" for URL")
+            Self.rejection("slack", "api_url: 'ftp://far/MARK'") == "unsupported scheme \"ftp\" for URL")
         #expect(
-            Self.refusal("webhook", "url: 'http://far/%zz'")
+            Self.rejection("webhook", "url: 'http://far/%zz'")
                 == "invalid URL: parse \"<secret>\": invalid URL escape \"%zz\"")
         #expect(
-            Self.refusal("webhook", "url: 'http://far/{{ token }}'")
+            Self.rejection("webhook", "url: 'http://far/{{ token }}'")
                 == "invalid template syntax: template: :1: function \"token\" not defined")
     }
 
@@ -59,7 +59,7 @@ import Testing
                 "http://me:MARK/x@far/", "http://me:MARK%zz@far/", "http://me:MARK@fa r/",
                 "me:MARK@far:1", "http://me:MARK#@far:x/", "1:MARK@far",
             ].compactMap { address -> String? in
-                let text = Self.refusal(kind, "\(key): '\(address)'" + (kind == "webhook" ? "}" : ""))
+                let text = Self.rejection(kind, "\(key): '\(address)'" + (kind == "webhook" ? "}" : ""))
                 return text?.contains("MARK") == true ? "\(address): \(text ?? "")" : nil
             }
         }
@@ -71,7 +71,7 @@ import Testing
             "basic_auth", "authorization", "oauth2", "tls_config", "proxy_connect_header", "http_headers",
         ]
         let texts = sections.map { section in
-            Self.refusal("webhook", "url: 'http://far/', http_config: {\(section): MARK-1}")
+            Self.rejection("webhook", "url: 'http://far/', http_config: {\(section): MARK-1}")
         }
         #expect(texts.allSatisfy { $0?.contains("cannot unmarshal !!str `<secret>` into ") == true })
         #expect(texts.filter { $0?.contains("MARK") != false } == [])
@@ -80,7 +80,7 @@ import Testing
     @Test func `an error text keeps its words if a password is one of them`() {
         let secrets = "username: me, password: password, password_file: x"
         #expect(
-            Self.refusal("webhook", "url: 'http://far/', http_config: {basic_auth: {\(secrets)}}")
+            Self.rejection("webhook", "url: 'http://far/', http_config: {basic_auth: {\(secrets)}}")
                 == "at most one of basic_auth password, password_file & password_ref must be configured")
     }
 

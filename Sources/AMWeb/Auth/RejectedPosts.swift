@@ -5,7 +5,7 @@ package import AMText
 /// Tracks rejected requests that carried alerts or the beats of a heartbeat. Such a rejection would otherwise
 /// go unnoticed, because it pages nobody, so the log, the status and a metric report it. Not synchronised:
 /// the request handler protects it with a lock.
-package struct RefusedPosts: Sendable {
+package struct RejectedPosts: Sendable {
     /// How long the status warns after a rejection. Prometheus posts again within two minutes, so the warning
     /// stays for as long as its posts are rejected.
     private static let shownFor = GoDuration.minutes(10)
@@ -14,7 +14,7 @@ package struct RefusedPosts: Sendable {
     /// The maximum length of the reason, in Unicode scalars.
     private static let maxReasonLength = 300
 
-    private struct Refusal {
+    private struct Rejection {
         var at: SteadyTime
         var sender: String
         var status: Int
@@ -23,7 +23,7 @@ package struct RefusedPosts: Sendable {
 
     /// The number of rejections, by HTTP status code.
     private(set) var counts: [Int: UInt64] = [401: 0, 403: 0, 429: 0]
-    private var last: Refusal?
+    private var last: Rejection?
     /// The number of rejections since the status began to warn.
     private var recent = 0
     private var loggedAt: SteadyTime?
@@ -32,22 +32,22 @@ package struct RefusedPosts: Sendable {
 
     /// Records a rejection.
     /// - Returns: A log line, or nil if one was logged within `logInterval`.
-    package mutating func note(_ request: HTTPRequest, refusedWith answer: HTTPResponse, at now: SteadyTime)
+    package mutating func note(_ request: HTTPRequest, rejectedWith answer: HTTPResponse, at now: SteadyTime)
         -> LogLine?
     {
-        let refusal = Refusal(
+        let rejection = Rejection(
             at: now, sender: (try? HostPort(request.remote))?.host ?? request.remote, status: answer.status,
             reason: Self.reason(in: answer))
         recent = warnings(at: now).isEmpty ? 1 : recent + 1
-        last = refusal
+        last = rejection
         counts[answer.status, default: 0] += 1
         if let loggedAt, now < loggedAt + Self.logInterval { return nil }
         loggedAt = now
         return LogLine(
             .warn, "Refused a post of alerts or a beat", component: "api",
             [
-                LogField("sender", refusal.sender), LogField("code", .int(refusal.status)),
-                LogField("err", refusal.reason), LogField("count", .int(recent)),
+                LogField("sender", rejection.sender), LogField("code", .int(rejection.status)),
+                LogField("err", rejection.reason), LogField("count", .int(recent)),
             ])
     }
 

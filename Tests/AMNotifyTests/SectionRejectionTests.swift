@@ -5,7 +5,7 @@ import AMText
 import Testing
 
 /// The error texts of rejected entries, and what entries inherit from `global`.
-@Suite struct SectionRefusalTests {
+@Suite struct SectionRejectionTests {
     private static let loader = ConfigurationLoader(
         catalogue: .known,
         environment: DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil }))
@@ -66,8 +66,8 @@ import Testing
                     + "when using http_config.authorization"
             ),
         ]
-        let wrong = table.filter { kind, entry, refusal in
-            Self.load(kind, entry) != refusal
+        let wrong = table.filter { kind, entry, rejection in
+            Self.load(kind, entry) != rejection
         }
         #expect(wrong.map { "\($0.0) \($0.1): \(Self.load($0.0, $0.1))" } == [])
     }

@@ -4,7 +4,7 @@ extension SilencePolicy {
     /// Returns why the policy rejects a silence, naming the setting, or nil if it is allowed.
     /// Acknowledgements apply only to alerts that already fire, so only their duration is limited.
     /// - Parameter firing: Counts the firing alerts that it matches.
-    package func refusal(of silence: Silence, now: Timestamp, firing: () -> Int) -> String? {
+    package func rejection(of silence: Silence, now: Timestamp, firing: () -> Int) -> String? {
         func broken(_ key: String, _ problem: String) -> String { "silence_policy.\(key): \(problem)" }
         if let maxDuration {
             let limit = "a silence may last at most \(maxDuration.prometheusText)"

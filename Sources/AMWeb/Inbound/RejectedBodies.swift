@@ -5,7 +5,7 @@ package import AMText
 /// Tracks requests that inbound webhooks have rejected. Most senders do not retry, so each rejection is a
 /// lost alert, which the log, the status and a metric report. Not synchronised: the request handler protects
 /// it with a lock.
-package struct RefusedBodies: Sendable {
+package struct RejectedBodies: Sendable {
     /// The label `reason` of the metric.
     enum Reason: String, Sendable {
         case body, method, name, overload, signature
@@ -23,7 +23,7 @@ package struct RefusedBodies: Sendable {
         fileprivate var linesPerMinute: Int { self == .signature ? 5 : 100 }
     }
 
-    package struct Refusal: Sendable {
+    package struct Rejection: Sendable {
         /// The webhook name in the request, which may be unknown.
         var name: String
         var reason: Reason
@@ -57,19 +57,21 @@ package struct RefusedBodies: Sendable {
 
     /// Records a rejection.
     /// - Returns: A log line, or nil if this minute's limit is reached.
-    package mutating func note(_ refusal: Refusal, of request: HTTPRequest, at now: SteadyTime) -> LogLine? {
+    package mutating func note(_ rejection: Rejection, of request: HTTPRequest, at now: SteadyTime)
+        -> LogLine?
+    {
         let key =
-            refusal.configured[refusal.name] == nil
-            ? Key(webhook: "", reason: refusal.reason == .signature ? .signature : .name)
-            : Key(webhook: refusal.name, reason: refusal.reason)
+            rejection.configured[rejection.name] == nil
+            ? Key(webhook: "", reason: rejection.reason == .signature ? .signature : .name)
+            : Key(webhook: rejection.name, reason: rejection.reason)
         if tallies[key] == nil {
-            tallies = tallies.filter { $0.key.webhook.isEmpty || refusal.configured[$0.key.webhook] != nil }
+            tallies = tallies.filter { $0.key.webhook.isEmpty || rejection.configured[$0.key.webhook] != nil }
         }
         let sender = (try? HostPort(request.remote))?.host ?? request.remote
         var tally = tallies[key] ?? Tally(last: (now, "", 0, ""), minute: (now, 0))
         tally.count += 1
         tally.recent = now < tally.last.at + Self.shownFor ? tally.recent + 1 : 1
-        tally.last = (now, sender, refusal.status, refusal.text)
+        tally.last = (now, sender, rejection.status, rejection.text)
         if now >= tally.minute.start + .minutes(1) { tally.minute = (now, 0) }
         tally.minute.lines += 1
         tallies[key] = tally
@@ -78,7 +80,7 @@ package struct RefusedBodies: Sendable {
             .warn, "Refused the body of an inbound webhook", component: "api",
             [
                 LogField("webhook", key.webhook), LogField("sender", sender),
-                LogField("code", .int(refusal.status)), LogField("err", refusal.text),
+                LogField("code", .int(rejection.status)), LogField("err", rejection.text),
                 LogField("count", .int(tally.recent)),
                 LogField("body", GoUTF8.string(Array(request.body.prefix(Self.loggedBytes)))),
             ])

@@ -3,7 +3,7 @@ package import AMCore
 package import AMText
 
 /// Rate-limits the log lines about rejected cross-origin requests, because any web page can cause them.
-package struct RefusedOrigins: Sendable {
+package struct RejectedOrigins: Sendable {
     private static let linesPerMinute = 10
     private static let maxValueLength = 200
 

@@ -4,7 +4,7 @@ import AMText
 import Synchronization
 
 /// Counts and logs recipients that a mail server rejected while it accepted others.
-final class RefusedRecipients: Sendable {
+final class RejectedRecipients: Sendable {
     private let counted = Atomic<UInt64>(0)
     private let log: @Sendable (LogLine) -> Void
 
