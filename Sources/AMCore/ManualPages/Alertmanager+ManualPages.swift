@@ -12,7 +12,7 @@ package struct PageRequest: Sendable {
     ///   - link: May be empty.
     package init(labels: LabelSet, summary: String, link: String, by sender: PageSender, named name: String) {
         (self.sender, self.labels, self.link) = (sender, labels, link)
-        // Most templates print these two annotations. A call reads only the first line of each.
+        // Most templates print these two annotations. A phone call reads out only the first line of each.
         annotations = [
             "summary": summary, "description": "Paged by \(name)." + (link.isEmpty ? "" : "\n" + link),
         ]

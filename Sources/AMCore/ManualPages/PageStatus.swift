@@ -5,7 +5,7 @@ package struct PageStatus: Sendable {
     /// The last notification of one integration that listed the page, or its last attempt if that has failed.
     package struct Delivery: Sendable {
         package var integration: IntegrationID
-        /// A name for the integration's messages, such as `call`, or empty if its kind says enough.
+        /// The medium, such as `call` for a phone call, or empty if the kind of integration implies it.
         package var medium: String
         package var at: Timestamp
         /// Nil if it was delivered.

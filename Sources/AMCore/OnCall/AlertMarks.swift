@@ -12,8 +12,9 @@ struct AlertMarks: Sendable {
     /// When somebody last escalated the alert while it was acknowledged, and when that acknowledgement ends.
     private(set) var escalatedAt = Timestamp.zero
     private(set) var escalatedAckEndsAt = Timestamp.zero
-    /// When that acknowledgement began. Nil if nobody has escalated the alert. Also nil while integrations
-    /// with `notify_acknowledged` must not yet be notified that the acknowledgement is over.
+    /// When the escalated acknowledgement began, or nil if nobody has escalated the alert. It is used to tell
+    /// integrations with `notify_acknowledged` that the acknowledgement is over. A flush sets it to nil to
+    /// delay that notice.
     var escalatedAckStartedAt: Timestamp?
     /// Set if an acknowledgement matches the alert but does not cover it, because the alert began too late.
     /// The value is the alert's start or the acknowledgement's end, whichever is earlier.

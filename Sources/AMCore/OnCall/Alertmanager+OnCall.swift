@@ -51,14 +51,15 @@ extension Alertmanager {
     mutating func recordFinalStatus(_ whole: FinalStatus) {
         let statuses = whole.ofEachGroup(
             tables, at: now.wall, wasEscalated: onCall.wasEscalated(after: whole.sent))
-        // Count a call once, even if it covered several groups.
+        // One phone call can cover several groups. If it is unanswered, count it only once.
         if statuses.contains(where: \.isUnanswered) { counters[IntegrationID(whole.sent)].unanswered += 1 }
         for status in statuses { sendToOnCall(.finalStatus(status)) }
     }
 
     private mutating func report(_ failure: String, of status: FinalStatus) {
         let (id, keyHash) = (IntegrationID(status.sent), TextHash.of(status.sent.groupKey))
-        // An unanswered call is not a server failure, so it must not trigger alerts on the failure metric.
+        // An unanswered phone call is not a server failure, so it must not trigger alerts on the failure
+        // metric.
         if !status.isUnanswered { counters[id].failed[.other, default: 0] += 1 }
         for group in tables.groups.slots.indices where tables.groups.slots[group]?.keyHash == keyHash {
             tables.groups[group].setLastFailure(

@@ -47,8 +47,9 @@ extension ButtonPress {
         return .submit(draft)
     }
 
-    /// A token does not identify an integration, so this uses the receiver's first integration of this kind
-    /// with a button.
+    /// Returns how long the acknowledgement lasts. That is a setting of the integration, but the token names
+    /// only the receiver. So this uses the receiver's first integration that has a button and matches
+    /// `channel`, such as Slack.
     private func duration(for receiver: String, _ settings: Settings) -> GoDuration {
         let entries = settings.receivers.first { $0.name.sameBytes(as: receiver) }?.integrations ?? []
         let ofKind = entries.filter { $0.kind == channel.integration }

@@ -1,7 +1,8 @@
 package import AMText
 
 extension ButtonReceipt {
-    /// A receipt that the notification log has.
+    /// A receipt from the notification log. A receipt is the ID of a Pushover message that keeps sounding
+    /// until somebody presses its button.
     package struct Logged: Sendable {
         package let receipt: ButtonReceipt
         /// Whether it is the latest receipt of its log entry, and that entry still has unresolved alerts.

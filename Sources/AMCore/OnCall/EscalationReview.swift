@@ -87,8 +87,9 @@ struct EscalationReview {
     /// that the steps are not counted from earlier notifications when that mute ends.
     private func stop(_ escalation: inout Escalation) {
         if escalation.unacknowledgedSince != nil { escalation.end() }
-        // Remember that the receiver was paged. After a reload or a restart, a log entry that records no
-        // escalation would be too old to start one.
+        // Remember that the receiver was paged while the route had steps. If the log entry records no
+        // escalation, `hadSteps` may no longer know that after a reload or a restart. The entry could then
+        // not start an escalation when its alerts become free again.
         if sent.contains(where: { $0.escalation == nil && !$0.entry.firing.isEmpty && hadSteps($0) }) {
             escalation.hasPaged = true
         }
@@ -109,9 +110,10 @@ struct EscalationReview {
         }
         let notified = Set(entries.flatMap(\.entry.openAlerts))
         guard otherAlerts.contains(where: notified.contains) else { return false }
-        // An entry may list a free alert as unresolved without listing it as firing. If that alert became
-        // free after the escalation began, it still waits for its first page and is ignored here. Otherwise
-        // it counts as notified, because the entry was written by a peer that lacked the alert.
+        // The escalation continues if a free alert was paged in it. An alert that the entries list as still
+        // open, but not as firing, needs a closer look:
+        // - If it became free after the escalation began, it has not been paged yet, and is ignored.
+        // - Otherwise it counts as paged. A peer that lacked the alert wrote the entry.
         let paged = Set(entries.flatMap(\.entry.firing) + attempts.flatMap(\.hashes) + failedAlerts)
         return !freeAlerts.contains {
             paged.contains($0.hash) || notified.contains($0.hash) && $0.freeSince <= since
@@ -156,8 +158,8 @@ struct EscalationReview {
     /// still knows it as firing, so no notification starts an escalation, but the alert must escalate.
     private func beginning(after escalation: Escalation) -> Timestamp? {
         if let escalatedAt = freeAlerts.filter(\.isEscalated).map(\.muteEndedAt).min() { return escalatedAt }
-        // Ignore integrations with `after`: their entries may still list an alert that the other integrations
-        // reported as resolved long ago.
+        // Ignore integrations whose `after` setting delays their notifications. Their entries may still list
+        // an alert as firing that the other integrations reported as resolved long ago.
         return sent.filter { receiver.integration($0.entry.key.integrationID)?.after == .zero }.compactMap {
             one -> Timestamp? in
             let sentAt = one.entry.timestamp
@@ -199,9 +201,10 @@ struct EscalationReview {
         }
     }
 
-    /// Whether the entry records a notification that was really sent to the receiver. After a receiver is
-    /// renamed, its old entry is copied to the new name without a notification. Such a copy lists only the
-    /// acknowledged alerts, and does not count.
+    /// Whether the entry records a notification that was sent to `receiver`.
+    ///
+    /// When a receiver is renamed, its acknowledged alerts are copied to an entry under the new name, and
+    /// nothing is sent. Such a copy does not count. It is older than the configuration and has no `reason`.
     private func isOwn(_ one: Sent) -> Bool {
         one.entry.key.receiver.sameBytes(as: receiver.name)
             && (one.entry.timestamp >= configuredAt || one.entry.reason != nil)

@@ -1,6 +1,7 @@
 package import AMText
 
-/// What became of a call or a message after its service had accepted it.
+/// What became of a phone call or a message after a service such as Twilio had accepted it: it arrived,
+/// failed or was not answered.
 package struct FinalStatus: Sendable {
     let sent: Notification
     let result: FinalResult

@@ -38,8 +38,8 @@ extension LinkedAlerts {
         comment: String, sizeLimit: Int
     ) -> [SilenceDraft] {
         // An acknowledgement covers the alerts that began up to `limit`. If an alert was posted without
-        // `startsAt`, its start may have moved past the link's time. So post `end` in that case; the engine
-        // lowers it to the latest start among the alerts.
+        // `startsAt`, its start can move forward with each update, and `link.latestStart` may no longer cover
+        // it. So use `end` in that case. The engine lowers it to the latest start among the alerts.
         let limit = alerts.contains(where: \.times.hasMovingStart) ? end : link.latestStart
         var blank = SilenceDraft(
             matchers: matchers, startsAt: now, endsAt: end, createdBy: author,

@@ -46,8 +46,8 @@ package struct LinkedAlerts: Sendable {
     /// cover no firing alerts besides these. Sorted by number.
     private(set) var extendableAcknowledgements: [(number: SilenceNumber, silence: Silence)] = []
     package let link: AckLink
-    /// If the link is from a call or SMS about several groups (a `Bundle`), one part for each group that has
-    /// alerts to acknowledge.
+    /// One phone call or SMS can cover several groups (a `Bundle`). Its link then has one part for each group
+    /// with alerts to acknowledge. Empty for other links.
     private(set) var parts: [LinkedAlerts] = []
 
     /// - Parameter freeSince: If set, only alerts are included that have been neither silenced nor
@@ -181,10 +181,10 @@ package struct LinkedAlerts: Sendable {
         let hasMovingStart = alerts.contains(where: \.times.hasMovingStart)
         // Extending an acknowledgement must not acknowledge alerts other than the link's. So check the other
         // alerts in its list:
-        // - A known alert must be resolved, and the acknowledgement must already cover it. Another sender may
-        //   still repeat it as firing.
-        // - An unknown alert may have begun a new incident. So the extension must not raise the time up to
-        //   which the acknowledgement covers alerts.
+        // - If this node has the alert, it must be resolved. The acknowledgement must also cover it already,
+        //   because another sender may still repeat it as firing.
+        // - If this node lacks the alert, it may have begun a new incident. So the extension must not raise
+        //   the time up to which the acknowledgement covers alerts.
         extendableAcknowledgements = ofLinks.filter { [link] _, silence in
             let keepsLimit = !hasMovingStart && link.latestStart <= silence.acknowledgesUpTo ?? .zero
             return silence.terms.listedAlerts?.filter { !own.contains($0) }.allSatisfy { listed in
@@ -241,8 +241,9 @@ private struct LoggedAlerts {
         newSince =
             entries.filter { $0.timestamp >= link.sentAt }.min { $0.timestamp < $1.timestamp }?.newSince
         for entry in entries where !isCurrent || entry.timestamp >= link.sentAt {
-            // Ignore the local `stillOpen`: a peer may have reported those alerts as resolved while this node
-            // was down.
+            // Use the open alerts that the entry's author has published, not those that this node has
+            // computed (`stillOpen`). A peer may have reported the latter as resolved while this node was
+            // down.
             open.formUnion(entry.firing + entry.publishedOpen)
             resolved.formUnion(entry.resolved)
         }

@@ -28,7 +28,8 @@ extension OnCall {
         scheduleReview(group, in: .zero)
     }
 
-    /// Records a failed attempt, which can make steps with `if: failed` and integrations with `after` due.
+    /// Records a failed attempt. The failure starts the timers of steps with `if: failed`. It can also end
+    /// the wait of integrations that are delayed by their `after` setting.
     mutating func addFailure(of delivery: Delivery, in group: GroupIndex, _ tables: Tables) {
         guard delivery.role.isOfReceiver(of: tables.route(of: group)),
             let escalation = watches[group]?.escalation,

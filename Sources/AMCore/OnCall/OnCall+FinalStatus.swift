@@ -1,8 +1,8 @@
 internal import AMText
 
-/// A call that nobody answers, or a message that does not arrive, is a failure after a successful attempt.
-/// The failure lasts until a later final status reports success, even if the service accepts messages
-/// meanwhile.
+/// A service may accept a phone call or a message, and later report its *final status*. If nobody answered or
+/// the message did not arrive, the integration counts as failing. Only a later final status that reports
+/// success ends that failure. It is not enough that the service accepts another message.
 extension OnCall {
     /// A failure that a service reports later counts as a failed attempt. The notification stays in the log, so
     /// it is not sent again before `repeat_interval`.
@@ -35,8 +35,9 @@ extension OnCall {
             for: .status(logged, groupKey: sent.groupKey, id), at: moment, life: life)
     }
 
-    /// A status record is kept for twice `repeat_interval`, or for twice this time if that is longer. A short
-    /// `repeat_interval` is not enough, because an integration with `pause` may repeat less often.
+    /// A status record is kept for twice `repeat_interval`, or for twice this time if that is longer. An
+    /// integration with a minimum interval (`pause`) may repeat less often than a short `repeat_interval`
+    /// says.
     private static let minStatusLifetime = GoDuration.hours(1)
 
     /// Adds the failures that the final statuses of the route's receiver report, and removes those that they

@@ -16,9 +16,10 @@ extension OnCall {
             entry.sparedFor = flush.plan.sparing(of: flush.deliveries[i].receiver).latestRequest
             entry.escalation = watches[flush.group].flatMap { watch in
                 guard let since = watch.escalation.unacknowledgedSince else { return nil }
-                // An integration with `pause` recovers when it delivers for any group. This group's entries
-                // cannot show that, so the peers would keep the failure for too long. So record such a
-                // failure only if this notification is a step with `if: failed`.
+                // Choose the failure to share with the peers. An integration with a minimum interval
+                // (`pause`) recovers when it delivers for any group. The peers cannot see that in this
+                // group's entries, and would keep the failure for too long. So share its failure only if this
+                // notification is a step with `if: failed`.
                 let failure = watch.escalation.failures.first {
                     let id = $0.integration
                     return id != flush.deliveries[i].id
@@ -29,8 +30,8 @@ extension OnCall {
                     route: route.escalationNumber, deliveredAt: moment, since: since, failure: failure)
             }
         }
-        // Shortly after a restart or a pause, this node may lack alerts that its peers have notified. So keep
-        // all earlier alerts in the entry as unresolved.
+        // Shortly after a gap, this node may lack alerts that its peers have notified. So an open alert that
+        // the new entry does not list stays open, even if this node does not have it.
         let keepsAll = hasPeers && tables.gapTracker.awaitsSenders(at: moment)
         entry.keepOpen(unnamedOpenAlerts(of: entry, keepsAll: keepsAll, tables), isOwn: true)
         if route.sharedReceivers.contains(ByteKey(entry.key.receiver)) || route.route.awaitsAcknowledgement {
@@ -38,9 +39,11 @@ extension OnCall {
         }
     }
 
-    /// Sets which alerts of a peer's log entry the receiver still knows as firing. If the entry was written
-    /// while this node was down or paused, only the peer's own list is used, because this node may have
-    /// missed entries that resolved some alerts. Only entries with a `reason` have that list.
+    /// Computes the still open alerts of a peer's log entry. Normally they are those that the peer has
+    /// published, plus those that stay open from this node's previous entry.
+    ///
+    /// If the peer wrote the entry while this node was down or paused, the previous entry may be out of date,
+    /// and is ignored. That requires an entry with a `reason`, because others may lack the peer's list.
     func complete(ofPeer entry: inout LogEntry, _ tables: Tables) {
         let countsAlone = tables.gapTracker.wasAway(at: entry.timestamp) && entry.reason != nil
         entry.keepOpen(countsAlone ? [] : unnamedOpenAlerts(of: entry, keepsAll: false, tables))

@@ -1,8 +1,9 @@
 internal import AMText
 
-/// A *review* checks a watched group between its flushes, and flushes it at once if there was an *event*: an
-/// escalation step or an integration with `after` is due, an acknowledgement begins or ends, or a mute ends.
-/// That flush decides whether anybody is notified.
+/// A *review* checks a watched group between its flushes. If there was an *event*, it flushes the group at
+/// once, and that flush decides whether anybody is notified. The events are:
+/// - An escalation step is due, or an integration that its `after` setting has delayed.
+/// - An acknowledgement begins or ends, or a mute ends.
 extension OnCall {
     /// Begins to watch a group, unless it is watched.
     mutating func watch(_ group: GroupIndex, from stored: GroupWatch = GroupWatch(), _ tables: Tables) {

@@ -169,7 +169,7 @@ extension OnCall {
         // A silence that was expired while it was pending has equal start and end, and that ends the series.
         // A silence whose start is after its end was only stored late, so its series continues.
         guard silence.startsAt != silence.endsAt else {
-            // Also expire the later occurrences, which a node that had not heard of this may have created.
+            // A peer that did not know of the expiry may have created later occurrences. Expire those too.
             while let later = tables.silences[nextID] {
                 actions.append(.expire(later))
                 nextID = Repetition.id(after: nextID)

@@ -14,8 +14,9 @@ struct OrphanedWatches: Sendable {
     }
 
     /// Removes and returns the watch of a former group with the same key. Routes with equal matchers share
-    /// keys, so there may be several such watches. A watch with a running escalation goes only to a route
-    /// that can continue it, with steps or with an integration that has `after`.
+    /// keys, so there may be several such watches. A running escalation goes only to a route that can
+    /// continue it. Such a route has escalation steps, or an integration that is delayed by an `after`
+    /// setting.
     mutating func removeWatch(for route: RouteTable.Entry, labels: LabelSet) -> GroupWatch? {
         let key = Self.key(labels)
         guard let former = watches[key] else { return nil }

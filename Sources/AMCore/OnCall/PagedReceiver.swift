@@ -1,14 +1,17 @@
 internal import AMText
 
 /// A receiver that the running escalation has paged: the route's receiver, or the receiver of a step that is
-/// due. It computes when the receiver's integrations with `after` are due, counting from when it was paged.
-/// It is derived from the escalation and the rotations, and is not stored.
+/// due. It is derived from the escalation and the rotations, and is not stored.
+///
+/// An integration with the setting `after` waits that long after its receiver was paged. This type computes
+/// when such integrations are due.
 struct PagedReceiver {
     /// The receiver as the route or the step names it.
     let name: String
     /// That receiver, or the participant who is on call for it.
     let receiver: Receiver
-    /// When the participant took over, if that was after the escalation had reached the on-call receiver.
+    /// When the participant's shift began, or nil if they were already on call when the schedule was first
+    /// paged.
     private let handover: Timestamp?
     private let beganAt: Timestamp
     /// Notifications before this time belong to another escalation, or to an earlier shift of the

@@ -74,7 +74,8 @@ package struct Repetition {
         UUIDText.make(high: TextHash.of("next " + id), low: TextHash.of("after " + id))
     }
 
-    /// Checks a posted silence. If its start has passed it begins now, but later occurrences begin as posted.
+    /// Validates a posted repeating silence and sets its annotations. A silence whose start has passed will
+    /// begin now. Its posted times are then saved in an annotation, so that later occurrences use them.
     func prepare(_ silence: inout Silence, now: Timestamp) throws(SilenceError) {
         var (day, start, end) = usualTimes(of: silence)
         guard start < end else {

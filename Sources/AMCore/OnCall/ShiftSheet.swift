@@ -12,7 +12,8 @@ package struct ShiftSheet: Sendable {
         package var endsAt: Timestamp?
     }
 
-    /// How far beyond a range records are read, to find the start of its first shift and the end of its last.
+    /// The first and last shift may extend beyond the range. To find their start and end, the history is read
+    /// for this long before and after the range.
     private static let margin = GoDuration.hours(15 * 24)
 
     /// In order, without gaps.

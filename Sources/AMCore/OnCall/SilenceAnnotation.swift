@@ -110,8 +110,8 @@ extension SilenceDraft {
         let starts = matched.compactMap { slot -> Timestamp? in
             let times = tables.alerts[slot].times
             if tables.isResolved(slot, at: now) || times.beganAt > limit ?? times.beganAt { return nil }
-            // If the start depends on when the alert was received, use the current time, because other nodes
-            // may have received the alert a moment later.
+            // An alert that was posted without `startsAt` may count as beginning when it was received. Other
+            // nodes may have received it a moment later, so use the current time to cover it there too.
             return times.hasMovingStart ? max(times.beganAt, min(now, limit ?? now)) : times.beganAt
         }
         if let latest = starts.max() { return max(latest, before ?? latest) }
@@ -135,8 +135,8 @@ extension SilenceDraft {
         // Do not keep the override annotation of a silence that is not an override. An Alertmanager in the
         // cluster accepts it on any silence, but this server would reject the edit.
         if !known.isOverride { draft.annotations.set(SilenceAnnotation.override, to: nil) }
-        // Store the acknowledgement's time, in case the annotation is `true`. Posting `true` again would also
-        // acknowledge the alerts that fire now.
+        // The stored annotation may be `true` instead of a time. Replace it by the time that it stands for,
+        // because posting `true` again would also acknowledge the alerts that fire now.
         if let limit = known.acknowledgesUpTo, !isAcknowledgement {
             draft.annotations.set(SilenceAnnotation.acknowledgement, to: limit.rfc3339Nano())
         }

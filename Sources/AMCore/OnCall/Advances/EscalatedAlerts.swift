@@ -25,7 +25,8 @@ struct EscalatedAlerts: Sendable, Hashable {
         }
     }
 
-    /// `TIME=FINGERPRINT,FINGERPRINT` for each request, with spaces between them.
+    /// The value of the annotation. It has one `TIME=FINGERPRINT,FINGERPRINT` for each time at which alerts
+    /// were escalated, separated by spaces.
     var text: String {
         Dictionary(grouping: times, by: \.value).sorted { $0.key < $1.key }
             .map { "\($0.key.rfc3339Nano())=\(AlertList.text(of: $0.value.map(\.key)))" }.joined(

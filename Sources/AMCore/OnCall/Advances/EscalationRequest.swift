@@ -8,9 +8,10 @@ package struct EscalationRequest: Sendable {
         var route: Int
         /// The beginning of the escalation, or nil if it begins with this request.
         var since: Timestamp?
-        /// `dueCount` is how many of the route's steps are due after the request. The first `sparedCount` of
-        /// them do not page for the acknowledged alerts.
+        /// How many of the route's steps are due after the request.
         var dueCount: Int
+        /// How many steps come before the requested one, if acknowledged alerts are escalated. These steps
+        /// count as due, but do not page again for those alerts.
         var sparedCount: Int
     }
 
@@ -35,7 +36,8 @@ package struct EscalationRequest: Sendable {
         case tooMany = "more than 1000 groups or 10000 acknowledged alerts match"
     }
 
-    /// Requests within this time count as one.
+    /// If somebody has escalated within this time, a second request reports the same step and does not page a
+    /// further one.
     private static let sameTime = GoDuration.seconds(10)
     /// The maximum number of groups in one request.
     private static let maxGroups = 1_000
@@ -48,18 +50,18 @@ package struct EscalationRequest: Sendable {
     package private(set) var outcomes: [Outcome] = []
     /// Why nothing is escalated, or nil if there are outcomes.
     package private(set) var obstacle: Obstacle? = .noAlerts
-    /// The author's own receiver, and the receiver to which the link was sent. Steps that would page them are
-    /// skipped.
+    /// The receivers that ask to escalate: the author's own, and the one that got the link or phone call that
+    /// the author uses. Steps that would page them are skipped.
     private let askers: Set<String>
     private let seenAt: Timestamp
     private let now: Timestamp
 
     /// Decides what to escalate. A user who escalates a new alert usually wants to keep the alerts that they
-    /// have acknowledged. So acknowledged alerts are escalated only if no other alerts are, or if they are
-    /// more severe than those and in another group.
+    /// have acknowledged. So if unacknowledged alerts are escalated, an acknowledged alert is included only
+    /// if it is in another group and is more severe than all of them.
     /// - Parameters:
     ///   - alerts: Slots in the view, by the index of their group.
-    ///   - receiver: The receiver of the link or the call through which the author escalates.
+    ///   - receiver: The receiver that got the link or phone call with which the author escalates.
     ///   - seenAt: When the author was shown who is next. If that step has been paged since, it fulfils the
     ///     request.
     package init(
@@ -105,7 +107,7 @@ package struct EscalationRequest: Sendable {
         outcomes.sort { $0.groupLabels.description < $1.groupLabels.description }
     }
 
-    /// For the alerts of a link or a call.
+    /// Decides what to escalate for the alerts of an acknowledgement link or a phone call.
     package init(
         _ linked: LinkedAlerts, by author: String, seenAt: Timestamp? = nil, in view: AlertmanagerView,
         at now: Timestamp
@@ -140,8 +142,8 @@ package struct EscalationRequest: Sendable {
         var freed = Set<AlertSlot>()
         var unmoved: [(step: Step, slots: [AlertSlot])] = []
         for (group, slots) in groups {
-            // Also skip the steps that would page whoever acknowledged the alerts, unless they did so after
-            // `seenAt`: that may be the person whom the author wants to reach.
+            // Do not page whoever acknowledged the alerts. The exception is a person who acknowledged after
+            // the author last saw the group (`seenAt`): the author may want to reach just that person.
             let holders = slots.compactMap { statusesOfHeld[$0] }.filter { $0.acknowledgedAt <= seenAt }
             let askers = askers.union(
                 holders.compactMap(\.acknowledgedBy).map { view.settings.receiver(ofAuthor: $0) ?? $0 })

@@ -11,8 +11,9 @@ extension OnCall {
         // the node that notifies has all records by then. Do not delay a request with a single record: an
         // acknowledgement during the delay would cancel a page that the user was promised.
         let awaitsPeers = hasPeers && request.steps.count + request.heldAlerts.count > 1
-        // The requested step must be due after `moment`, because `Sparing` does not page the receivers of
-        // steps that were due by the time of the request.
+        // A receiver that already knows an escalated alert is paged again only by a step that is due after
+        // the request (see `Sparing`). So the requested step must be due at least a little later than
+        // `moment`.
         let dueAt = moment + (awaitsPeers ? limits.advanceDelay : .milliseconds(1))
         let acknowledgements = request.heldAlerts.sorted { $0.key < $1.key }.compactMap { id, alerts in
             tables.silences[id]?.escalating(alerts, at: moment)
@@ -43,7 +44,8 @@ extension OnCall {
         watch.escalation.advances = logged
     }
 
-    /// Adds to a page why its receiver gets it, and who is next.
+    /// Adds two facts to a page: whom "escalate now" would page next and, if the page is for an escalation
+    /// step, why that step is due.
     func addSteps(
         to page: inout Notification, of flush: Flush, _ i: Int, _ tables: Tables, at moment: Timestamp
     ) {

@@ -24,8 +24,8 @@ struct Sparing: Sendable {
 
     /// By the position of the alert in the flush.
     private(set) var reliefs: [Int: Relief] = [:]
-    /// The time of the latest request to escalate that spares the receiver. It is stored in the receiver's
-    /// next log entry, as `sparedFor`.
+    /// When the latest of the alerts in `reliefs` was escalated. The receiver's next log entry stores this
+    /// time as `sparedFor`, so that later flushes still spare the receiver.
     private(set) var latestRequest: Timestamp?
 
     init() {}
@@ -67,8 +67,8 @@ extension Escalation {
 }
 
 extension Escalation.RunningStep {
-    /// Whether to skip this step, because it would page the person who has asked to escalate. It is due only
-    /// because it comes before the step that they asked for.
+    /// Whether to skip this step, because it would page the person who has asked to escalate. A request for a
+    /// later step also makes all earlier steps due, which may include the author's own.
     /// - Parameter receiver: Whom the step reaches.
     func isPassedOver(for receiver: Receiver, among steps: [Escalation.RunningStep], _ settings: Settings)
         -> Bool

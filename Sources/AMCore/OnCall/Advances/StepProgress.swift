@@ -58,7 +58,8 @@ struct StepProgress {
     /// Returns the first step that was not yet due at `seenAt`, and that pages somebody new.
     /// - Parameters:
     ///   - askers: The people who ask to escalate. A step to one of them is skipped.
-    ///   - recentFrom: A step that somebody has brought forward after this time counts as still to come.
+    ///   - recentFrom: A step that "escalate now" made due after this time is treated as not yet due. So two
+    ///     requests in quick succession get the same step.
     func next(seenAt: Timestamp, askers: Set<String> = [], recentFrom: Timestamp? = nil) -> Next? {
         let lastSeen = steps.lastIndex { step in
             guard let dueAt = step.dueAt else { return false }

@@ -32,8 +32,8 @@ extension SilenceDraft {
             throw .override(fault)
         }
         if let known = tables.silences[id], SilenceUpdate.canUpdate(known, to: posted, now: now) {
-            // Keep the stored start if it has passed. Clients round the time, which would move a past
-            // handover.
+            // Keep the stored start if it has passed. A client may send it back rounded to seconds, which
+            // would change the time of a handover that has already happened.
             if known.startsAt <= now { startsAt = known.startsAt }
         } else if let full = settings.schedules.first(where: {
             $0.overrides.count { $0.endsAt > now } >= Override.maxCount && candidate.concerns($0)
