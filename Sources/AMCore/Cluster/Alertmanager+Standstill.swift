@@ -18,8 +18,9 @@ extension Alertmanager {
     /// Whether the node stood still at some time after `moment`.
     func stoodStill(since moment: SteadyTime) -> Bool { standstill.resumedAt.map { $0 > moment } ?? false }
 
-    /// Whether the process was paused during a flush, and the flush's deadline fell into the pause or into
-    /// the time for catching up with the peers after it.
+    /// Whether a standstill made a flush miss its deadline. That is the case if the process resumed after the
+    /// flush began, and the deadline is no later than `Limits.catchUp` after that. The node may need this
+    /// time to fetch the peers' state, and does not notify meanwhile.
     func missedDeadlineInStandstill(_ flush: borrowing Flush) -> Bool {
         guard let wentOnAt = standstill.resumedAt, wentOnAt > flush.startedAt.steady else { return false }
         return flush.deadline <= wentOnAt + options.limits.catchUp

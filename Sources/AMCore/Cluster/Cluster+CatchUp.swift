@@ -24,8 +24,8 @@ extension Cluster {
         beginCatchUp()
     }
 
-    /// Delays notifications for a moment, so that messages waiting to be read are handled before the late
-    /// timers.
+    /// Delays notifications for a moment after a turn began late. Messages from peers may still be waiting to
+    /// be read, and may show that a peer has already sent a notification that is now due here.
     private mutating func delayNotificationsBriefly() {
         guard peers.count > 1, !isDelayingNotifications, !isLeaving else { return }
         var pause = CatchUp(until: now.steady + limits.catchUpSettleTime, round: 1)

@@ -48,7 +48,7 @@ extension Cluster {
             if joinsOnlyNewAddresses { known.formUnion(failed.endpoints) }
             for endpoint in endpoints where !known.contains(endpoint) { _ = join(endpoint, .refresh) }
             guard !joinsOnlyNewAddresses else { return }
-            // A peer whose name has no address counts as one that cannot be joined.
+            // Count and log each peer name that did not resolve as a failed join.
             for failure in found.failures {
                 counters.failedRefreshJoins += 1
                 logJoin("refresh", .warn, failure.peer, failure.text)

@@ -31,7 +31,8 @@ extension Cluster {
         }
     }
 
-    /// Sends a message to AMServer nodes. If it is lost, a later comparison of alerts finds the difference.
+    /// Sends a message about shared alerts to AMServer nodes. A lost message is not retried here, because the
+    /// nodes periodically compare their alerts and exchange those that differ.
     mutating func share(_ data: [UInt8], alerts: Int, to names: [NodeName], isCompact: Bool) {
         guard !names.isEmpty else { return }
         let part = ClusterCodec.encodePart(key: PeerMessage.key, data: data)

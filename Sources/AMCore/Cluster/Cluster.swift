@@ -40,8 +40,8 @@ struct Cluster: Sendable {
     var firstJoin = FirstJoin()
     /// Whether the names of peers are being resolved.
     var isLookingUp = false
-    /// Whether to join only those addresses of the lookup that are not in `failed`, because the reconnect
-    /// timer has just tried the failed ones.
+    /// Whether the DNS lookup in flight was requested only by the reconnect timer. That timer has just tried
+    /// the failed peers, so their addresses are skipped when the result arrives.
     var joinsOnlyNewAddresses = false
     /// Changes that wait to be sent on streams (TCP connections) instead of in gossip packets. Sorted by node
     /// name.
@@ -105,7 +105,7 @@ struct Cluster: Sendable {
         /// Whether the last lookup timed out for some peer.
         var hasTimedOut = false
         /// Whether DNS says that none of the peers' names exists, as when the first pod of a new cluster
-        /// starts. The resolver keeps trying.
+        /// starts. The lookup goes on, but the node becomes ready without waiting for it.
         var findsNoName = false
         /// Error messages for the peers that were not reached, in order.
         var failures: [String] = []

@@ -7,8 +7,9 @@ package struct PeerMetadata: Sendable, Hashable {
     /// Whether the node understands delta-encoded alerts, and *offers*: messages with only the hash of an
     /// alert's new annotations, which the node then requests if it needs them.
     package var knowsOffers: Bool
-    /// The hash of the configuration file that the node started with, by which peers recognize a node of
-    /// their own installation. 0 if the node shares alerts with every node.
+    /// The hash of the configuration file that the node started with. A peer with the same hash knows that
+    /// the node is from its own deployment, and shares alerts with it. 0 if the node shares alerts with every
+    /// node.
     var configuration: UInt64 = 0
 
     package init(sharesAlerts: Bool, knowsOffers: Bool = true) {

@@ -74,7 +74,8 @@ extension ProtobufReader.Field {
 }
 
 extension ProtobufWriter {
-    /// Writes a `Timestamp`, even if it is the epoch.
+    /// Writes a `Timestamp` as a nested message. For the Unix epoch the message is empty, but is still
+    /// written.
     mutating func timestamp(_ field: Int, _ moment: Timestamp) {
         message(field) { inner in
             inner.int(1, moment.seconds)

@@ -39,7 +39,8 @@ struct StandstillWatch: Sendable {
         let (isLate, jump) = (delay > tolerance, (moment.wall - last.wall) - span)
         let lost = max(delay, jump)
         if let end = readsUntil {
-            // The delay is never extended, so a machine that pauses repeatedly still notifies.
+            // Another standstill does not extend `readsUntil`, so a machine that pauses repeatedly still
+            // notifies.
             if end <= moment.steady { readsUntil = nil }
         } else if limits.standstill < lost, lost < limits.minGap {
             readsUntil = moment.steady + limits.readingPause

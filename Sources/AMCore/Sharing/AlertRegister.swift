@@ -10,9 +10,10 @@ package struct AlertRegister: Sendable, Hashable {
     package var stamp: HybridStamp
     /// The node, as its number in `OriginTable`.
     package var origin: UInt16
-    /// Whether this register begins a new incident, because the node knew that the alert was resolved before
-    /// this `startsAt`. Merging then ignores the `startsAt` of older registers. The flag is needed because
-    /// the register that had the resolution may have been replaced since.
+    /// Whether the node knew that the alert was resolved before this `startsAt`, so that a new incident has
+    /// begun. Merging normally keeps the earliest `startsAt`; with this flag it ignores those of older
+    /// registers. The resolution itself may no longer be stored, because each node keeps only its latest
+    /// register.
     package var followsResolution: Bool
     /// A hash of annotations and generator URL. It shows whether a node has the right ones.
     package var details: UInt64
@@ -30,11 +31,12 @@ package struct AlertRegister: Sendable, Hashable {
         self.followsResolution = followsResolution
     }
 
-    /// Whether the alert must have been resolved between this register and a later update. `start` is the
-    /// update's `startsAt` after merging.
+    /// Whether this register proves that a later update belongs to a new incident. `start` is the update's
+    /// `startsAt` after merging.
     ///
     /// Merging keeps the earlier `startsAt` while an alert fires. So if this register began before `start`
-    /// and still fires then, there must have been a resolution in between.
+    /// and still fires then, there must have been a resolution in between. It is also proof if this register
+    /// is itself a resolution, or already marks `start` as the beginning of a new incident.
     func showsResolution(before start: Timestamp) -> Bool {
         guard times.startsAt < start else { return followsResolution && times.startsAt == start }
         return start < times.endsAt || times.isEndedBySender

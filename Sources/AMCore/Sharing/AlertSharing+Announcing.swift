@@ -1,7 +1,8 @@
 import AMText
 
-/// Announces new and resolved alerts, which means sending them to the peers at once. A node leaves that to
-/// the cluster's first node if that one usually gets the same alerts (see `Announcements`).
+/// Announces new and resolved alerts, which means sending them to the peers at once. If the cluster's first
+/// node usually announces the same alerts, this node waits briefly and sends only those that the first node
+/// has not sent. `Announcements` decides whether to wait.
 extension AlertSharing {
     mutating func announce(_ slot: AlertSlot) {
         let isFollower = makesOffers && rank > 0

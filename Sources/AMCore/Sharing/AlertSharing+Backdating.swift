@@ -4,8 +4,9 @@ import AMText
 /// That update is backdated to when the peer received the webhook. Otherwise it would win over a new incident
 /// of the alert that has not reached this node yet.
 extension AlertSharing {
-    /// Returns the stamp for an update at `moment`, or a later one if this node knows a newer update of the
-    /// alert. Call before storing the update.
+    /// Returns the stamp (the timestamp that orders updates across nodes) for a backdated update. It is
+    /// `moment`, unless the alert has a newer update; then it is just after that update. Call before storing
+    /// the backdated update.
     func stamp(of slot: AlertSlot, forPostAt moment: Timestamp) -> HybridStamp? {
         entry(slot).map { max(HybridStamp(moment), HybridStamp(wall: $0.newest.wall &+ 1)) }
     }

@@ -31,9 +31,9 @@ extension AlertSharing {
         return heard.isEmpty ? peers : heard
     }
 
-    /// Cancels the scheduled comparisons and schedules one with `name`, the first peer that has sent its
-    /// status. After startup a node picks a random peer to compare with. But that peer may be gone: after a
-    /// restart, the node's own previous process can still be listed as a peer.
+    /// Replaces the scheduled comparisons by one with `name`, the first peer that has sent its status since
+    /// startup. The peer that was picked at random at startup may be gone: it can even be this node's own
+    /// previous process. `name` is known to be running.
     mutating func compareFirst(with name: NodeName) {
         guard peers.contains(name) else { return }
         for peer in peers { known[peer]?.steps = nil }
@@ -97,8 +97,8 @@ extension AlertSharing {
         for mark in message.marks where listed.insert(mark.fingerprint).inserted {
             let slot = reader.alerts.find(mark.fingerprint)
             let entry = slot.flatMap { self.entry($0) }
-            // Skip an alert whose marks are equal, unless it is resolved here: the peer has listed it as
-            // firing.
+            // Equal marks mean that there is nothing to exchange. The exception is an alert that counts as
+            // resolved here, because the peer lists only firing alerts.
             if let entry, entry.mark == mark.mark, entry.isCompared(at: decisionTime) {
                 continue
             }

@@ -14,8 +14,9 @@ extension AlertSharing {
         }
     }
 
-    /// Whether a resolved alert must be kept. Once its resolution is sent, it is kept for at most the
-    /// retention period.
+    /// Whether a resolved alert must be kept. It must while its resolution waits to be sent. After that it is
+    /// kept for at most `retention`, and only if some node's version still fires or a peer went missing
+    /// recently.
     func isNeeded(_ slot: AlertSlot, _ times: AlertTimes, retention: GoDuration) -> Bool {
         if entry(slot)?.isQueued == true { return true }
         let firesAtPeer = entry(slot)?.registers.all.contains { $0.times.endsAt > now.wall } == true

@@ -12,8 +12,9 @@ extension AlertSharing {
         clock.receive(HybridStamp(min(alert.times.updatedAt, now.wall)), at: now.wall)
         lacksEntries = true
         restored.insert(slot)
-        // The journal does not have the `endsAt` from before the resolution, so assume that it was far ahead.
-        // A peer's copy may then still fire, and the alert is kept for longer.
+        // A peer that missed the resolution treats the alert as firing until its previous `endsAt`. The
+        // journal does not have that time, so assume that it is far ahead. Alerts in `endedEarly` are kept
+        // for longer, so that they can still override such a peer's copy.
         if alert.times.isEndedBySender { endedEarly.insert(slot) }
     }
 

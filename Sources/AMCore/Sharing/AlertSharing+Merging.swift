@@ -188,9 +188,10 @@ extension AlertSharing {
         let effective = entry.registers.effective(pending: entry.pending, origins)
         let isAdopted = effective.map { mergeDetails(of: record, newest: $0.details, into: &entry) } ?? false
         entry.updateMarkAndEnd(origins, makesOffers: makesOffers)
-        // The cluster's first node sends (announces) new alerts for all nodes. Its record counts as the
-        // announcement if this node was waiting for one. It also counts if the peers did not know the alert
-        // yet: in a storm, the alert can still be queued here after the wait has ended.
+        // If the cluster's first node has sent (announced) the same new or resolved alert, this node can drop
+        // it from its own queue. Normally this node is still waiting for that announcement. With very many
+        // alerts, the wait may have ended while the alert is still queued, so the first record received about
+        // an alert (`wasUnknown`) counts too.
         let isAnnouncement = isFromFirstNode && (announcements.confirm(slot) || wasUnknown)
         let isAnnounced = makesOffers && isAnnouncement && entry.isQueued && peersKnowState(of: entry)
         if isAnnounced { (entry.isQueued, entry.isChanged) = (false, false) }

@@ -106,8 +106,8 @@ extension AlertSharing {
         scheduleBatch()
     }
 
-    /// The stamp of the current time. A peer may report that details were posted in the future. That time is
-    /// then lowered to this stamp, or to the alert's newest register if that is later. Otherwise the next
-    /// updates on other nodes would look older than these details.
+    /// The cluster's current time as a stamp, the timestamp that orders updates across nodes. It limits the
+    /// time at which a peer says that details were posted. A time in the future would make those details win
+    /// over later updates.
     var currentStamp: HybridStamp { HybridStamp(now.wall + clock.shift) }
 }

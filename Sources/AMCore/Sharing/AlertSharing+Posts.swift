@@ -107,8 +107,9 @@ extension AlertSharing {
         // all nodes that got the update would send at once.
         let waitTime = min((hasWaited ? untilHalf : max(untilHalf, .zero)) + stagger, maxWait)
         if waitTime > limits.sweepSpacing {
-            // A check may already be scheduled for an earlier update, but it can be too late for this update.
-            // So if only the stagger is left to wait, schedule another check.
+            // If `isDelayed` is set, an earlier update has already scheduled a check of this refresh, which
+            // is normally enough. But if only the stagger is left to wait, that check may come too late, so
+            // schedule another.
             let isOvertaken = untilHalf <= limits.sweepSpacing
             if isOvertaken || !entries[taken: slot].isDelayed { delay(slot, by: waitTime) }
             return

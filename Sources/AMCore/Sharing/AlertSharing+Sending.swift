@@ -32,8 +32,8 @@ extension AlertSharing {
             }
             let hasBody = entry.needsBody && (entry.isChanged || !makesOffers)
             let mustWaitForDisk = entry.isChanged || hasBody || entry.batch > lastSentBatch
-            // Send it if this node's update is unsent, or if a refresh has sent the update without its
-            // details.
+            // There is something to send if this node has an unsent update (`pending`). There is also if the
+            // update's times were sent earlier, but its labels and details are due now.
             let isWanted = entry.isQueued && (entry.pending != nil || hasBody)
             if isWanted, mustWaitForDisk, isBlocked {
                 remaining.append(slot)
@@ -122,7 +122,7 @@ extension AlertSharing {
         actions.append(.sendWhenWritten(messages, to: name))
     }
 
-    /// A message with the sender and its time.
+    /// Creates a message that only identifies this node and gives the time of its clock.
     private var plainHeader: PeerMessage {
         var message = PeerMessage(from: own)
         message.configuration = configuration

@@ -6,8 +6,8 @@ import AMText
 /// actions. For each alert it keeps what is known from which node, and what still has to be sent.
 ///
 /// - A *register* (`AlertRegister`) is one node's version of an alert, and its *stamp* is the time of its
-///   last update. An alert's times result from merging all registers, so nodes with the same registers show
-///   the same alert, and it is resolved when the freshest copy is.
+///   last update. An alert's times result from merging all registers in the order of their stamps, so nodes
+///   with the same registers show the same alert.
 /// - An *announcement* sends a new or resolved alert to the peers as soon as it is on disk.
 /// - A *refresh* only extends `endsAt`. It is sent when the `endsAt` that the peers know comes near.
 /// - *Details* are annotations and generator URL. When they change, a node sends an *offer* with their hash,
@@ -17,9 +17,9 @@ import AMText
 struct AlertSharing: Sendable {
     let own: NodeName
     let limits: SharingLimits
-    /// `Settings.contentHash` of this node.
+    /// The hash of this node's configuration file, or 0 if unknown.
     var configuration: UInt64
-    /// The time by the clock of the cluster.
+    /// The current time. If this node's wall clock disagrees with those of the other nodes, it is corrected.
     var now: Now
     var clock: HybridClock
     var time: ClusterTime
@@ -30,6 +30,7 @@ struct AlertSharing: Sendable {
     /// `restored` has those of them that came from the journal and were not posted since.
     var lacksEntries = false
     var restored = SlotSet()
+    /// Separates the nodes of this deployment from foreign nodes that joined by accident and get no alerts.
     /// Nil if alerts are shared with every node.
     var installation: Installation?
     /// The other live AMServer nodes of this installation that share alerts, sorted.
@@ -56,8 +57,8 @@ struct AlertSharing: Sendable {
     var offers = OfferQueue()
     /// When the last batch was sent.
     var sentAt: SteadyTime?
-    /// The numbers of the last batch with changes that was made, and of the last one that was sent. Those
-    /// between them wait for the disk.
+    /// Batches that must wait for the disk are numbered. `lastBatch` is the last one that was created, and
+    /// `lastSentBatch` the last one that was sent. Those in between are still waiting.
     var lastBatch: UInt64 = 0
     private(set) var lastSentBatch: UInt64 = 0
     /// The bucket of the digest at which the next comparison continues, if the last one had too many

@@ -47,8 +47,8 @@ extension Alertmanager {
         do throws(PeerMessageError) {
             let message = try PeerMessage(parsing: data)
             cluster?.counters.sharedReceived.alerts += UInt64(message.records.count)
-            // While catching up after a pause of this process, a message may have waited in the socket for
-            // the whole pause.
+            // Just after a standstill, a message may have waited in the socket for a long time. `isLate`
+            // prevents its timestamp from being used to estimate the peer's clock.
             share(.message(message, isLate: cluster?.catchUp != nil))
             if !hasClusterState, message.steps > 0 { pass(.comparedAlerts) }
         } catch {

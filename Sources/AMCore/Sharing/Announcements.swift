@@ -21,7 +21,8 @@ struct Announcements: Sendable {
     /// The alerts among them that the first node has not announced yet.
     private var awaited = SlotSet()
     private var score = 0
-    /// The deadline shared by the alerts of the last scored request, so that a request is scored once.
+    /// The deadline of the last check that raised the score. All alerts of one request have the same
+    /// deadline, so comparing with it ensures that a request raises the score only once.
     private var lastScored: SteadyTime?
 
     var waitsForFirstNode: Bool { score == Self.maxScore }

@@ -2,11 +2,11 @@ package import AMText
 
 /// The time to use when the clocks of the nodes differ.
 ///
-/// If most nodes agree and this one does not, its clock is wrong, and it uses theirs. Otherwise it would
-/// treat firing alerts as resolved, or the reverse, and report that while the others report the opposite. If
-/// three or more clocks all differ, every node uses the median, so that they agree at least with each other.
-/// With two nodes it is unknown which clock is wrong. Then each keeps its own, but an alert is over only when
-/// it is over by both clocks.
+/// A node with a wrong clock would treat firing alerts as resolved, or the reverse, and its notifications
+/// would contradict those of the others. So if most nodes agree on the time and this one does not, it uses
+/// their time. If three or more clocks have no majority, every node uses the median. With two nodes it is
+/// unknown which clock is wrong. Then each keeps its own, but an alert is resolved only when its `endsAt` has
+/// passed on both clocks.
 package struct ClusterTime: Sendable {
     /// What is added to this node's wall clock.
     package private(set) var correction = GoDuration.zero
@@ -42,16 +42,17 @@ package struct ClusterTime: Sendable {
     /// Updates the correction, given how far each peer's clock is ahead of this node's.
     package mutating func consider(_ others: [GoDuration]) {
         let clocks = others + [.zero]
-        // A node that knows no other clocks keeps its correction.
         if clocks.count > 2 {
             let right = Self.majority(of: clocks, tolerance) ?? clocks.sorted()[(clocks.count - 1) / 2]
             behind = .zero
             let wanted = Self.areNear(right, .zero, tolerance) ? .zero : right
-            // Different delays of messages must not move the time back and forth.
+            // The measured offsets vary with network latency. Ignore changes of up to a second, so that the
+            // time does not move back and forth.
             if wanted == .zero || !Self.areNear(wanted, correction, .seconds(1)) { correction = wanted }
         } else {
             // With only two clocks, drop a correction that the peer's clock does not confirm. It may come
-            // from an earlier majority that was wrong or whose nodes are gone.
+            // from an earlier majority that was wrong or whose nodes are gone. If no peer's clock is known,
+            // keep the correction.
             if let other = others.first, !Self.areNear(other, correction, tolerance) { correction = .zero }
             let earliest = clocks.min() ?? .zero
             let span = earliest - correction

@@ -44,8 +44,8 @@ struct Installation: Sendable {
     private let startedAt: Timestamp
     private let maxNodes: Int
 
-    /// Nil if all nodes belong together, because a label keeps others out or there is no configuration to
-    /// compare.
+    /// Returns nil if all nodes are assumed to belong together. That is the case if `--cluster.label` keeps
+    /// foreign nodes out, or if the hash of the configuration is unknown (0).
     init?(_ options: EngineOptions, configuration: UInt64, at now: Timestamp) {
         guard options.cluster?.gossip.form.label.isEmpty == true, configuration != 0 else { return nil }
         id = options.installation ?? UInt64(max(1, (now - Timestamp.epoch).nanoseconds))

@@ -30,8 +30,8 @@ struct RecordPacker {
             record.body = nil
             tooLong.append(entry.fingerprint)
         }
-        // Older nodes reject very long messages, so a large alert gets its own, and no other alert is lost
-        // with it.
+        // Put a large alert into a message of its own. Older AMServer versions reject very long messages, and
+        // the other alerts in the same message would be lost too.
         if bodyLength > size, !current.records.isEmpty { close() }
         if record.body != nil { record.detailsAt = entry.detailsAt }
         for register in registers {

@@ -18,12 +18,12 @@ struct SharedAlert: Sendable {
     var pending: AlertRegister?
     /// When these details were last posted to any node, as far as this node knows.
     var detailsAt = HybridStamp(wall: 0)
-    /// When the alert became known, in seconds of the steady clock. `postedAt`, in the same unit, is when a
-    /// sender last posted it to this node.
+    /// When this node learned of the alert, in seconds of the steady clock.
     var knownSince: Int32
     /// The `endsAt` that results from `registers`. If `isWithheld` is set, it is instead the time until which
     /// this node asks the peers for their copy of the alert.
     var sharedEndsAt = Timestamp.zero
+    /// When a sender last posted the alert to this node, in seconds of the steady clock.
     var postedAt: Int32
     /// Whether the alert is withheld from the peers, because this node's copy may be outdated after a restart
     /// or a pause. A withheld alert has no registers, so it is never sent.
@@ -108,7 +108,7 @@ struct SharedAlert: Sendable {
 
     // MARK: Details
 
-    /// Whether no register is newer than its details.
+    /// Whether this node's details were posted no earlier than the newest update in `registers`.
     var hasNewestDetails: Bool { registers.newest.map { $0 <= detailsAt } ?? true }
 
     var hasDetailsToOffer: Bool { wasPosted && needsBody }

@@ -14,7 +14,8 @@ package struct SharingLimits: Sendable {
     /// written.
     package var waitingBatches: UInt64 = 256
     /// How long a node waits for the cluster's first node to send a new or resolved alert, before it sends
-    /// the alert itself. It exceeds `batchInterval`, for which the first node may have to wait.
+    /// the alert itself. It must exceed `batchInterval`, because the first node may take that long to send
+    /// its next batch.
     package var announcementWait: GoDuration = .milliseconds(150)
     /// A refresh (an alert's later `endsAt`) is sent at least this long before the `endsAt` that the peers
     /// know.
@@ -40,7 +41,7 @@ package struct SharingLimits: Sendable {
     package var stepDelay: GoDuration = .milliseconds(250)
     /// Timestamps from peers move this node's `HybridClock` at most this far past its wall clock.
     package var clockReach: GoDuration = .minutes(1)
-    /// A peer that sent nothing for this long may know alerts that this node does not know.
+    /// A peer that sent nothing for this long counts as unreachable (see `unreachablePeerGrace`).
     package var unreachableAfter: GoDuration = .seconds(25)
     /// How long a peer that vanished without announcing a shutdown is assumed to be running behind a network
     /// partition.

@@ -2,7 +2,8 @@ internal import AMText
 
 /// Keeps `Alert.silences` up to date as silences are added, changed and forgotten, and as they end.
 extension Alertmanager {
-    /// Returns `Alert.silences` for a new alert, whose labels are in `probe`.
+    /// Returns the silences that match a new alert, to be stored in `Alert.silences`. The alert's labels must
+    /// already be in the engine's scratch buffer, `probe`.
     ///
     /// A silence that ended before the alert began matters in one case: a receiver was notified of the same
     /// labels earlier, and that incident was resolved during the silence without a notification. The new
@@ -18,9 +19,9 @@ extension Alertmanager {
 
     /// Rebuilds an alert's list of silences after a second sender gave it an earlier `startsAt`.
     ///
-    /// The list keeps only one of the ended acknowledgements that predate the alert. With the earlier start,
-    /// one that was left out may apply to the alert after all. It must be listed, because its expiry causes a
-    /// page.
+    /// An acknowledgement does not apply to an alert that began after it. Of such acknowledgements, the list
+    /// keeps only the one that ended last. With the earlier start, one that was left out may apply after all.
+    /// It must then be listed, because its expiry causes a page.
     mutating func listSilencesAfterEarlierStart(of slot: AlertSlot) {
         guard tables.silences.hasAcknowledgement(among: tables.alerts[slot].silences) else { return }
         let alert = tables.alerts[slot]
@@ -104,7 +105,8 @@ extension Alertmanager {
         overridesDidChange()
     }
 
-    /// Deletes from the journal a silence that is not in the table. In a cluster a tombstone may stay.
+    /// Deletes a silence from the journal after it was removed from the table. In a cluster, its id and times
+    /// may stay as a tombstone, by which this node recognizes a peer's outdated copy.
     mutating func retire(_ silence: Silence) {
         guard cluster != nil, let row = tables.silences.expiredIDs.add(silence) else {
             return out.changes.append(.dropSilence(id: silence.id))

@@ -18,9 +18,9 @@ struct ExpiredSilenceIDs: Sendable {
 
     func lastChange(_ id: String) -> Timestamp? { times[id]?.updatedAt }
 
-    /// Adds a silence whose retention is over.
-    /// - Returns: The tombstone to store in the journal, or nil if none is needed because no peer can have an
-    ///   active version of the silence.
+    /// Adds a tombstone for a silence whose retention is over. It is needed only if the silence was expired
+    /// early or changed after it began, because a peer may then have a version that is still active.
+    /// - Returns: The tombstone to store in the journal, or nil if none is needed.
     mutating func add(_ silence: Silence) -> Silence? {
         guard silence.updatedAt >= silence.endsAt || silence.updatedAt > silence.startsAt || silence.isIDOnly
         else { return nil }

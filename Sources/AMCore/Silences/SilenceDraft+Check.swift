@@ -30,7 +30,8 @@ extension SilenceDraft {
             do throws(RegexpError) {
                 let compiled = try matcher.compiled()
                 set.append(.matcher(compiled))
-                // Negative matchers never count as matching the empty string.
+                // At least one matcher must reject the empty string. As in Alertmanager, `!=` and `!~` always
+                // satisfy this rule, even if they accept the empty string.
                 let isNegative = matcher.op == .notEqual || matcher.op == .notRegexp
                 if isNegative || !compiled.matches("") { excludesEmptyValue = true }
             } catch {

@@ -56,9 +56,8 @@ struct SilenceIndex {
                 skipped.latestEnd = max(skipped.latestEnd, known.skippedEnd)
                 return found += known.accepted
             }
-            // A cached result gets here only if it omits ended silences that this alert needs, because the
-            // alert began earlier. In that case omit none this time, so that the new result suits every
-            // alert.
+            // If there is a cached result, it omits ended silences that this alert needs, because this alert
+            // began before they ended. Then recompute it without omitting any, so that it suits every alert.
             var leftOut = SkippedSilences(endedUpTo: known == nil ? skipped.endedUpTo : .zero)
             var accepted: [Anchored] = []
             texts.withValue(label) { value in
@@ -226,8 +225,8 @@ struct SilenceIndex {
         return found
     }
 
-    /// Like `candidates`, for a reader that cannot fill the cache. The result is unsorted and has more false
-    /// positives.
+    /// Like `candidates`, but does not use the cache, so it does not mutate the index. The result is
+    /// unsorted, and has more sets that turn out not to match.
     func uncachedCandidates(_ run: LabelRun, _ texts: LabelTexts) -> [Anchored] {
         var found = anywhere
         for element in run {

@@ -14,9 +14,9 @@ package enum SilenceMerge {
         case added
     }
 
-    /// Compares a record with `knownSince`, the last change of the known silence with its id (nil if the id
-    /// is unknown). Loading files does not use this rule: there a record past its expiry is kept until the
-    /// next collection.
+    /// Compares a peer's record with the known silence that has the same id. Silences from files do not go
+    /// through this check, so an expired one is loaded and stays until the next garbage collection.
+    /// - Parameter knownSince: When the known silence was last changed, or nil if the id is unknown.
     package static func decide(_ record: SilenceRecord, knownSince: Timestamp?, now: Timestamp) -> Decision {
         if record.expiresAt < now { return .expired }
         guard let knownSince else { return .added }

@@ -128,9 +128,10 @@ package struct SilenceTable: Sendable {
 /// Computes `Alert.silences`: the silences that match an alert and have not ended. The list also keeps a few
 /// ended ones, which show when the alert was last muted or acknowledged (see `EndedSilences`).
 extension SilenceTable {
-    /// Returns `Alert.silences` for a new alert, and the latest `endsAt` among the silences that were
-    /// skipped.
-    /// - Parameter since: Silences that were over by then are skipped, unless they are acknowledgements.
+    /// Finds the silences that match a new alert.
+    /// - Parameter since: Silences that had ended by then are skipped, unless they are acknowledgements.
+    /// - Returns: The list for `Alert.silences`, and the latest `endsAt` among the skipped silences (zero if
+    ///   there were none).
     mutating func matching(
         _ run: LabelRun, _ fingerprint: Fingerprint, _ times: AlertTimes, since: Timestamp,
         _ labels: borrowing LabelTable

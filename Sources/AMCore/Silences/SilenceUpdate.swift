@@ -46,8 +46,8 @@ package enum SilenceUpdate {
             createdBy: draft.createdBy, comment: draft.comment, annotations: draft.annotations,
             expiresAt: draft.endsAt + rules.retention)
         if let old = known.existing, canUpdate(old, to: silence, now: now) {
-            // `canUpdate` compares the starts only to the second, so the stored fraction of a second may
-            // change.
+            // The draft's `startsAt` is stored as given. For an active silence it may differ from the old one
+            // by a fraction of a second, because `canUpdate` compares only whole seconds.
             silence.id = old.id
             try checkSize(silence, rules)
             return .update(silence)
