@@ -102,7 +102,8 @@ extension Alertmanager {
     mutating func restore(_ row: AlertRow, slot: AlertSlot) {
         var times = row.times.upgraded(after: tables.gapTracker.latest)
         let fingerprint = row.body.fingerprint
-        // An alert with `isTimeout` gets no resolve grace. Set the flag in two cases:
+        // `isTimeout` normally means that the server chose `endsAt`. Such an alert gets no resolve grace. Set
+        // the flag in two more cases, so that these alerts get none either:
         // - The alert was already reported as resolved. A new or longer grace must not revive it.
         // - The alert came from an inbound webhook. Such alerts never get the grace, but older versions of
         //   AMServer stored them without the flag.

@@ -341,7 +341,8 @@ package struct Alertmanager: Sendable {
     /// A snapshot for readers, as of the last turn.
     package func view() -> AlertmanagerView { AlertmanagerView(self, cluster: clusterView) }
 
-    /// A view with the configuration in force and no alerts, groups or silences, for decoders of requests.
+    /// A view with the configuration in force, but no alerts, groups or silences. That is enough to decode
+    /// requests, and unlike a full view it need not be created again after each turn.
     package func bareView() -> AlertmanagerView { AlertmanagerView(self, cluster: clusterView, isBare: true) }
 
     private var clusterView: ClusterView? { cluster?.view(at: now, warnings: sharing?.health.warnings ?? []) }

@@ -15,9 +15,10 @@ package struct EngineOptions: Sendable {
     package var perAlertnameLimit = 0
     /// The initial limit on all alerts (`AlertLimit`), or 0 for no limit.
     package var totalAlertLimit = 0
-    /// How many alerts fit into the memory of the process, or else of the machine. 0 if unknown.
+    /// How many alerts fit into the memory limit of the process or, if it has none, into the machine's
+    /// memory. 0 if unknown.
     package var alertsWithinMemory = 0
-    /// No group is flushed before this time. Groups that are due by then are flushed at once.
+    /// No group is flushed before this time. A group that is due earlier is flushed at this time.
     package var dispatchAt: SteadyTime
     /// The maximum number of silences, including expired ones, or 0 for no limit.
     package var maxSilences = 0

@@ -50,8 +50,8 @@ package enum Input: Sendable {
     case journal(failure: String?)
     /// The journal writes, but so slowly that some effects no longer wait for it.
     case diskLag(DiskLag)
-    /// A packet arrived, a stream delivered its message or ended, or the requested encoded state is ready.
-    /// Only `datagram`, `received`, `ended` and `localState` come from outside the engine.
+    /// An event of the gossip protocol. The caller passes only four cases of `GossipEvent`: `datagram`,
+    /// `received` and `ended` come from the sockets, and `localState` is the result of `Effect.encodeState`.
     case gossip(GossipEvent)
     /// Names of peers were resolved.
     case lookedUp(PeerAddresses)

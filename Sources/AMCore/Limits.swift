@@ -33,8 +33,8 @@ package struct Limits: Sendable {
     /// several (`Notification.weight`). At the limit, new deliveries wait until half of the attempts have
     /// ended.
     ///
-    /// Half of this limit is still twice the number of concurrent requests that one host gets. So the
-    /// connections stay busy while the next attempts wait for the disk.
+    /// The HTTP client sends 64 concurrent requests to one host. Half of this limit is twice that number, so
+    /// the connections stay busy while the next attempts wait for the disk.
     package var attempts = 256
     /// While every integration of a receiver has this many attempts in flight, its groups delay their
     /// flushes.
@@ -166,9 +166,9 @@ package struct Limits: Sendable {
     /// The retry delay after a service has rejected a handover notice. A group would try again at its next
     /// flush, but a notice has no flushes.
     package var rejectedHandoverRetry: GoDuration = .minutes(5)
-    /// Peers reject expired records, but sometimes need one: a silence, or a log entry whose resolved
-    /// notification is still due. Such a record is sent with an expiry this far in the future. A joining node
-    /// then keeps the log entry long enough to receive its alerts.
+    /// Peers reject an expired silence or log entry. But they need an expired silence that they still treat
+    /// as active, and an expired log entry whose resolved notification is still due. These are sent with an
+    /// expiry this far in the future. That gives a joining node time to receive the entry's alerts.
     package var owedEntryLife: GoDuration = .minutes(15)
     /// The head start of an urgent notification in a queue: it overtakes those that were queued up to this
     /// much earlier. New firing alerts give one head start, and an escalation step gives another. Each level
@@ -181,7 +181,7 @@ package struct Limits: Sendable {
     /// A service may accept no messages, and only reject them or report rate limits. A notification that has
     /// waited this long for such a service counts as failed.
     package var rejectionTimeout: GoDuration = .minutes(2)
-    /// The maximum number of groups that one call or SMS covers.
+    /// The maximum number of groups that one phone call or SMS covers.
     package var bundle = 200
     package var heartbeats = HeartbeatLimits()
     package var overload = OverloadLimits()

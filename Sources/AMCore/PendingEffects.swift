@@ -4,7 +4,7 @@ internal import AMGossip
 /// not repeat always waits.
 package enum DiskLag: Sendable, Comparable {
     case nothing
-    /// Notifications, and the messages to peers that keep them from being sent twice.
+    /// Notifications and messages to peers. Peers must learn of a notification, or they would send it too.
     case notifications
     /// The above, and the responses to senders that repeat their alerts.
     case posts

@@ -27,8 +27,8 @@ package struct Recovery: Sendable {
     }
 
     /// Restores one record of the journal.
-    /// Records must come in this order: the node's own records, silences, log entries, groups by number, and
-    /// alerts by slot.
+    /// Records must come in this order: first `alive`, `gaps` and `stateFiles`, then silences, log entries,
+    /// groups by number, and alerts by slot.
     package mutating func restore(_ change: Change) {
         if !change.isSilence { restoreSilences() }
         if safeStart?.holdsBack(change) == true {

@@ -84,8 +84,9 @@ struct GapTracker: Sendable {
         times.updatedAt < latest.end ? gaps.first { times.updatedAt < $0.end } : nil
     }
 
-    /// Whether the resolve grace applies when an alert expires: its sender gave the `endsAt`, and has not
-    /// posted it as resolved. An `endsAt` that the server chose is a timeout that the operator configured.
+    /// Whether an alert gets the resolve grace when it expires. It does not if its sender has posted it as
+    /// resolved. Nor does it if the server chose its `endsAt`, because the operator has configured that
+    /// timeout.
     func hasResolveGrace(_ times: AlertTimes) -> Bool {
         resolveGrace > .zero && !times.isTimeout && !times.isEndedBySender
     }

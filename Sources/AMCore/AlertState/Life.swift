@@ -68,7 +68,7 @@ extension InhibitionTable {
             // For example, ClusterDown inhibited NodeDown at shutdown, and has expired first. Neither was
             // posted since, so there is no evidence that NodeDown now fires alone.
             // Scene: `an unheard target stays inhibited while the source waits for its sender`
-            // The resolve grace does not prolong that, or it would delay the page of a target that fires.
+            // The source's resolve grace is ignored here, or it would delay the page of a firing target.
             // Scene: `an unconfirmed alert inhibits nothing that fires`
             if source.isResolved(at: now),
                 now < gapTracker.confirmationDeadline(of: source, withGrace: false) ?? now

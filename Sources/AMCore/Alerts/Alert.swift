@@ -39,10 +39,11 @@ package struct InhibitionPlace: Sendable, Hashable {
     package var side: UInt32
     /// The bucket of sources that have the same `equal` labels.
     package var bucket: UInt32
-    /// Its position in the list of its `InhibitionBucket.Kind`.
+    /// The alert's index in the bucket's list of sources that match the same sides of the rules.
     package var position: UInt32
 
-    /// For an alert that matches a source side but must not inhibit. It is in no bucket.
+    /// For an alert that matches a source side but must not inhibit, such as a manual page. It is in no
+    /// bucket.
     static func inactive(side: UInt32) -> InhibitionPlace {
         InhibitionPlace(side: side, bucket: .max, position: 0)
     }

@@ -42,15 +42,16 @@ package struct AlertBatch: Sendable {
     /// Whether more alerts of the same request follow. A large request is split into pieces, and only the
     /// last piece updates the counters and gets the reply.
     package private(set) var isContinued = false
-    /// In the last piece of a request: whether the sender will also post the alerts of the earlier pieces
-    /// again.
+    /// Whether the sender is expected to repeat all alerts of the earlier pieces. Only the last piece sets
+    /// this, because it gets the reply, so its `willBeRepeated` must cover the whole request.
     private var repeatsEarlierPieces = true
     /// Warnings for the log about alerts that were accepted without some part, such as a label without a
     /// name.
     package var log: [LogLine] = []
     /// Whether the server has made the alerts itself. No limit drops them.
     var isOwn = false
-    /// Set if the request went to an inbound webhook. It has one event for each alert.
+    /// The content of the request if it went to an inbound webhook, and otherwise nil. Its `events` are the
+    /// failures and recoveries that the service has reported, one for each element of `alerts`.
     var inbound: InboundPost?
     /// The span of the request, if it is traced.
     package var trace: TraceContext?

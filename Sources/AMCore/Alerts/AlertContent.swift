@@ -5,8 +5,8 @@ private import CXXHash
 /// The alerts of one rule have nearly the same annotations and generator URL. So an alert refers to the
 /// details of an earlier one, its base, and stores only the difference.
 struct AlertContent: Sendable {
-    /// The labels, followed in the same buffer by the difference that `DetailsBase` wrote. Without a
-    /// difference, the details equal the base.
+    /// The labels. Their buffer also holds, after them, the difference between the details and `base`
+    /// (`DetailsBase.appendDifference`). If it holds no difference, the details equal `base`.
     var labels: LabelRun
     let base: [UInt8]
 

@@ -9,8 +9,9 @@ struct AlertFacts: Sendable {
         case muted
         /// It is still listed in notifications, but does not cause one.
         case acknowledged(since: Timestamp)
-        /// Somebody has escalated it although it was acknowledged. This receiver already knew of it and is
-        /// not the target of the escalation, so it is not paged (`Sparing`).
+        /// Somebody has escalated the alert although it was acknowledged. This receiver already knew of it
+        /// and is not the target of the escalation, so it is not paged until the acknowledgement would have
+        /// ended. `allowsRepeats` says whether it still gets repeated notifications.
         case spared(allowsRepeats: Bool)
     }
 

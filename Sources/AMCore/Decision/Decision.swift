@@ -93,8 +93,9 @@ enum Decision: Sendable {
     ) -> Decision {
         guard let message = PartTally(knowledge, alerts, rules).message else { return .nothing }
         if let beforeWait {
-            // Check whether there was a reason to notify before the wait too. A resolution does not count if
-            // it had already been reported then, or if the alert fires again now.
+            // Send only if there was a reason to notify before the wait too, so that the nodes with a lower
+            // position have had their turn. A resolution is no such reason if it had already been reported
+            // then, or if the alert fires again now.
             let returned = zip(beforeWait.alerts, alerts).filter {
                 $0.standing.isResolved && !$1.standing.isResolved
             }

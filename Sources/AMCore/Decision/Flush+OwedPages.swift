@@ -69,10 +69,12 @@ extension Flush {
         // An entry from before `startsAt` is about an earlier incident.
         // Scene: `the page for an earlier incident on another route does not settle an owed one`
         let keys = logged.keys(listing: alert.hash, since: alert.times.startsAt, in: tables.notificationLog)
-        // If this group was created after the shutdown, a page from any group counts.
+        // If this group was created after the node last knew the alert's state, the alert has come here from
+        // another route. Then a page from any group counts.
         // Scene: `an unconfirmed alert that was told does not page because a route changes`
         if lastContact < tables.groups[group].createdAt { return !keys.isEmpty }
-        // With `continue`, another route may have notified a chat while this group still owes the page.
+        // Otherwise ignore the groups that still contain the alert. With `continue`, another route may have
+        // notified a chat while this group still owes the page.
         // Scene: `a page stays owed although another route has told its own receiver`
         let current = tables.alerts[alert.slot].groups.flatMap { tables.logEntries(of: $0).map(\.key) }
         // So only the entry of a group that the alert has left counts.

@@ -126,10 +126,10 @@ extension Flush {
             let wasHandled =
                 !unmuted.contains(position)
                 || tables.silences.hasAcknowledgement(among: tables.alerts[alert.slot].silences)
-            // The same applies if no other alert of the group can page, for example because the rest are
-            // unconfirmed. A restarted Alertmanager would have forgotten those, and would log the whole group
-            // as resolved. It would do so only if it had received this alert since the restart, so the same
-            // is required here.
+            // The next failure also pages every integration if no other alert of the group can page, for
+            // example because the others are unconfirmed. This matches a restarted Alertmanager, which has
+            // forgotten those alerts and logs the whole group as resolved. That requires a post of this alert
+            // since the restart, which is what `standing == .resolved` checks.
             // Scene: `beside an unconfirmed alert, a new incident pages without send_resolved`
             // Scene: `without send_resolved, an alert that expired unheard beside an unconfirmed one stays
             // quiet`
@@ -164,12 +164,13 @@ extension Tables {
     /// Whether the integration of an entry is paged for each new incident of an alert. If not, an alert that
     /// flaps beside a firing one waits for `repeat_interval`, as in Alertmanager.
     private func pagesEachIncident(_ entry: LogEntry, _ route: RouteTable.Entry) -> Bool {
-        // The route has escalation steps or an integration with `after`. Their delays count from a page.
-        // Without a new page to the first receiver, the backup would be paged first.
+        // The route has escalation steps, or an integration that its `after` setting delays. These delays
+        // count from a page. So the first receiver must be paged again, or a later one would be paged before
+        // it.
         // Scene: `without send_resolved, an alert that flaps beside another pages only on a route with
         // on-call`
         if route.tracksUnacknowledgedTime { return true }
-        // Calls and SMS seldom have `send_resolved`, but the person on call must hear of each failure.
+        // Phone calls and SMS seldom have `send_resolved`, but the person on call must hear of each failure.
         // Scene: `without send_resolved, the person on call is paged for each incident`
         if settings.schedule(named: route.receiver.name) != nil { return true }
         // With `send_resolved`, even a failed attempt may have delivered the resolved notification.

@@ -25,7 +25,8 @@ struct PartTally {
 
     init(_ knowledge: ReceiverKnowledge, _ alerts: [AlertFacts], _ rules: DeliveryRules) {
         (self.knowledge, self.alerts, self.rules) = (knowledge, alerts, rules)
-        // With `notify_missed`, a former receiver also gets the alerts that it has missed, once they are all over.
+        // With `notify_missed`, a receiver whose page was not delivered must still hear of the alerts. So it
+        // does not count as former once all alerts are resolved or muted.
         isFormer =
             rules.role == .former
             && !(knowledge.hasMissedPage && alerts.allSatisfy { $0.mute == .muted || $0.standing.isResolved })
@@ -124,10 +125,11 @@ struct PartTally {
     /// Whether the receiver has yet to be paged by a step of the escalation that began at `since`.
     private func lacksStep(since: Timestamp, dueAt: Timestamp) -> Bool {
         guard leavesOpen || closesOpen, let entry = knowledge.entry else { return true }
-        // The page of another route does not count as the step.
+        // Find when the step last reached the receiver. If another route writes the same log entry, the
+        // entry's timestamp may be from that route's page, so use `stepSentAt` instead.
         let reachedAt = (rules.sharesLogEntry ? entry.stepSentAt : entry.timestamp) ?? .zero
-        // Nor does the notice of an acknowledgement or a resolved notification, because receivers get those
-        // without being paged by the step.
+        // The last message may have been an acknowledgement notice or a resolved notification. Receivers get
+        // those without being paged, so such a message does not count if it was sent before the step was due.
         let wasNoPage =
             reachedAt == entry.timestamp
             && [.acknowledged, .someAlertsResolved, .allAlertsResolved].contains(entry.reason)
@@ -156,11 +158,12 @@ struct PartTally {
     /// Whether the receiver considers the group firing, even if it was paged for none of the alerts that are
     /// resolved now.
     private var hasGroupAsFiring: Bool {
-        // If a peer wrote the entry after this flush began, its firing alerts may be newer than the flush.
+        // Ignore an entry that a peer wrote after this flush began. It may list new firing alerts that this
+        // flush lacks, and then the group must not be reported as resolved.
         // Scene: `a node that waited for its position does not resolve a group in which a peer has seen news`
         guard let entry = knowledge.entry, entry.timestamp <= rules.now else { return false }
-        // Alerts in `stillOpen` count too, unless the last notification resolved the group. Alertmanager,
-        // which amends no entries, would still list them as firing.
+        // Alerts in `stillOpen` count as firing too, unless the last notification resolved the group. This
+        // matches Alertmanager, which has no `stillOpen` and keeps such alerts in the entry as firing.
         return knowledge.hasFiring
             || hasNewResolved && !entry.stillOpen.isEmpty && entry.reason != .allAlertsResolved
     }

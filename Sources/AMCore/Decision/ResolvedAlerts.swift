@@ -7,8 +7,8 @@ internal import AMText
 ///
 /// 1. A muted alert is released without a message, as in Alertmanager. Only `notify_resolved_when_muted`
 ///    reports it during the mute. If the mute ends while Prometheus still repeats the resolved alert, the
-///    alert returns to its group (`returnsToGroup`). It is then reported, unless the whole group was
-///    reported as resolved meanwhile and the log entry does not have the alert in `stillOpen`.
+///    alert returns to its group (`returnsToGroup`) and is reported. But if the whole group was reported as
+///    resolved meanwhile, the alert is reported only if the log entry has it as still open.
 /// 2. After a failure the group keeps the alert for its next flush. `abandoned` says for how long.
 struct ResolvedAlerts: Sendable {
     private let retention: GoDuration
@@ -22,9 +22,9 @@ struct ResolvedAlerts: Sendable {
 
     init(_ options: EngineOptions) { retention = options.retention }
 
-    /// Whether a resolved alert that its group has released joins it again, because its sender has repeated
-    /// it. Prometheus does that for 15 minutes. If alerts that were reported returned too, each repeat could
-    /// cause another resolved notification.
+    /// Whether a resolved alert rejoins the group that has released it, when its sender repeats it.
+    /// Prometheus repeats resolved alerts for 15 minutes. An alert whose resolution was already reported must
+    /// not rejoin, or each repeat could cause another resolved notification.
     /// Scene: `an end that was notified is not notified again when it is repeated`
     /// - Parameter groupKey: The key of the alert's group on this route.
     mutating func returnsToGroup(

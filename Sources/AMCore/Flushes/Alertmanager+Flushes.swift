@@ -55,8 +55,8 @@ extension Alertmanager {
 
     /// Runs the group stages, starting at the one at which the flush waited. The last one begins the deliveries.
     mutating func passGroupStages(_ flush: inout Flush) {
-        // The stages rely on the actions of features, such as on-call, running at once. A busy work list
-        // would defer them.
+        // The stages call features, such as on-call, and need the resulting actions to run at once. While the
+        // engine is performing another action (`isBusy`), it would only queue them.
         precondition(!workList.isBusy, "the action of a feature has begun a flush")
         var active = flush.remaining
         for stage in Pipeline.perGroup[flush.stage...] {
@@ -82,7 +82,8 @@ extension Alertmanager {
 
     /// Ends a flush at its deadline and cancels the attempts in flight.
     mutating func deadlinePassed(_ number: UInt64) {
-        // A flush that replaced another one has the same number and a later deadline.
+        // The timer may be from a flush that was replaced. The new flush has the same number and a later
+        // deadline, so it continues. Only the attempts that it took over can be overdue.
         guard tables.flushes[number].map({ $0.deadline <= now.steady || $0.isOver }) == true,
             var flush = tables.flushes.removeValue(forKey: number)
         else { return failOverdueAttempts(ofFlush: number) }

@@ -21,7 +21,8 @@ struct Flush: Sendable {
 
     /// The sequence number of the flush, counted from 1.
     var number: UInt64
-    /// The group's index and number.
+    /// The group's index in the group table, which a later group may reuse, and its number, which is never
+    /// reused.
     var group: GroupIndex
     var groupNumber: UInt64
     var groupKey: String
@@ -110,7 +111,8 @@ struct Flush: Sendable {
     }
 
     /// Hashes of the alerts that need no first page from a delivery: the receiver has them as firing, or was
-    /// notified of their resolution. An older resolution belongs to the previous incident.
+    /// notified of their resolution. A resolution does not count if it was logged before the alert ended and
+    /// before this flush began, because it belongs to the previous incident.
     private func handledAlerts(of i: Int, _ tables: Tables) -> Set<UInt64> {
         guard let entry = tables.notificationLog[logKey(of: i)] else { return [] }
         let resolved = Set(entry.resolved)

@@ -28,7 +28,8 @@ enum FlushPlan: Sendable {
     /// an acknowledgement.
     var marks: [AlertMarks]? { if case .onCall(_, let marks) = self { marks } else { nil } }
 
-    /// Why a receiver is notified. This can differ from the role of its integrations with `after`.
+    /// Why a receiver is notified. An integration that its `after` setting delays can have another role than
+    /// its receiver.
     func role(of receiver: Receiver) -> Delivery.Role? {
         guard case .onCall(let recipients, _) = self else { return .own }
         return recipients.first { $0.receiver.name.sameBytes(as: receiver.name) }?.role

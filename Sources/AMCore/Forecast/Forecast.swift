@@ -11,9 +11,10 @@ package struct Forecast: Sendable {
         package var reason: NotifyReason
         /// The receiver as the route or the step names it. For a schedule, `integration` is the participant's.
         package var addressee: String
-        /// Whether the integration has `after`.
+        /// Whether the integration is notified only after a delay (its setting `after`).
         package var isDelayed: Bool
-        /// A name for the integration's messages, such as `call`, or empty.
+        /// What users call the integration's messages: `call` for a phone call, or `text message`. Empty for
+        /// other integrations.
         package var medium: String
         /// Whether the integration's last attempt has failed.
         package var isRetry: Bool
@@ -26,7 +27,7 @@ package struct Forecast: Sendable {
 
     package init() {}
 
-    /// One page for each escalation step, and one for each integration with `after`.
+    /// One page for each escalation step, and one for each integration that its `after` setting delays.
     package var steps: [Page] {
         pages.reduce(into: []) { steps, page in
             let isListed = steps.contains { !$0.isDelayed && $0.addressee.sameBytes(as: page.addressee) }

@@ -15,8 +15,8 @@ enum LogRecord: Sendable, Equatable {
     case handover(HandoverNotice, to: IntegrationID)
     case status(LoggedStatus, groupKey: String, IntegrationID)
     case bundle(Bundle)
-    /// The escalation steps of a group that users triggered early. `route` is
-    /// `RouteTable.Entry.escalationNumber`.
+    /// The escalation steps of a group that users triggered early. Several routes can have the same group
+    /// key, so `route` tells them apart (`RouteTable.Entry.escalationNumber`).
     case advances([Escalation.Advance], groupKey: String, route: Int)
     /// Hashes of the silenced alerts in the last notice of a silence.
     case silenced([UInt64], groupKey: String, IntegrationID)

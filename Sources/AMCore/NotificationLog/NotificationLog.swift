@@ -10,7 +10,8 @@ package struct NotificationLog: Sendable {
     private var index = TextIndex()
     /// The names of the receivers that have entries.
     private(set) var receivers: Set<ByteKey> = []
-    /// The number of the records of inbound webhooks.
+    /// The number of entries that are not notifications, but store what inbound webhooks have received
+    /// (`LogRecord.inboundAlert` and `LogRecord.inboundState`).
     private(set) var inboundCount = 0
 
     package init() {}

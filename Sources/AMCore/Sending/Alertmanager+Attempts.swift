@@ -1,7 +1,7 @@
 internal import AMText
 
 /// Begins, ends and retries attempts, both for the notifications of groups and for handover notices. Several
-/// attempts can be sent as one call or SMS, which is called a *bundle*.
+/// attempts can be sent as one phone call or SMS, which is called a *bundle*.
 extension Alertmanager {
     /// Begins an attempt, and returns the notification, which the caller sends alone or in a bundle.
     mutating func beginAttempt(

@@ -61,9 +61,11 @@ extension Alertmanager {
         for index in queues.all.indices { sendToQueue(index, .changed) }
     }
 
-    /// Removes a group from an integration's queue. Queueing has also added the integration to
-    /// `Group.missed`, so this is undone, unless the integration has `notify_missed`. That is needed even if
-    /// the queue has no such item: `missed` survives a restart, but queues do not.
+    /// Removes a group from an integration's queue.
+    ///
+    /// Queueing may have added the integration to `Group.missed`, the list of integrations with an
+    /// undelivered page. It is removed from there too, unless it has `notify_missed`. This is needed even if
+    /// the queue has no such item, because `missed` survives a restart and queues do not.
     mutating func withdraw(_ integration: IntegrationID, of group: GroupIndex) {
         sendToQueue(of: integration, .withdrawn(tables.groups[group].itemID(integration, in: group)))
         let receiver = tables.route(of: group).recipient(named: integration.receiver)
@@ -72,8 +74,8 @@ extension Alertmanager {
         }
     }
 
-    /// Whether a notification may be sent now. If so, the queue counts its attempt. Calls and SMS always wait
-    /// for the queue's timer, so that all that are due at once are combined into one message.
+    /// Whether a notification may be sent now. If so, the queue counts its attempt. Phone calls and SMS
+    /// always wait for the queue's timer, so that those that are due together become one message.
     /// - Parameter isRequestedByQueue: Whether the queue itself has requested this notification, because it is next.
     mutating func admit(_ id: QueueItem.ID, _ integration: IntegrationRef, isRequestedByQueue: Bool) -> Bool {
         guard let index = queues.index(of: id.integration) else { return true }

@@ -6,8 +6,9 @@ struct Delivery: Sendable {
     enum Role: Sendable, Equatable {
         /// It is the route's receiver, or the participant who is on call for it.
         case own
-        /// An escalation step is due, or an integration with `after`. `named` is the receiver as the step or
-        /// the route names it, which may be a schedule. `since` is when the escalation began.
+        /// An escalation step is due, or the delay of an integration with the setting `after` is over.
+        /// `named` is the receiver as the step or the route names it, which may be a schedule. `since` is
+        /// when the escalation began.
         indirect case step(named: String, since: Timestamp, dueAt: Timestamp, NotifyReason)
         /// It had one of the other roles earlier. Now it gets only the resolution of the alerts that it was
         /// paged for, or whose page it has missed.
@@ -23,7 +24,9 @@ struct Delivery: Sendable {
         }
     }
 
-    /// The `alerts` and `flushAlerts` of a `Notification`, and the indices of its alerts in the flush.
+    /// The alerts of one attempt. `alerts` are those in the message, and `positions` are their indices in the
+    /// flush. `flushAlerts` has all alerts of the flush if a label of the route is a template, and is
+    /// otherwise empty.
     struct SentAlerts: Sendable {
         var positions: [Int]
         var alerts: [NotifiedAlert]

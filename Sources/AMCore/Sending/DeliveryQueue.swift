@@ -51,8 +51,9 @@ struct DeliveryQueue: Sendable {
         case sentByPeer(QueueItem.ID)
         /// The item counts as failed for escalations.
         case failing(QueueItem)
-        /// The item's failures since this time were caused by the destination, and no longer count for
-        /// escalations.
+        /// The item has counted as failed because its destination was down or rejected everything. Now the
+        /// destination works again, or the item has left the queue. Escalations must forget the item's
+        /// failures from `since` on.
         case recovered(QueueItem.ID, since: Timestamp)
         /// An item failed and was not delivered before its group's next flush, which replaces it. It counts
         /// as a failed notification in the metrics.
@@ -71,13 +72,14 @@ struct DeliveryQueue: Sendable {
     private var startedAt: SteadyTime?
     /// When the wait after a failed attempt ends. It replaces the interval after that attempt.
     private var retryAt: SteadyTime?
-    /// The time of the newest log entry that this process did not write.
+    /// When a peer last sent a message to the destination, according to the notification log. This node's
+    /// own messages count too if they are from before the queue was created.
     private var peerSentAt: SteadyTime?
     /// When the next item will have waited too long for a destination that rejects everything.
     private var overdueAt: SteadyTime?
     private var nextNumber: UInt64 = 0
     private let limits: Limits
-    /// What the current call returns so far.
+    /// The actions that the running `handle` has collected so far, and will return.
     private var actions: [Action] = []
 
     init(_ destination: Destination, _ limits: Limits) {
@@ -88,8 +90,8 @@ struct DeliveryQueue: Sendable {
     /// - Parameter peerWait: How much longer than the interval this node waits after another one has delivered.
     func isReady(at now: SteadyTime, peerWait: GoDuration) -> Bool { readyAt(peerWait: peerWait) <= now }
 
-    /// The items that the next message covers: the first item and, for a call or SMS, the items of other
-    /// groups that are sent from the same account (`IntegrationRef.sender`).
+    /// The items that the next message covers. This is the first item. A phone call or SMS also covers the
+    /// items of other groups that are sent from the same account (`IntegrationRef.sender`).
     var next: [QueueItem] {
         guard let first = items.first.flatMap({ items[$0] }) else { return [] }
         guard let sender = first.sender else { return [first] }
