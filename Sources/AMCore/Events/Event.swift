@@ -99,7 +99,8 @@ package struct NotificationAttempt: Sendable, Equatable {
 package struct NotificationEvent: Sendable {
     package enum Origin: Sendable {
         case own(NotificationAttempt)
-        /// With the numbers of alerts in the peer's log entry; this node may know fewer.
+        /// A peer sent the notification. `firing` and `resolved` count the alerts in the peer's log entry.
+        /// The event's `alerts` may be fewer, because this node may not have them all.
         case peer(at: Timestamp, firing: Int, resolved: Int, reason: NotifyReason?)
     }
 
@@ -124,7 +125,8 @@ package struct NotificationEvent: Sendable {
     package var group: EventGroup
     /// The integration's kind, and its index among those of its kind in the receiver.
     package var integration: (kind: String, index: Int)
-    /// A name for the integration's messages, such as `call`, or empty if its kind says enough.
+    /// What the integration sends, such as `call` (a phone call) or `text message`. Empty if the kind of the
+    /// integration already says that.
     package var medium = ""
     package var alerts: [NotifiedAlert]
     package var origin: Origin

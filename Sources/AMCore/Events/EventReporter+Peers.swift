@@ -4,8 +4,8 @@ internal import AMText
 
 /// Finds groups by the hash of the group key, which is how entries of the notification log refer to them.
 struct GroupKeyIndex: Sendable {
-    /// The groups by the hash of their key. Entries of removed groups remain, so check `number` before using
-    /// one.
+    /// The groups by the hash of their key. Entries of removed groups remain, and a new group may reuse the
+    /// index. A `Group.number` is never reused, so compare it before using an entry.
     var groups: [UInt64: (index: GroupIndex, number: UInt64)] = [:]
     /// Indexes of the groups that were created since the last search.
     var added: [GroupIndex]
@@ -45,10 +45,11 @@ extension EventReporter {
     )
         -> [NotifiedAlert]
     {
-        // The event says what the peer has sent, whatever this node knows of the alerts.
         var scratch = ByteBuilder()
         let alerts = tables.groups[group].alerts.map { slot in
             let hash = AlertHash.hash(of: tables.alerts[slot].labels, tables.labels.texts, scratch: &scratch)
+            // Take `life` from the peer's log entry, not from this node's copy of the alert. The event must
+            // show the state that the peer has sent.
             return Flush.FlushAlert(
                 hash: hash, times: tables.alerts.times(of: slot), slot: slot,
                 life: resolved.contains(hash) ? .resolved : .firing)

@@ -9,14 +9,16 @@ struct EventReporter: Sendable {
     private let isShadow: Bool
     /// The events of this turn.
     private var latest: [Event] = []
-    /// The `endsAt` that was reported for each alert that timed out and is still in a group.
+    /// For each alert that expired without a resolution from its sender, the `endsAt` of its `alertEnded`
+    /// event. This prevents a second event while the alert is still in a group.
     private var reportedEnds: [AlertSlot: Timestamp] = [:]
-    /// By index of a group: its number, and how often it was flushed.
+    /// How often each group was flushed. A new group may reuse the index of a removed one, so `group` holds
+    /// the `Group.number`, which is never reused.
     private var flushCounts: [GroupIndex: (group: UInt64, count: UInt64)] = [:]
     private var mutes = MuteReporter()
     private var shifts: ShiftReporter
-    /// The name of each integration's messages, such as `call`, if it has one. Nil until it is rebuilt after
-    /// a configuration change.
+    /// The medium of each integration that has one, such as `call` (a phone call) or `text message`. Nil from
+    /// a configuration change until the next review.
     private var media: [IntegrationID: String]?
     /// The other nodes of the cluster.
     var nodes: [ClusterView.Peer] = []
@@ -173,8 +175,8 @@ struct EventReporter: Sendable {
             integration: (id.kind, id.index), alerts: attempt.alerts, origin: .own(own))
         if reportsAll, own.failure == nil {
             let muted = Set(flush.snapshot.indices).subtracting(flush.remaining).sorted()
-            // If the attempt belongs to a flush that was replaced, list no unsent alerts, because their slots
-            // may have been reused.
+            // An attempt is outdated if its flush was replaced while it was in flight. The slots of its
+            // alerts may have been reused since, so list no unsent alerts for it.
             let reported = flush.deliveries[i].isOutdated ? [] : flush.positions(of: i)
             let unsent = Set(reported).subtracting(flush.sentPositions(of: i)).sorted()
             event.flush = NotificationEvent.FlushDetails(

@@ -56,7 +56,8 @@ package struct HistoryQuery: Sendable {
     package var isPartial = false
     /// Applies only to alert records.
     package var isResolved: Bool?
-    /// Whether to also select shift records that are not handovers.
+    /// Whether to select all shift records instead of only handovers. An ongoing shift is recorded again at
+    /// regular intervals, and these records are its *renewals*.
     package var includesRenewals = false
     /// The maximum number of records per page.
     package var limit = 100

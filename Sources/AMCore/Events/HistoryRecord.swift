@@ -30,7 +30,8 @@ package struct HistoryRecord: Sendable, Equatable {
         package var group: EventGroup
         /// Has the form `KIND[INDEX]`.
         package var integration: String
-        /// A name for the integration's messages, such as `call`, or empty if its kind says enough.
+        /// What the integration sends, such as `call` (a phone call) or `text message`. Empty if the kind of
+        /// the integration already says that.
         package var medium = ""
         /// Nil if a peer delivered the notification.
         package var attempt: NotificationAttempt?

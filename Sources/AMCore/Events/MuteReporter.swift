@@ -15,7 +15,8 @@ struct MuteReporter: Sendable {
     /// reported when this changes.
     private typealias Mark = UInt64
 
-    /// For each group with muted alerts: the group's number, and the mark of each muted alert by its hash.
+    /// For each group with muted alerts, the marks of these alerts by alert hash. A new group may reuse the
+    /// index of a removed one, so `group` holds the `Group.number`, which is never reused.
     private var reported: [GroupIndex: (group: UInt64, byAlert: [UInt64: Mark])] = [:]
 
     /// Call when a flush has passed the stages that remove alerts.

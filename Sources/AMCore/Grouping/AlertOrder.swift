@@ -4,8 +4,8 @@
 struct AlertOrder {
     /// A label with the start of its value, which decides most comparisons.
     fileprivate struct Value {
-        /// The first eight bytes, big-endian. The default is not valid UTF-8, and makes a missing label sort
-        /// last.
+        /// The first eight bytes of the value, big-endian. A missing label has `UInt64.max`. No UTF-8 string
+        /// starts with these bytes, so a missing label sorts last.
         var head = UInt64.max
         var label = LabelID.max
     }

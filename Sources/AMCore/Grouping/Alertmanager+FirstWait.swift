@@ -25,9 +25,9 @@ extension Alertmanager {
         }
     }
 
-    /// Call when an alert joins a group, or a sender posts it to this node. After a restart, the group's
-    /// timer starts again at its first post, and not at startup. Prometheus may have restarted too, and then
-    /// posts nothing for minutes.
+    /// Call when an alert joins a group, or a sender posts it to this node. After a restart, a group's timer
+    /// starts again when the first of its alerts is posted. Startup would be too early: Prometheus may have
+    /// restarted too, and then posts nothing for minutes.
     /// - Parameter startsAt: The start as posted. The stored alert may have an earlier one from before the
     ///   restart, which Alertmanager would have forgotten.
     mutating func restartTimerAtFirstPost(of slot: AlertSlot, startsAt: Timestamp, in group: GroupIndex) {
@@ -64,7 +64,8 @@ extension Alertmanager {
     /// alert for the other integrations.
     func flushOutlastsFirstWait(of group: GroupIndex) -> Bool {
         guard let flush = tables.flush(of: group), !flush.awaitsCluster else { return false }
-        // A flush that waits for the nodes before this one is not replaced, or the new alert would skip that wait.
+        // Do not replace a flush that still waits for the nodes with a lower cluster position. The new alert
+        // would skip that wait.
         // Scene: `an alert that ends the first wait still waits for the nodes before this one`
         guard flush.startedAt.steady + positionWait < now.steady else { return false }
         let end = tables.groups[group].firstWaitEnd
@@ -90,6 +91,8 @@ extension Tables {
         let lacksNotification = own.integrations.contains { integration in
             let id = IntegrationID(integration, of: own)
             let last = group.lastNotifications.first { $0.integration == id }
+            // An integration with an `after` delay is notified only later, if nobody acknowledges, so skip
+            // it.
             return integration.after == .zero && last?.success?.firing ?? 0 == 0
         }
         return lacksNotification && settings.intervals(muting: route(of: index).route, at: now).isEmpty

@@ -2,8 +2,9 @@ internal import AMText
 
 /// Groups collect alerts and wait for their timers.
 extension Alertmanager {
-    /// Adds an alert to its group of a route, and creates the group if there is none. `probe` must contain the
-    /// alert's labels.
+    /// Adds an alert to its group of a route, and creates the group if there is none.
+    /// - Precondition: The alert's labels are loaded into `probe`, the engine's reusable buffer for label
+    ///   lookups.
     mutating func join(_ slot: AlertSlot, _ route: Int) {
         let startsAt = tables.alerts[slot].times.startsAt
         if let known = probedGroup(of: route) {
@@ -55,8 +56,9 @@ extension Alertmanager {
             at: due)
     }
 
-    /// Begins a flush when a group's timer fires. If another flush is running, only marks the group as
-    /// overdue, unless the new flush is urgent or the running one can be replaced.
+    /// Begins a flush when a group's timer fires. If the previous flush is still running, the group is
+    /// normally only marked as overdue, and is flushed when that flush ends. The new flush does not wait if
+    /// an on-call event makes it urgent, or if it may replace the running one.
     mutating func groupIsDue(_ index: GroupIndex, _ timer: TimerQueue.Item, hasWaited: Bool) {
         let group = tables.groups[index]
         if tables.flush(of: index)?.isReplaceable == false, !onCall.isUrgent(group: index),
@@ -84,8 +86,9 @@ extension Alertmanager {
 
     func row(of index: GroupIndex, labels texts: LabelSet? = nil) -> GroupRow {
         let group = tables.groups[index]
-        // Queues are not stored. So a flush that is running or queued is repeated after a restart, and enters
-        // the queues again. A failed flush is repeated too, because the restart may have fixed its receiver.
+        // `isFlushing` makes the node repeat the flush after a restart. That is needed for a running flush
+        // and for queued notifications, because the queues are not stored. A failed flush is repeated too,
+        // because the restart may have fixed its receiver.
         let isFlushing = group.flush != nil || !group.queued.isEmpty || group.hasFailed
         let row = GroupRow(
             number: group.number, route: tables.routes.entries[group.route].identity,

@@ -54,8 +54,9 @@ extension Alertmanager {
         restartTimersAfterReload()
     }
 
-    /// How many alerts one turn moves or removes. The number grows with the table, because each such turn
-    /// also walks through the lists that contain the alerts.
+    /// How many alerts one turn moves or removes. Each such turn also walks through whole lists of alerts,
+    /// such as those of the groups. So the slice grows with the alert table, which limits the number of
+    /// walks.
     var slice: Int { max(options.limits.slice, tables.alerts.count / 64) }
 
     /// Records that an alert leaves the groups of routes that it no longer matches. A group releases all such

@@ -41,18 +41,19 @@ package struct Group: Sendable {
     package var queued: [IntegrationID] = []
     /// Distinguishes the current timer from those that it replaced in the queue.
     package var timer: UInt32
-    /// The hash of its key, or 0 until its first flush. The notification log uses it to keep the entries of
-    /// existing groups beyond their expiry.
+    /// The hash of the group key, or 0 until the first flush. While the group exists, notification log
+    /// entries with this hash are kept even after their expiry.
     package var keyHash: UInt64 = 0
     /// The hash of the group's row in the journal, or 0 if unknown.
     var writtenHash = 0
-    /// Integrations that must report resolved alerts even if they never reported them as firing. An
-    /// integration is listed while its notification waits in a queue. With `notify_missed`, it is also listed
-    /// from a failure until its next success. Without duplicates.
+    /// Integrations that may have missed a firing notification. They must report resolved alerts even if they
+    /// never reported them as firing. An integration is listed while its notification waits in a queue. With
+    /// `notify_missed`, it is also listed from a failure until its next success. Without duplicates.
     package var missed: [IntegrationID] = []
-    /// The integrations whose failed attempts reached some recipients, each with the timestamp of its log
-    /// entry at that time, or zero if it had none. Until there is a newer entry, these recipients know more
-    /// than the log says.
+    /// The integrations with a failed attempt that still reached some recipients. The notification log does
+    /// not record such an attempt, so these recipients know more than the log says. The value is the
+    /// timestamp of the log entry at that time, or zero if there was none. A newer log entry makes the
+    /// element obsolete.
     var partlyNotified: [LogKey: Timestamp] = [:]
     /// The last results of its integrations. Without duplicates.
     package var lastNotifications: [LastNotification] = []

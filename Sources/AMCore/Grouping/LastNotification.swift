@@ -38,8 +38,8 @@ extension Group {
     private static var failureLength: Int { 500 }
 
     mutating func setLastSuccess(of flush: borrowing Flush, _ i: Int, at now: Timestamp) {
-        // The notice of a silence only clears the failure. It is not recorded as the last success, because
-        // `repeat_interval` does not count from it.
+        // A notice that says that the alerts were silenced only clears the failure. It is not recorded as the
+        // last success, because `repeat_interval` does not count from it.
         guard flush.deliveries[i].reason != .silenced else {
             return change(flush.deliveries[i].id) { $0.failure = nil }
         }
@@ -77,9 +77,9 @@ extension Group {
         }
     }
 
-    /// With `notify_missed`, remembers that a delivery failed to report firing alerts, until its
-    /// integration's next success. A receiver that only waits for resolutions (`Role.former`) is skipped,
-    /// because it already knows its alerts.
+    /// Call when a delivery has failed. If it had firing alerts and the integration has `notify_missed`, adds
+    /// the integration to `missed`, so that it later reports these alerts as resolved. A former recipient
+    /// (`Role.former`) is skipped, because it is only sent resolutions.
     mutating func markMissed(of flush: Flush, _ i: Int) {
         let delivery = flush.deliveries[i]
         guard delivery.integration.notifyMissed, delivery.integration.sendResolved, delivery.role != .former,

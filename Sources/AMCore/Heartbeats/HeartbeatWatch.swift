@@ -83,8 +83,9 @@ package struct HeartbeatWatch: Sendable {
         guard isMissing(at: now.wall) else {
             reviewAt = now.steady + min(deadline - now.wall, limits.maxReviewInterval)
             if hasBeatSinceNotification {
-                // The receiver was paged for an alert that this node does not have. Post it as resolved, or
-                // the next alert would look like a repeat.
+                // A receiver was paged before startup and a beat has arrived since, but this node does not
+                // have the alert. Post it as resolved. Otherwise the next incident would look like a repeat
+                // of that page.
                 return [post(from: now.wall, until: now.wall)]
             }
             // If a peer raised the alert, resolve it only for a beat that came after it began, because the
@@ -141,8 +142,8 @@ package struct HeartbeatWatch: Sendable {
         renewAt = now.steady + limits.heartbeats.resend
         reviewAt = min(reviewAt, now.steady + limits.heartbeats.resend)
         let raised = post(from: deadline, until: now.wall + limits.heartbeats.alertLife)
-        // If a beat came after the firing alert began, this node has missed its resolution. Resolve it first,
-        // or the new alert would keep its start.
+        // The stored alert may still fire although a beat came after it began. This node has then missed its
+        // resolution. Resolve it first, or the new incident would keep the old `startsAt`.
         guard let firing, let end = beat(after: firing) else { return [raised] }
         return [post(from: firing.startsAt, until: end), raised]
     }

@@ -41,7 +41,8 @@ struct Heartbeats: Sendable {
     /// Whether posted alerts can be beats.
     var hasMatchers: Bool { matcher != nil }
 
-    /// The hashes of the group keys whose log entries must stay, however old they are.
+    /// The hashes of the group keys under which the heartbeats are stored in the notification log. Entries
+    /// with these keys are kept even after their expiry.
     var keyHashes: [UInt64] { watches.map { TextHash.of($0.heartbeat.groupKey) } }
 
     /// Switches to the heartbeats of a new configuration.

@@ -1,6 +1,7 @@
 package import AMText
 
-/// What the engine keeps for inbound webhooks, beside their records in the notification log.
+/// The engine's in-memory state for inbound webhooks. The durable state is in the notification log, as
+/// *records*: which webhook posted each alert, and the last event for each set of `identified_by` values.
 struct Inbound: Sendable {
     var reserve: InboundReserve
     var eviction: InboundEviction
@@ -50,8 +51,9 @@ extension Alertmanager {
         pending.add(.effect(.reply(request, refused == 0 ? .done : .unavailable(rejection))))
     }
 
-    /// Whether an alert from the journal or from a peer is an inbound alert that fits into the reserve. If
-    /// so, it is added to the reserve.
+    /// Tries to add an alert from the journal or from a peer to the reserve, which is extra capacity beyond
+    /// the limits on alerts. Only unresolved alerts of inbound webhooks qualify. Returns whether it was
+    /// added.
     mutating func admitToInboundReserve(_ body: AlertBody, _ times: AlertTimes) -> Bool {
         tables.notificationLog.inboundCount > 0 && !times.isEndedBySender
             && tables.notificationLog.origin(of: body.fingerprint) != nil && inbound.reserve.admits(body)
@@ -143,8 +145,9 @@ extension Alertmanager {
         {
             return
         }
-        // Never shorten the expiry: a peer that is down must still find the recovery for as long as its copy
-        // of the alert fires.
+        // Never shorten the expiry. A peer that is down may miss a recovery, and its copy of the alert then
+        // fires until the old `endsAt`. If the peer returns before that, it needs this record to resolve the
+        // alert.
         let expiry = max(end + limits.recordLife, known?.expiresAt ?? end)
         write(tables.notificationLog.entry(for: record, at: now.wall, life: expiry - now.wall))
     }

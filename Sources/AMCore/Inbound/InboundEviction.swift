@@ -1,7 +1,8 @@
 internal import AMText
 
-/// Chooses which records of inbound webhooks to evict from the notification log when their limit is reached:
-/// the oldest records whose alerts are resolved.
+/// Inbound webhooks store *records* about their alerts in the notification log (`InboundOrigin` and
+/// `InboundState`), and the number of records is limited. At the limit, this chooses the records to evict:
+/// the oldest ones whose alerts are resolved.
 struct InboundEviction: Sendable {
     private let limit: Int
     private let pause: GoDuration
@@ -12,9 +13,9 @@ struct InboundEviction: Sendable {
 
     init(_ limits: Limits) { (limit, pause) = (limits.inbound.records, limits.overload.searchPause) }
 
-    /// Call when a request has resolved an alert, whose record can then be evicted. After a search that found
-    /// too few such records, `choose` waits for `pause`. It searches earlier if many alerts have been
-    /// resolved since.
+    /// Call when a request has resolved an alert, which makes its record evictable. After a search that found
+    /// too few evictable records, `choose` normally waits for `pause`. Many calls of this method end that
+    /// wait.
     mutating func countEnd() { endsSinceSearch += 1 }
 
     /// Returns the records to remove so that `needed` more fit. It frees an extra tenth of the limit, so that
@@ -46,7 +47,8 @@ struct InboundEviction: Sendable {
             case .inboundState(let state): state.firing
             default: []
             }
-        // An expired alert needs its record until its receivers have been sent "timed out".
+        // An alert that expired without a recovery gets the annotation "timed out" in its resolved
+        // notification. That depends on its record, so keep the record until the alert has left its groups.
         return alerts.compactMap { tables.alerts.find($0) }.allSatisfy {
             tables.isResolved($0, at: now)
                 && (tables.alerts[$0].times.isEndedBySender || tables.alerts[$0].groups.isEmpty)

@@ -1,7 +1,7 @@
 internal import AMText
 
-/// Which inbound webhook has posted an alert. It is a `LogRecord`, so it outlasts a restart and reaches the peers,
-/// and the alert itself is like any other.
+/// Says which inbound webhook has posted an alert. The alert itself does not store this. It is a record in
+/// the notification log (`LogRecord`), so it survives a restart and reaches the peers.
 struct InboundOrigin: Sendable, Equatable {
     var webhook: String
     var eventTime: Timestamp?

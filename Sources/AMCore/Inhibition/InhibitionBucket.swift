@@ -6,7 +6,7 @@ struct InhibitionBucket: Sendable {
     /// Sources that match the same source matchers and the same target matchers of the rules. Every rule
     /// treats them alike.
     struct Kind: Sendable {
-        /// The number of the source matchers that they match, in `InhibitionPlan.sources`.
+        /// The source matchers that they match, as an index into `InhibitionPlan.sources`.
         var side: UInt32
         /// The target matchers that they match, as an index into `InhibitionTable.targetSets`.
         var targets: UInt32
@@ -16,7 +16,7 @@ struct InhibitionBucket: Sendable {
             self.side == side ? self.targets < targets : self.side < side
         }
     }
-    /// The number of the list of `equal` names.
+    /// The `equal` label names, as an index into `InhibitionPlan.equalNames`.
     var equal: UInt32
     /// The labels with these names that the sources have.
     var labels: LabelRun

@@ -1,19 +1,19 @@
 /// The inhibition rules in numbered form. A rule has two *sides*, its source matchers and its target
 /// matchers, and each distinct side is stored once, even if several rules share it. Never changes.
 struct InhibitionPlan: Sendable {
-    /// By rule: its source side, which is a list of matchers together with the `equal` names, or `.max` if
-    /// the rule cannot inhibit any alert.
+    /// For each rule, the index of its source side, or `.max` if the rule cannot inhibit any alert. Rules
+    /// share a source side only if they have the same source matchers and the same `equal` names.
     private(set) var sideOfRule: [UInt32] = []
     /// By source side: its rules. In ascending order.
     private(set) var rulesOfSide: [ContiguousArray<UInt32>] = []
-    /// By source side: its list of `equal` names.
+    /// For each source side, the index of its `equal` names in `equalNames`.
     private(set) var equalOfSide: [UInt32] = []
     /// By target side: its rules. In ascending order.
     private(set) var rulesOfTarget: [ContiguousArray<UInt32>] = []
     /// Lists of `equal` names. Sorted by name.
     private(set) var equalNames: [[UInt32]] = []
-    /// The label names that the plan retains in the label table, with one element for each call of `pin`, so
-    /// that they can be released.
+    /// The IDs of the label names that the plan has retained with `pin`. Each must be released once for every
+    /// time that it is listed here.
     private(set) var pinned: [UInt32] = []
 
     /// The matchers of the source sides and of the target sides.

@@ -29,9 +29,9 @@ struct InhibitionRules {
     ) {
         alert.inhibitedAs = table.retainTargets(targets.matching(probe, labels))
         for side in sources.matching(probe, labels) {
-            // A manual page never inhibits, so it is not added to the table. But record that it matches the
-            // source side. If it matches the target side too, other alerts that match both sides must not
-            // inhibit it.
+            // A manual page never inhibits, so it is not added to the table. Still record that it matches the
+            // source side. Two alerts that both match both sides of a rule do not inhibit each other, and
+            // this also protects the page.
             guard !labels.texts.isManualPage(probe.run) else {
                 alert.inhibits.append(.inactive(side: side))
                 continue

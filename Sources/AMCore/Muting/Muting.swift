@@ -26,13 +26,14 @@ extension Silence {
     /// What a silence does, while it is active, to an alert that it matches.
     enum Effect: Sendable {
         case mutes
-        /// The alert is acknowledged: it stays in messages and causes none.
+        /// The alert is acknowledged. Notifications still list it, but it does not trigger one.
         case holds
-        /// Nothing: the alert is too new for this acknowledgement.
+        /// No effect: the silence is an acknowledgement, and the alert began after the time that it covers.
         case predates
     }
 
-    /// - Parameter beganAt: `AlertTimes.beganAt` of the alert.
+    /// - Parameter beganAt: When the alert began (`AlertTimes.beganAt`). An acknowledgement covers only
+    ///   alerts that began up to a certain time.
     func effect(onAlertSince beganAt: Timestamp) -> Effect {
         switch purpose {
         case .mute, .override: .mutes

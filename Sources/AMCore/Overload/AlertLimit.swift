@@ -77,8 +77,9 @@ struct AlertLimit: Sendable {
     static func weight(of body: AlertBody) -> Int { 1 + body.bytes.count / largeAlert }
 
     /// Whether an alert that is not in the table may be stored. Counts the rejection if not.
-    /// - Parameter isFromPeer: Whether a peer sent the alert. After a safe start the peers still have the
-    ///   storm, so only names with few alerts are accepted from them.
+    /// - Parameter isFromPeer: Whether a peer sent the alert. While the limit is lowered after a crash loop,
+    ///   the peers may still have the storm that caused it. So their alerts are treated as if the limit were
+    ///   reached.
     mutating func admits(_ body: AlertBody, isFromPeer: Bool = false, at now: SteadyTime) -> Bool {
         let used = isFromPeer && lowered != nil ? max(used, limit) : used
         guard limit > 0, used >= limit else { return true }

@@ -20,8 +20,9 @@ extension Alertmanager {
         }
     }
 
-    /// Stores a peer's entry in the peers' log. It is also stored in the shadow's own log if it is not a
-    /// notification (a beat, for example), or dates from before the end of the warm-up.
+    /// Stores a peer's entry in the peers' log. An entry that will not be compared also goes into the
+    /// shadow's own log. That applies to entries that are not notifications, such as the beat of a heartbeat,
+    /// and to entries from before the comparison began.
     /// - Returns: Whether the entry was new.
     mutating func observe(_ received: LogEntry) -> Bool {
         guard LogMerge.isNews(received, known: shadow?.peersLog[received.key], now: now.wall) else {

@@ -28,8 +28,8 @@ struct ComparedNotification: Sendable {
     var isPaired = false
     /// Whether its template has failed.
     var hasFailed = false
-    /// Whether the peers could not have sent it with the shadow's configured timers. If so, timing does not
-    /// excuse a difference.
+    /// Whether the peers sent it sooner or more often than the shadow's `group_wait` and `group_interval`
+    /// allow. A firing alert then counts as a difference even if it fired only briefly.
     var isFasterThanOurTimers = false
     private(set) var sampledAt: Timestamp?
     /// The alerts that this node has seen in the state that the notification reports, and those seen in
@@ -61,11 +61,13 @@ struct ComparedNotification: Sendable {
         if let last = [previous?.timestamp, otherSide?.timestamp].compactMap(\.self).max() {
             self.timing.allowForNewGroup(sinceLastEntry: time - last)
         }
-        // The shadow's own flush saw the alerts in this state, even if they change before the first sample.
+        // The shadow's own flush saw the alerts in the reported state. Record that now, because they may
+        // change before `sample` first checks them.
         if side == .shadow { agreed = firing.union(resolved) }
         guard side == .peers, let previous else { return }
-        // Estimate the peer's `repeat_interval`, which may be shorter than the shadow's. A log entry expires
-        // after twice that interval, unless the retention is shorter.
+        // The peer's `repeat_interval` may be shorter than the shadow's, so estimate it. A log entry normally
+        // expires after twice that interval. A short retention makes it expire sooner, so the estimate is at
+        // least the time since the previous entry.
         let halfLife = GoDuration(nanoseconds: (entry.expiresAt - time).nanoseconds / 2)
         self.timing.repeatInterval = min(timing.repeatInterval, max(halfLife, time - previous.timestamp))
     }

@@ -3,7 +3,7 @@ internal import AMText
 /// How far apart in time the shadow and its peers may act on the same alerts, because their timers began at
 /// different moments.
 struct ComparisonTiming: Sendable {
-    /// The minimum time between two reviews.
+    /// The minimum time between two checks of the notifications that are not judged yet.
     static let minPause = GoDuration.milliseconds(250)
     /// How late an entry may arrive: if gossip loses it, it comes with the next state exchange.
     private static let lateEntry = GoDuration.minutes(2)
@@ -14,7 +14,7 @@ struct ComparisonTiming: Sendable {
     /// The maximum time from a change to the flush that sees it.
     private(set) var interval: GoDuration
     var repeatInterval: GoDuration
-    /// How long the last peer waits for its position.
+    /// How long the peer with the last cluster position waits before it notifies.
     private let positionWait: GoDuration
     /// An allowance for the duration of an attempt, and for clocks that differ.
     let tolerance: GoDuration

@@ -38,9 +38,9 @@ struct KnownAlerts: Sendable {
         let fingerprint: Fingerprint
         /// When it was last seen muted, or in a state that did not last.
         var interruptedAt = Timestamp.zero
-        /// `firedUntil` is the last time at which flushes saw the alert firing. `pause` is for how long it
-        /// had been resolved before it last began to fire.
+        /// The last time at which the alert was firing, as far as flushes have seen.
         var firedUntil = Timestamp.epoch
+        /// How long the alert was resolved before its latest incident began.
         var pause: GoDuration?
         var startsAt = Timestamp.zero
         /// The receivers that the peers have notified of it.
@@ -117,8 +117,8 @@ struct KnownAlerts: Sendable {
         slot(of: hash, tables).map { tables.alerts[$0].times.startsAt }
     }
 
-    /// The route whose timers apply to an entry: the entry's own route if this configuration has it,
-    /// otherwise a route of one of its alerts.
+    /// Returns the route whose timers apply to a log entry. Normally this is the route of the entry's group.
+    /// A peer may have a route that the shadow lacks, and then a route of one of the entry's alerts is used.
     func route(of entry: LogEntry, _ tables: Tables) -> Route {
         let slot = (entry.firing + entry.resolved).lazy.compactMap { self.slot(of: $0, tables) }.first
         let ofAlert = slot.map(tables.matchedRoutes) ?? []

@@ -187,8 +187,8 @@ struct Shadow: Sendable {
             case .excused: totals.excused = 1
             case .partner: break
             case .different(var difference):
-                // If the notification is older than the last reload, do not blame the routes, because the
-                // cause was determined with the new ones.
+                // The notification is older than the last reload, but its cause was determined with the new
+                // routes. The old routes may have agreed with the peers, so do not blame the routing.
                 if let reloadedAt = restarts.reloadedAt, one.time < reloadedAt,
                     difference.cause == .otherReceiver || difference.cause == .otherGroup
                 {

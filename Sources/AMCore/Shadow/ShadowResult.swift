@@ -32,7 +32,8 @@ package struct ShadowResult: Sendable, Equatable {
         }
     }
 
-    /// The maximum number of differences listed per kind, and in `apart`. Older ones are only counted.
+    /// The maximum number of differences of each kind that are listed. The expected differences (`apart`)
+    /// share one such limit. Older ones are only counted.
     package static let maxPerKind = 250
     /// Receivers beyond this number are counted together, under the empty name.
     package static let maxReceivers = 5_000

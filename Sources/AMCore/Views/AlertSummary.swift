@@ -58,7 +58,7 @@ extension AlertmanagerView {
         return byReceiver
     }
 
-    /// By position of the route: its firing alerts, and the groups that contain them.
+    /// For each route in the route table, counts its firing alerts and the groups that contain them.
     package func routeCounts(at now: Timestamp) -> [(alerts: Int, groups: Int)] {
         var counts = Array(repeating: (alerts: 0, groups: 0), count: routes.entries.count)
         var firing = AlertSelector(AlertQuery(), self, at: now)
@@ -71,7 +71,8 @@ extension AlertmanagerView {
         return counts
     }
 
-    /// The inhibitions of the given alerts, by position of the first rule that inhibits each.
+    /// For each inhibition rule, lists which of the given alerts it inhibits (`target`), and by which alert
+    /// (`source`). An alert is listed only under the first rule that inhibits it.
     package func inhibitions(
         of slots: [AlertSlot], at now: Timestamp
     ) -> [[(source: Fingerprint, target: Fingerprint)]] {

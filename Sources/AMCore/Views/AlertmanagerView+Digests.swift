@@ -34,7 +34,8 @@ extension AlertmanagerView {
         return digest
     }
 
-    /// The digest of a list of groups. It covers alerts that are not listed, as route labels depend on them.
+    /// The digest of a list of groups. It covers all their alerts, even those that the query filtered out,
+    /// because the templates in a route's `labels` are rendered with all alerts of the group.
     package func digest(of listed: [ListedGroup], at now: Timestamp) -> ContentDigest {
         var digest = digest(of: listed.flatMap { groups[$0.index]?.alerts ?? [] }, at: now)
         for group in listed {

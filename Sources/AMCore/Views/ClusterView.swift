@@ -12,7 +12,8 @@ package struct ClusterView: Sendable {
     }
     /// The name of this node.
     package var name: String
-    /// Whether the cluster has settled. Once true, it stays true.
+    /// Whether the cluster has settled: after startup, the node waits until the number of nodes is stable.
+    /// Once true, it stays true.
     package var isReady: Bool
     /// Sorted by the bytes of their names.
     package var peers: [Peer]
@@ -53,7 +54,7 @@ package struct ClusterCounters: Sendable {
     /// Successful attempts to reconnect to failed peers.
     package var reconnections: UInt64 = 0
     package var failedReconnections: UInt64 = 0
-    /// Successful joins after the configured names were resolved again.
+    /// Successful joins of peers that were found by repeating the DNS lookup of the configured peer names.
     package var refreshJoins: UInt64 = 0
     package var failedRefreshJoins: UInt64 = 0
     /// Received silences that were forwarded.

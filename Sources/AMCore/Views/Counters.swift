@@ -67,7 +67,7 @@ package struct Counters: Sendable {
     package var inhibitorFed: UInt64 = 0
     /// The number of groups; set when a view is taken.
     package var groups = 0
-    /// Also set when a view is taken.
+    /// The state of the limit on all alerts; set when a view is taken.
     package var alertLimit = AlertLimitStatus()
     /// The number of expired silences of which only the id is kept; set when a view is taken.
     package var expiredSilenceIDs = 0

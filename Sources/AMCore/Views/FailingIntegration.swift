@@ -1,6 +1,7 @@
 internal import AMText
 
-/// An integration whose last attempt for at least one group has failed. A missed call does not count.
+/// An integration whose last attempt for at least one group has failed. A phone call that nobody answered
+/// does not count as a failure.
 package struct FailingIntegration: Sendable {
     package var id: IntegrationID
     /// The latest failure among the groups. Its `since` is the earliest of all their failures.

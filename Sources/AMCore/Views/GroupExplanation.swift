@@ -10,7 +10,7 @@ package struct GroupExplanation: Sendable {
     /// The labels by which its alerts are grouped.
     package var labels: LabelSet
     package var alertCount: Int
-    /// The state of the alert at the last flush, or nil if the explanation is of a group alone.
+    /// The state of the alert at the last flush, or nil if the caller asked about a group and not an alert.
     package var state: GroupedAlertState?
     /// Names of the time intervals that mute the group at the time of the query.
     package var mutedBy: [String]
@@ -21,7 +21,7 @@ package struct GroupExplanation: Sendable {
     package var lastNotifications: [LastNotification]
     /// The participant who is on call, if the receiver is an on-call one.
     package var onCall: String?
-    /// From when its escalation steps are counted, or nil if no escalation is running.
+    /// The time from which the delays of the escalation steps count, or nil if no escalation is running.
     package var escalatingSince: Timestamp?
     /// The group's queued notifications. Each of their integrations is in `lastNotifications`.
     package var waiting: [WaitingNotification]

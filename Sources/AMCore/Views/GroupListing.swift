@@ -88,7 +88,7 @@ extension AlertmanagerView {
 
 /// Collects alerts for their groups.
 private struct GroupMembers {
-    /// By index of a group: its position in `lists`, counted from 1, or 0 if it has no alerts.
+    /// For each group, its index in `lists` plus 1, or 0 if no alert was added to it.
     private var positions: IndexedArray<GroupIndex, UInt32>
     private var lists: [(group: GroupIndex, keys: [AlertOrder.Key])] = []
 

@@ -32,8 +32,9 @@ extension Receiver {
 
 /// A query for receivers, evaluated once for every route of a view.
 package struct ReceiverFilter {
-    /// By position of the route: whether the name matches, and whether all matchers do.
+    /// For each route, whether the name of its receiver matches the query.
     private var nameMatches: [Bool] = []
+    /// For each route, whether the labels of its receiver match the query.
     private var labelsMatch: [Bool] = []
     private let isOpen: Bool
     /// Cached results for each list of routes in `lists`: 0 is not tested yet, 1 is no match, and 2 is a

@@ -24,7 +24,8 @@ package struct UnpackedAlerts: ~Copyable {
         package var isCommon = false
     }
 
-    /// One for each unpacked alert. These are the first of the given slots, and there is at least one.
+    /// One for each unpacked alert, and never empty. If `limits` is reached, only a prefix of the given slots
+    /// is unpacked.
     package let heads: [Head]
     /// The labels of the first alert, then those of the second, and so on.
     package let labels: [Label]

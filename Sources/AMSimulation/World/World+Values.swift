@@ -31,9 +31,10 @@ extension World {
         // so an old description may then look like the newest one.
         guard clusterNodes.allSatisfy({ machines[$0].lastPause.upperBound < newest - 2 * workload.resend })
         else { return }
-        // If some clock was ahead, the stamps of updates stay at that future time until real time catches up,
-        // and only their counters grow. Nodes then cannot tell which of two concurrent updates is newer, so
-        // allow older values.
+        // Nodes order the updates of an alert by a `HybridStamp`: a wall time, and a counter that breaks
+        // ties. If a clock was ahead, the wall time of new stamps stays at that future value until real time
+        // catches up. The counters alone cannot show which of two concurrent updates is newer, so allow older
+        // values.
         let hasStampsAhead = checkers.furthestWrongTime > Self.moment(newest)
         let oldest = newest - (hasStampsAhead ? Self.propagationDelay : Self.transit)
         for alert in notification.alerts where !alert.isResolved {

@@ -56,7 +56,8 @@ final class HistoryBlock {
         return false
     }
 
-    /// A reader of the alerts, if this block was decoded from a `HistoryAlertList`.
+    /// The alerts of a failed attempt are stored as a separate block (`HistoryAlertList`), which holds alerts
+    /// instead of records. This reads these alerts, and is valid only for such a block.
     var listedAlerts: RowReader { RowReader(records) }
 
     /// The id of the `HistoryAlertList` that a record refers to, or nil if it has none.

@@ -32,8 +32,8 @@ struct ReplayInputs {
     /// themselves.
     private(set) var missing = (alerts: 0, silences: 0)
 
-    /// - Parameter settling: The time that both configurations need to send their first notifications of an
-    ///   alert.
+    /// - Parameter settling: How long it can take until the first notifications of an alert are sent. A
+    ///   replay compares an old and a new configuration, so pass the longer of their two times.
     /// - Throws: If an alert is invalid.
     init(
         _ past: RecordedPast, in window: ClosedRange<Timestamp>, settling: GoDuration,

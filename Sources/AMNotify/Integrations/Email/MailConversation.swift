@@ -374,8 +374,9 @@ extension MailConversation {
 
     private mutating func authenticate(by mechanism: Mechanism) async throws(Failure) {
         let step = "\(mechanism.name) auth"
-        // A password or a token is not sent over an unencrypted connection, except to a server on this
-        // machine.
+        // PLAIN and XOAUTH2 send their secret in the initial response. They require an encrypted connection,
+        // unless the server is on this machine. LOGIN has no initial response and is not checked, so it sends
+        // the password even without encryption, as in Alertmanager.
         if mechanism.initialResponse != nil, !connection.isEncrypted,
             !["localhost", "127.0.0.1", "::1"].contains(settings.host)
         {
