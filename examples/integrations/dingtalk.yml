@@ -1,6 +1,7 @@
 # DingTalk
 #
-# Posts Markdown to a group's custom bot. Only an empty line or a list item begins a new line.
+# Posts Markdown to a group's custom bot. DingTalk ignores single line breaks. To start a new line, use an empty line or
+# a list item.
 route:
   receiver: dingtalk
 receivers:

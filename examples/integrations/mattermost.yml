@@ -1,7 +1,7 @@
 # Mattermost
 #
-# Posts up to 300,000 bytes to an incoming webhook, which is Mattermost's default limit. With `attachments`, `text` has
-# at most 16,383 characters.
+# Posts to an incoming webhook. A request has at most 300,000 bytes, Mattermost's default limit. With `attachments`,
+# `text` has at most 16,383 characters.
 route:
   receiver: mattermost
 receivers:

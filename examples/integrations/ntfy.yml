@@ -1,8 +1,8 @@
 # ntfy
 #
 # Publishes to a topic. `server_url` has no default, because the public server shows a topic to whoever guesses
-# its name. For `ack_button`, a reverse proxy must allow `/ack/` without a login, or the app treats the login page as a
-# success.
+# its name. If you use `ack_button`, a reverse proxy in front of AMServer must allow `/ack/` without a login. Otherwise
+# the ntfy app shows success, but nothing is acknowledged.
 route:
   receiver: ntfy
 receivers:

@@ -5,7 +5,7 @@ import AMText
 package struct HTTPClientSettings: Sendable, Hashable {
     /// The user name and password for basic authentication.
     @Indirect package var basicAuth: BasicAuthSettings?
-    /// The `Authorization` header. `bearer_token` and `bearer_token_file` end up here too.
+    /// The `Authorization` header. `bearer_token` and `bearer_token_file` also set this header.
     @Indirect package var authorization: AuthorizationSettings?
     /// The OAuth 2.0 settings for fetching access tokens.
     @Indirect package var oauth2: OAuth2Settings?

@@ -37,8 +37,8 @@ struct BackupCommand {
             .string(
                 "temp.path", \.temporaryPath,
                 help: """
-                    Where --stdout creates and verifies its copy; by default $TMPDIR or /tmp, or else the \
-                    storage directory.
+                    The directory where --stdout creates and verifies its copy. The default is $TMPDIR, or /tmp \
+                    if that is not set. If the default cannot be used, the storage directory is used.
                     """
             ).placeholder("FOLDER"),
         ]

@@ -62,7 +62,7 @@ struct CheckConfigCommand {
                 "strict", \.isStrict, help: "Like --explain, but exit with 2 if there is a warning."),
             .toggle(
                 "compat", \.showsIncompatibilities,
-                help: "List the settings, names in templates, files and variables that need AMServer."),
+                help: "List what works only in AMServer: settings, template names, files and variables."),
             .toggle("json", \.writesJSON, help: "Write one JSON object about all files."),
             .toggle(
                 "look-for-files", \.looksForFiles, default: true,

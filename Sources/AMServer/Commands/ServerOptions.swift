@@ -167,16 +167,19 @@ extension ServerOptions {
             .toggle("log.silences", \.logsSilences, help: "Log changes of silences."),
             duration(
                 "alerts.gc-interval", \.alertGCInterval, "30m",
-                "How often resolved alerts are deleted. One whose end was posted in the last six minutes stays."
-            ),
+                """
+                How often resolved alerts are deleted. An alert is kept for at least six minutes after it was \
+                last posted as resolved.
+                """),
             int(
                 "alerts.per-alertname-limit", \.perAlertnameLimit, "0",
                 "The maximum number of alerts with the same alertname; 0: no limit."),
             .value(
                 "alerts.resolve-grace", \.resolveGrace, default: "0s",
                 help: """
-                    How long an alert that expires without being posted as resolved stays unconfirmed, so that a \
-                    restart of Prometheus does not resolve it. Use the longest "for" of your paging rules plus 5m.
+                    How long to wait before an expired alert is reported as resolved, if its sender did not \
+                    resolve it. This keeps a restart of Prometheus from resolving alerts. Use the longest "for" \
+                    of your paging rules plus 5m.
                     """ + FlagHelp.own
             ) { text in
                 guard let grace = try? GoDuration.parseFlag(text), grace >= .zero, grace <= .hours(7 * 24)
@@ -227,8 +230,8 @@ extension ServerOptions {
             .value(
                 "web.cors.origin", \.corsOrigin,
                 help: """
-                    The other origins whose pages may call the API; empty: none. Without this flag and an \
-                    access file, all may. Alertmanager 0.33 refuses this flag.
+                    The other origins whose pages may call the API; empty: none. If you set neither this flag \
+                    nor --web.access-file, every origin may call the API. Alertmanager 0.33 refuses this flag.
                     """
             ) { text in
                 do throws(RegexpError) {
@@ -294,7 +297,7 @@ extension ServerOptions {
             .strings("cluster.peer", \.cluster.peers, help: "An initial peer, host:port; may be repeated."),
             duration(
                 "cluster.peer-timeout", \.cluster.peerTimeout, "15s",
-                "How long a node waits, for each node at an earlier position, before it notifies."),
+                "Before it notifies, a node waits this long multiplied by its position (0 for the first)."),
             duration(
                 "cluster.peers-resolve-timeout", \.cluster.resolveTimeout, "15s",
                 "The time limit for looking up the peers' host names."),
@@ -315,7 +318,7 @@ extension ServerOptions {
                 "How often a peer is probed to see whether it is alive."),
             duration(
                 "cluster.settle-timeout", \.cluster.settleTimeout, "1m0s",
-                "How long after its start a node waits at most for its peers before it notifies."),
+                "The maximum time that a node waits for its peers at startup, without sending notifications."),
             duration(
                 "cluster.reconnect-interval", \.cluster.reconnectInterval, "10s",
                 "How often to try to reconnect to a lost peer."),

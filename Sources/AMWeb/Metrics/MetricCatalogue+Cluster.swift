@@ -79,7 +79,8 @@ extension MetricCatalogue {
     static let sharedMessages = counter(
         "amserver_cluster_shared_messages_total", "Messages with shared alerts, by direction.")
     static let sharedAlerts = counter(
-        "amserver_cluster_shared_alerts_total", "Alerts in messages with shared alerts, by direction.")
+        "amserver_cluster_shared_alerts_total",
+        "Alerts that this node sent to or received from other nodes, by direction.")
     static let sharedBytes = counter(
         "amserver_cluster_shared_bytes_total", "Bytes of messages with shared alerts, by direction.")
 }

@@ -15,7 +15,7 @@ enum MetricCatalogue {
     /// By `webhook`, which is empty for an unknown name, and `reason`.
     static let rejectedBodies = counter(
         "amserver_inbound_refused_total", "Requests rejected by inbound webhooks.")
-    /// By `alertname` with the feature `alert-names-in-metrics`.
+    /// Has the label `alertname` only if you set `--enable-feature=alert-names-in-metrics`.
     static let limited = counter(
         "alertmanager_alerts_limited_total", "Alerts dropped by the limit per alert name.")
     static let alertLimit = gauge("alertmanager_alerts_per_alert_limit", "The limit per alert name; 0: none.")
@@ -50,10 +50,10 @@ enum MetricCatalogue {
     /// By `integration`.
     static let requestsFailed = counter(
         "alertmanager_notification_requests_failed_total", "Notification requests that failed.")
-    /// By `integration`.
+    /// By `integration`. See [template errors](integrations.md#template-errors-and-long-messages).
     static let templateFallbacks = counter(
         "alertmanager_notification_template_fallbacks_total",
-        "Fields of messages whose template failed: sent with the plain facts in their place, or left out.")
+        "Message fields that were replaced or omitted because their template failed.")
     static let rejectedRecipients = counter(
         "amserver_mail_refused_recipients_total",
         "Recipients rejected by an SMTP server while other recipients got the email.")
@@ -73,7 +73,8 @@ enum MetricCatalogue {
     static let silences = gauge("alertmanager_silences", "Stored silences.")
     static let silencesState = gauge("alertmanager_silences_state_size", "Silences that are kept.")
     static let expiredSilenceIDs = gauge(
-        "amserver_expired_silence_ids", "Silences past their retention whose ID is still kept.")
+        "amserver_expired_silence_ids",
+        "Deleted silences whose ID is kept, so that an old copy from a peer cannot make them active again.")
     static let silencesMatchers = gauge(
         "alertmanager_silences_matcher_index_size", "Silences with compiled matchers.")
     static let silencesVersions = gauge(
@@ -181,19 +182,22 @@ enum MetricCatalogue {
         "amserver_journal_damaged_files", "Damaged files that were moved aside since startup.")
     static let unreadFiles = gauge(
         "amserver_snapshot_files_unreadable", "Files of Alertmanager's state that cannot be read.")
+    /// See [safe start](failures.md#too-many-alerts).
     static let safeStart = gauge(
-        "amserver_safe_start", "Whether there was a safe start within the last 30 minutes.")
+        "amserver_safe_start",
+        "Whether the server dropped its stored alerts in the last 30 minutes, after repeated crashes.")
     /// See [too many alerts](failures.md#too-many-alerts).
     static let totalLimit = gauge("amserver_alerts_limit", "The total alert limit; 0: no limit.")
     static let totalLimitUsed = gauge(
-        "amserver_alerts_limit_used", "How much of the total alert limit the stored alerts use.")
+        "amserver_alerts_limit_used",
+        "Stored alerts; a large alert counts several times. 0 if there is no total alert limit.")
     static let rejectedAlerts = counter(
         "amserver_alerts_refused_total", "New alerts rejected by the total alert limit.")
     static let logFrames = gauge(
         "amserver_journal_log_frames", "Pages in the journal's write-ahead log, of 4 KiB each.")
     static let droppedLogLines = counter(
         "amserver_log_lines_dropped_total", "Log lines dropped because the output was too slow.")
-    static let mailboxDepth = gauge("amserver_mailbox_depth", "Inputs that wait for the engine.")
+    static let mailboxDepth = gauge("amserver_mailbox_depth", "Internal events that wait to be processed.")
     static let deliveriesInFlight = gauge("amserver_deliveries_in_flight", "Notifications being sent.")
     /// By `integration`. All nodes count the same notifications.
     static let waiting = gauge(
@@ -201,14 +205,17 @@ enum MetricCatalogue {
     /// By `integration`. They do not count as failed notifications.
     static let unanswered = counter(
         "amserver_calls_unanswered_total", "Notifications whose phone call was not answered.")
-    static let turns = counter("amserver_turns_total", "Batches of inputs that the engine has processed.")
-    static let inputs = counter("amserver_inputs_total", "Inputs processed by the engine.")
+    /// This metric is not about on-call shifts.
+    static let turns = counter("amserver_turns_total", "Batches of internal events that were processed.")
+    /// Examples are posted alerts, messages from peers and results of attempts.
+    static let inputs = counter("amserver_inputs_total", "Internal events that the server has processed.")
     static let acknowledged = gauge(
         "amserver_alerts_acknowledged", "Firing alerts that are acknowledged and not muted.")
     /// By `integration`. Only on the nodes that fetch button presses.
     static let ackChannelUp = gauge(
         "amserver_ack_channel_up", "Whether this node receives the button presses of an integration.")
-    /// By `if`. Integrations with `after` count too.
+    /// By the label `if`, the step's condition: `unacknowledged` or `failed`.
+    /// Integrations with `after` count too.
     static let escalations = counter(
         "amserver_escalations_total", "Notifications delivered because an escalation step was due.")
     /// By `receiver` and `member`.

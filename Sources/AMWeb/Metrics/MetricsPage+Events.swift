@@ -40,10 +40,10 @@ extension MetricCatalogue {
     /// By `share`, the [kind of record](history.md#storage).
     static let historyOldest = gauge(
         "amserver_history_oldest_record_timestamp_seconds", "The time of the oldest record in the history.")
-    /// By `share`.
+    /// By `share`, the kind of record: `alerts`, `failures`, `turns` (shifts) or `others`.
     static let historyEvicted = counter(
-        "amserver_history_evicted_bytes_total", "Records that were deleted early because the history is full."
-    )
+        "amserver_history_evicted_bytes_total",
+        "Bytes of records that were deleted early because the history was full.")
 
     /// By `event_type`, `output` and `result`. A webhook's `output` includes the path of its URL.
     static let eventsRecorded = counter("alertmanager_events_recorded_total", "Events handed to an output.")

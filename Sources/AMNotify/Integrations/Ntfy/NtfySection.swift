@@ -14,7 +14,7 @@ struct NtfySection: ChatSection {
     /// A number from 1 to 5, or `min`, `low`, `default`, `high`, `max` or `urgent`. Default: 4 for firing
     /// alerts, 3 for a handover, else 2.
     var priority = ""
-    /// Tags, separated by commas. ntfy shows those that name an emoji before the title.
+    /// Tags, separated by commas. If a tag is the name of an emoji, ntfy shows that emoji before the title.
     var tags = ""
     /// The URL that a tap on the notification opens.
     var clickURL = ""

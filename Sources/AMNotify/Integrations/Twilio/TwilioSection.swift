@@ -11,8 +11,8 @@ struct TwilioSection: Sendable {
     var apiURL: WebURL?
     /// The SID of the account, which begins with `AC`. Default: `twilio_account_sid` of `global`.
     var accountSID = ""
-    /// The SID of an API key, to authenticate with instead of the account. The key's secret goes in
-    /// `auth_token`.
+    /// The SID of an API key. If it is set, the server authenticates with this key instead of the account's
+    /// token. The key's secret goes in `auth_token`.
     var apiKeySID = ""
     /// The account's token, or the secret of the API key. Default: `twilio_auth_token` of `global`.
     var authToken = Secret()
