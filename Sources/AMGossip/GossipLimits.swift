@@ -39,7 +39,7 @@ package enum GossipLimits {
     package static let nameChecks = 64
     package static let formerAddresses = 64
     /// Application messages that wait for gossip. If there are more, those that were already sent most often
-    /// are dropped at once. memberlist only prunes its queue periodically. AMServer only.
+    /// are dropped at once. AMServer only; Alertmanager has just the periodic pruning to 4096 messages.
     package static let userQueue = 65536
     /// Node names for which `GossipCounts.aliveMessages` has a counter. AMServer only.
     package static let countedNames = 4096

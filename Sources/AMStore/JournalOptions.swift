@@ -32,7 +32,7 @@ package struct JournalOptions: Sendable {
     /// How long `GroupCommit` delays a commit that no response or notification waits for.
     package var unawaitedMilliseconds = 5
     /// How long a commit with one waiting client is delayed, so that a second client can share it. This only
-    /// applies if the previous commit had several clients (see `GroupCommit`).
+    /// applies if several clients were waiting when the previous commit ended (see `GroupCommit`).
     package var secondWaiterMilliseconds = 1
     /// The maximum size of the file in pages, or 0 for no limit.
     package var pageLimit = 0

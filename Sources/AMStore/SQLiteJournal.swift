@@ -17,7 +17,7 @@ package final class SQLiteJournal {
 
     package let options: JournalOptions
     let folder: StorageFolder
-    /// The clock for the timestamps in the names of damaged files.
+    /// The clock for the timestamps in the names of files that are set aside, and in `amserver.starts`.
     let clock: OpeningClock
     var database: Database
     var statements: Statements
@@ -227,8 +227,8 @@ package final class SQLiteJournal {
         }
         if !isAfterCommit || folder.isLocked { return }
         do throws(OpeningFailure) { try folder.take() } catch {
-            // Fail only if another process holds the lock. If this process cannot create the lock file, no
-            // other process can either.
+            // Fail only if another process holds the lock or the path cannot be a directory. If this process
+            // cannot create the lock file, no other process can either.
             guard case .refused(let failure) = error else { return }
             throw SQLiteFailure(code: SQLITE_CORRUPT, text: failure.text)
         }

@@ -5,7 +5,7 @@ import AMText
 /// The row holds, in this order:
 /// - flags, the route, the labels, and the time of the next flush;
 /// - if a flush is running, a time and a list, both unused;
-/// - the integrations that failed to report firing alerts (`GroupRow.missed`), if there are any;
+/// - the integrations whose notification of firing alerts failed or is queued (`GroupRow.missed`), if any;
 /// - the on-call state (`GroupWatch`), if the group has one;
 /// - a checksum.
 enum GroupRowCodec {
