@@ -37,8 +37,8 @@ package struct EmailSection: Sendable {
     package var html = ""
     /// The plain text body. If empty, the email has no text part.
     package var text = ""
-    /// Whether to use STARTTLS, and to fail if the server does not offer it. With `false`, the email is
-    /// unencrypted unless implicit TLS is used. Default: `smtp_require_tls` of `global`.
+    /// Whether to use STARTTLS, and to fail if the server does not offer it. With `false` and without implicit
+    /// TLS, the email and a LOGIN password are sent unencrypted. Default: `smtp_require_tls` of `global`.
     package var requireTLS: Bool?
     /// The TLS settings. Default: `smtp_tls_config` of `global`.
     @Indirect package var tls: TLSClientSettings? = nil
