@@ -19,7 +19,8 @@ struct AlertMarks: Sendable {
     /// Set if an acknowledgement matches the alert but does not cover it, because the alert began too late.
     /// The value is the alert's start or the acknowledgement's end, whichever is earlier.
     private(set) var refiredAt = Timestamp.zero
-    /// Whether the alert's resolution is sent only to integrations that were notified that it fires.
+    /// Whether the alert's resolution is sent only to integrations that were notified that it fires, and not
+    /// yet that it is resolved.
     var endsQuietly = false
     /// When the latest active silence or acknowledgement began.
     private(set) var mutedAt = Timestamp.zero

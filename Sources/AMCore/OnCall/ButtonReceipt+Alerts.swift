@@ -43,8 +43,8 @@ extension ButtonReceipt {
     }
 
     /// Decides what a press of the message's button does. It acknowledges only alerts that have been neither
-    /// silenced nor acknowledged since the message. Pushover reports a press for a week, and an old press
-    /// must not renew an acknowledgement that has expired or was withdrawn.
+    /// silenced nor acknowledged since the message, and are not inhibited now. Pushover reports a press for a
+    /// week, and an old press must not renew an acknowledgement that has expired or was withdrawn.
     /// - Parameter sizeLimit: The maximum size of a silence in bytes, or 0 for no limit.
     package func press(in view: AlertmanagerView, at now: Timestamp, sizeLimit: Int = 0)
         -> ButtonPress.Decision

@@ -6,8 +6,8 @@ struct EscalationReview {
     /// An alert that is *free*: it fires, and is neither muted nor acknowledged.
     struct FreeAlert {
         var hash: UInt64
-        /// When the alert's last acknowledgement ended or, with `notify_when_unmuted`, its last silence. Zero
-        /// if never.
+        /// When the alert's last acknowledgement ended or was escalated. On a route with `pagesWhenUnmuted`,
+        /// the end of a silence counts too. Zero if never.
         var muteEndedAt: Timestamp
         /// The time of the latest event after which the alert is notified again even if the receiver knows
         /// it, such as the end of an acknowledgement. Zero if there is none.
@@ -146,8 +146,9 @@ struct EscalationReview {
     /// Whether this node has missed the end of its escalation, which began at `own`, before a peer began a
     /// new one at `later`. That is so if all free alerts became free after `own`.
     ///
-    /// It is also assumed if `later` is in one of `longGaps`. An alert may have resolved and fired again
-    /// during that gap. This node cannot detect that, because it keeps the alert's old start time.
+    /// It is also assumed if `later` is in one of `longGaps` that did not begin before `own`. An alert may
+    /// have resolved and fired again during that gap. This node cannot detect that, because it keeps the
+    /// alert's old start time.
     private func hasMissedEnd(ofCountSince own: Timestamp, before later: Timestamp) -> Bool {
         freeAlerts.allSatisfy { own < $0.freeSince }
             || longGaps.contains { own <= $0.begin && $0.begin < later && later <= $0.end }

@@ -76,7 +76,7 @@ private struct CachedMarks {
         starts = first...last
     }
 
-    /// Whether `marks` are also valid for another alert.
+    /// Whether the silences that mute or acknowledge the cached alert do the same for another alert.
     func isLike(_ other: borrowing Alert) -> Bool {
         guard starts.contains(other.times.beganAt) else { return false }
         return other.silences.withUnsafeBytes { others in

@@ -1,8 +1,8 @@
 internal import AMText
 
 /// A service may accept a phone call or a message, and later report its *final status*. If nobody answered or
-/// the message did not arrive, the integration counts as failing. Only a later final status that reports
-/// success ends that failure. It is not enough that the service accepts another message.
+/// the message did not arrive, the integration counts as failing. That failure lasts until a later final
+/// status reports success. It is not enough that the service accepts another message.
 extension OnCall {
     /// A failure that a service reports later counts as a failed attempt. The notification stays in the log, so
     /// it is not sent again before `repeat_interval`.
@@ -35,9 +35,9 @@ extension OnCall {
             for: .status(logged, groupKey: sent.groupKey, id), at: moment, life: life)
     }
 
-    /// A status record is kept for twice `repeat_interval`, or for twice this time if that is longer. An
-    /// integration with a minimum interval (`pause`) may repeat less often than a short `repeat_interval`
-    /// says.
+    /// A status record is kept for twice `repeat_interval`, or for twice this time if that is longer, but at
+    /// most for `retention`. An integration with a minimum interval (`pause`) may repeat less often than a
+    /// short `repeat_interval` says.
     private static let minStatusLifetime = GoDuration.hours(1)
 
     /// Adds the failures that the final statuses of the route's receiver report, and removes those that they

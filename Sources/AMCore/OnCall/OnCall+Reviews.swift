@@ -124,8 +124,9 @@ extension OnCall {
         }
     }
 
-    /// Records in the watch which inhibitions and time intervals mute the group. Unlike silences, they leave
-    /// no record of their end, so it is detected by comparing two reviews.
+    /// Records in the watch which inhibitions and time intervals mute the group, if its route has
+    /// `pagesWhenUnmuted`. Unlike silences, they leave no record of their end, so it is detected by comparing
+    /// two reviews.
     /// - Returns: Whether such a mute has ended for a firing alert.
     private func updateMutes(
         _ watch: inout GroupWatch, _ survey: GroupSurvey, _ route: Route, _ tables: Tables

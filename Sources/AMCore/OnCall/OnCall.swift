@@ -25,8 +25,8 @@ enum OnCallInput {
     case groupDropped(GroupIndex)
     /// There is a new configuration.
     case reloaded
-    /// A reload has removed a route, and with it a group. The values are the route's identity, and the
-    /// group's labels and watch.
+    /// A reload or a restart has removed a route, and with it a watched group. The values are the route's
+    /// identity, and the group's labels and watch.
     case routeRemoved(String, LabelSet, GroupWatch)
     /// After a reload or a restart, all alerts are in their groups.
     case regrouped
@@ -36,8 +36,8 @@ enum OnCallInput {
     case pageBegins(group: GroupIndex, hashes: [UInt64])
     /// An attempt has failed, either of this delivery or of the queue in which it waits.
     case attemptFailed(Delivery, group: GroupIndex)
-    /// A destination that was failing for all groups has recovered, so the integration's failures from
-    /// `since` on no longer count for the escalation.
+    /// A destination that was failing for all groups has recovered, or the group has left its queue. The
+    /// integration's failures from `since` on no longer count for the escalation.
     case destinationRecovered(IntegrationID, group: GroupIndex, since: Timestamp)
     case delivered(IntegrationID, group: GroupIndex)
 

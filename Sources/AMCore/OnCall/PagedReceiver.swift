@@ -3,8 +3,8 @@ internal import AMText
 /// A receiver that the running escalation has paged: the route's receiver, or the receiver of a step that is
 /// due. It is derived from the escalation and the rotations, and is not stored.
 ///
-/// An integration with the setting `after` waits that long after its receiver was paged. This type computes
-/// when such integrations are due.
+/// An integration with the setting `after` waits that long after its receiver was paged, or until all of the
+/// receiver's integrations without `after` have failed. This type computes when such integrations are due.
 struct PagedReceiver {
     /// The receiver as the route or the step names it.
     let name: String

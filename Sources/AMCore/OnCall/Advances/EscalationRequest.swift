@@ -8,7 +8,7 @@ package struct EscalationRequest: Sendable {
         var route: Int
         /// The beginning of the escalation, or nil if it begins with this request.
         var since: Timestamp?
-        /// How many of the route's steps are due after the request.
+        /// How many of the route's steps with `if: unacknowledged` are due after the request.
         var dueCount: Int
         /// How many steps come before the requested one, if acknowledged alerts are escalated. These steps
         /// count as due, but do not page again for those alerts.

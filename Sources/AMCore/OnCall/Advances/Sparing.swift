@@ -67,8 +67,8 @@ extension Escalation {
 }
 
 extension Escalation.RunningStep {
-    /// Whether to skip this step, because it would page the person who has asked to escalate. A request for a
-    /// later step also makes all earlier steps due, which may include the author's own.
+    /// Whether to skip this step, because it would page the person who has asked to escalate, and is due only
+    /// because they asked for a step that pages somebody else. A request also makes all earlier steps due.
     /// - Parameter receiver: Whom the step reaches.
     func isPassedOver(for receiver: Receiver, among steps: [Escalation.RunningStep], _ settings: Settings)
         -> Bool

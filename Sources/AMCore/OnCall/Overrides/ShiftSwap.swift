@@ -117,8 +117,8 @@ package struct ShiftSwap: Sendable {
             createdBy: "", comment: "")
         if let text = settings.fault(of: planned, among: settings.possibleStandIns) { throw .invalid(text) }
         let cover = settings.asSchedule(shift.schedule).cover(at: shift.startsAt)?.override
-        // If an override already covers exactly this shift, for example from an earlier swap, replace it. A
-        // second override would have the same start, and then either could win.
+        // If an override that names this schedule already covers exactly this shift, for example from an
+        // earlier swap, replace it. A second override would have the same start, and then either could win.
         let isReplaced = cover.map {
             $0.receiver != nil && max($0.startsAt, now) == shift.startsAt && $0.endsAt == shift.endsAt
         }
