@@ -36,7 +36,8 @@ package struct AlertRegister: Sendable, Hashable {
     ///
     /// Merging keeps the earlier `startsAt` while an alert fires. So if this register began before `start`
     /// and still fires then, there must have been a resolution in between. It is also proof if this register
-    /// is itself a resolution, or already marks `start` as the beginning of a new incident.
+    /// began before `start` and is itself a resolution, or if it already marks `start` as the beginning of a
+    /// new incident.
     func showsResolution(before start: Timestamp) -> Bool {
         guard times.startsAt < start else { return followsResolution && times.startsAt == start }
         return start < times.endsAt || times.isEndedBySender

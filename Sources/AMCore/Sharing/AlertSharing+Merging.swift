@@ -116,8 +116,8 @@ extension AlertSharing {
 
     // MARK: Records
 
-    /// Converts a received register and advances this node's clock to its stamp. Returns nil if its origin
-    /// did not fit into the `OriginTable`.
+    /// Converts a received register and advances this node's clock toward its stamp. Returns nil if its
+    /// origin did not fit into the `OriginTable`.
     private mutating func receive(_ register: PeerMessage.Register, origins: [UInt16?]) -> AlertRegister? {
         guard let origin = origins[register.origin] else { return nil }
         clock.receive(register.stamp, at: now.wall)

@@ -106,8 +106,8 @@ extension AlertSharing {
         scheduleBatch()
     }
 
-    /// The cluster's current time as a stamp, the timestamp that orders updates across nodes. It limits the
-    /// time at which a peer says that details were posted. A time in the future would make those details win
-    /// over later updates.
+    /// The cluster's current time as a stamp, the timestamp that orders updates across nodes. A peer's claim
+    /// that details were posted later than this is not believed unless a register is that new. Other nodes do
+    /// not know such a time, so their later updates would look older.
     var currentStamp: HybridStamp { HybridStamp(now.wall + clock.shift) }
 }

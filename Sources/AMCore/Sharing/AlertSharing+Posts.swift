@@ -52,8 +52,9 @@ extension AlertSharing {
         return effective
     }
 
-    /// Schedules sending an update to the peers. If the alert began or was resolved (`isNews`), it is sent at
-    /// once. Otherwise it is sent when a peer requests the new details or needs the new `endsAt`.
+    /// Schedules sending an update to the peers. It is announced if the alert began or was resolved
+    /// (`isNews`), or has new details while offers are off. Otherwise it is sent when a peer requests the new
+    /// details or needs the new `endsAt`.
     mutating func sendSoon(_ slot: AlertSlot, until end: Timestamp, isNews: Bool, hasNewDetails: Bool = false)
     {
         guard !peers.isEmpty else { return }
@@ -61,8 +62,8 @@ extension AlertSharing {
         sendRefresh(slot, until: end, isNews: isNews || hasNewDetails && !makesOffers)
     }
 
-    /// Sends this node's version of an alert: at once if `isNews`, otherwise before the `endsAt` that the
-    /// peers know.
+    /// Sends this node's version of an alert: as an announcement if `isNews`, otherwise before the `endsAt`
+    /// that the peers know.
     mutating func sendRefresh(_ slot: AlertSlot, until end: Timestamp, isNews: Bool) {
         guard isNews else { return refresh(slot, until: end, hasWaited: false) }
         // If the alert fires again, include its labels and details, because a peer may have deleted it while

@@ -91,8 +91,8 @@ extension AlertSharing {
         send(goodbye, to: peers)
     }
 
-    /// Sends one peer the registers, labels and details of alerts, up to `SharingLimits.recordsPerStep`
-    /// bytes.
+    /// Sends one peer the registers, labels and details of alerts. Stops after about
+    /// `SharingLimits.recordsPerStep` bytes, or if too many batches wait for the disk.
     /// - Returns: Whether some alerts were left out.
     mutating func sendRecords(of slots: [AlertSlot], to name: NodeName, _ reader: AlertReader) -> Bool {
         var packer = RecordPacker(header: plainHeader, size: limits.messageBytes)

@@ -7,7 +7,7 @@ import AMText
 ///
 /// - A *register* (`AlertRegister`) is one node's version of an alert, and its *stamp* is the time of its
 ///   last update. An alert's times result from merging all registers in the order of their stamps, so nodes
-///   with the same registers show the same alert.
+///   with the same registers show the same alert, and it ends when the freshest copy has ended.
 /// - An *announcement* sends a new or resolved alert to the peers as soon as it is on disk.
 /// - A *refresh* only extends `endsAt`. It is sent when the `endsAt` that the peers know comes near.
 /// - *Details* are annotations and generator URL. When they change, a node sends an *offer* with their hash,
@@ -69,8 +69,8 @@ struct AlertSharing: Sendable {
     var health = ClusterHealth()
     /// Why the last unreadable message could not be read.
     var lastDecodingError: PeerMessageError?
-    /// The number of alerts that are posted to other nodes but never to this one, and the nodes that get
-    /// them.
+    /// The number of alerts that are posted to other nodes but not to this one for a long time, and the nodes
+    /// that get them.
     var missingSenders = 0
     var missingSendersVia: [NodeName] = []
 
@@ -175,7 +175,8 @@ struct AlertSharing: Sendable {
     ///
     /// If a sender posts only to a peer, this node learns each new `endsAt` from that peer's refreshes. They
     /// normally arrive long before the old `endsAt`, but not while the peer is unreachable. So while any peer
-    /// is unreachable, an alert whose `endsAt` has passed counts as firing a little longer.
+    /// is unreachable, an alert whose `endsAt` has passed counts as firing a little longer, unless its sender
+    /// has resolved it.
     var endRule: EndRule {
         EndRule(behind: time.behind, relayWait: hasUnreachablePeer ? limits.unreachablePeerGrace : .zero)
     }

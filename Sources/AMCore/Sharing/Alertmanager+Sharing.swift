@@ -73,8 +73,9 @@ extension Alertmanager {
         }
     }
 
-    /// Whether an alert from another node may be stored. As for a posted alert, its label names must be
-    /// valid, and it must fit into the limit on all alerts and the limit per alertname.
+    /// Whether an alert from another node may be stored. Its label names must be valid here too, and it must
+    /// fit into the limit on all alerts and the limit per alertname. Both count all alerts of this node,
+    /// wherever they came from.
     private mutating func isAdmissible(_ body: AlertBody, _ times: AlertTimes) -> Bool {
         endOldestGraces()
         guard alertLimit.admits(body, isFromPeer: true, at: now.steady) else { return false }

@@ -29,7 +29,8 @@ package struct HybridClock: Sendable {
         return last
     }
 
-    /// Advances the clock to a stamp from another node. Returns whether the stamp is more than `reach` ahead.
+    /// Advances the clock to a stamp from another node, but at most `reach` past the current time. Returns
+    /// whether the stamp is further ahead than that.
     @discardableResult
     package mutating func receive(_ stamp: HybridStamp, at now: Timestamp) -> Bool {
         let farthest = HybridStamp(now + shift + reach)

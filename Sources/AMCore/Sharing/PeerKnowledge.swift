@@ -11,7 +11,7 @@ struct PeerKnowledge: Sendable {
     var lostAt: SteadyTime?
     /// The hash of its configuration, or 0 if unknown.
     var configuration: UInt64 = 0
-    /// The number of alerts that are posted to other nodes but never to this peer.
+    /// The number of alerts that are posted to other nodes, but not to this peer for a long time.
     var missingSenders = 0
     /// The nodes that those alerts are posted to, sorted.
     var via: [NodeName] = []

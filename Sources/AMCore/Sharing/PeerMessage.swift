@@ -74,7 +74,8 @@ package struct PeerMessage: Sendable, Hashable {
         }
     }
 
-    /// Counts the alerts that are posted to other nodes, but never to the node that sent this message.
+    /// Counts the alerts that are posted to other nodes, but have not been posted to the sending node for a
+    /// long time.
     package struct MissingSenders: Sendable, Hashable {
         package var alerts: Int
         /// The nodes that these alerts are posted to, as indices into `PeerMessage.names`.

@@ -46,8 +46,8 @@ package struct SharingLimits: Sendable {
     /// How long a peer that vanished without announcing a shutdown is assumed to be running behind a network
     /// partition.
     package var lostPeerTimeout: GoDuration = .minutes(2)
-    /// While a peer is unreachable, an alert whose `endsAt` has passed counts as firing for this much longer,
-    /// because that peer may have received an update.
+    /// While a peer is unreachable, an alert that expires without a resolution from its sender counts as
+    /// firing for this much longer, because that peer may have received an update.
     package var unreachablePeerGrace: GoDuration = .seconds(30)
     /// How long a resolved alert is kept after a peer went missing. The peer may return with a copy that
     /// still fires, and the resolved alert then overrides that copy. If the copy would fire for longer than

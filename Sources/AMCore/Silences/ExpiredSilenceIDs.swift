@@ -1,6 +1,6 @@
 internal import AMText
 
-/// Tombstones of deleted silences: only the id and the time of the last change.
+/// Tombstones of deleted silences, kept only in a cluster: the id, `endsAt` and the time of the last change.
 ///
 /// A silence may be edited or expired while a peer is down. If the peer returns after the silence was deleted
 /// here, it still has the old, active version. The tombstone shows that this version is outdated.

@@ -12,7 +12,7 @@ package enum SilenceContradiction {
     }
 
     fileprivate static func isPossible(_ matchers: [(name: String, op: MatchOperator)]) -> Bool {
-        // A conflict needs two matchers for the same label, except that a single `!~".*"` matches no alert.
+        // A conflict needs two matchers for the same label, or a single `!~` such as `!~".*"`.
         Set(matchers.map(\.name)).count < matchers.count || matchers.contains { $0.op == .notRegexp }
     }
 

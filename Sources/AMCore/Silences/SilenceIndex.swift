@@ -246,9 +246,9 @@ struct SilenceIndex {
         return matcher.requiredTexts.map { [IndexKey(name: matcher.name, .pattern($0))] }
     }
 
-    /// Chooses the matcher by which to index a set: the one that the fewest other sets share, or nil if none
-    /// is suitable. Often many silences share one common label, such as the cluster, and differ in another.
-    /// Also counts the set in `setCounts` under all its possible keys.
+    /// Chooses the matcher by which to index a set: the one that the fewest other sets share, weighted by
+    /// `IndexKey.weight`, or nil if none is suitable. Often many silences share one common label, such as the
+    /// cluster, and differ in another. Also counts the set in `setCounts` under all its possible keys.
     private mutating func bestAnchor(of set: [SilenceMatcher], counted: inout [UInt64])
         -> (matcher: Matcher, places: [IndexKey])?
     {

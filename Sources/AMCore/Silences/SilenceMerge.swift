@@ -15,7 +15,8 @@ package enum SilenceMerge {
     }
 
     /// Compares a peer's record with the known silence that has the same id. Silences from files do not go
-    /// through this check, so an expired one is loaded and stays until the next garbage collection.
+    /// through this check, so one whose `expiresAt` has passed is loaded and stays until the next garbage
+    /// collection.
     /// - Parameter knownSince: When the known silence was last changed, or nil if the id is unknown.
     package static func decide(_ record: SilenceRecord, knownSince: Timestamp?, now: Timestamp) -> Decision {
         if record.expiresAt < now { return .expired }

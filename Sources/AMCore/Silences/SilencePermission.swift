@@ -4,7 +4,7 @@ internal import AMText
 package struct SilencePermission: Sendable, Equatable {
     /// Limits a client to some alerts, such as `team="db"`. A silence lies within a scope if, for each of the
     /// scope's matchers, it restricts that label to values that the matcher accepts (see `Silence.pins`), or
-    /// has the identical matcher. Every silence lies within an empty scope.
+    /// has the identical matcher and requires the label. Every silence lies within an empty scope.
     package typealias Scope = [Matcher]
 
     /// A silence must lie within one of these.

@@ -41,7 +41,7 @@ enum SilencedSlots {
     }
 
     /// The slots of the alerts that may match all matchers: those accepted by the most selective `=` or `=~`
-    /// matcher, or all alerts if no matcher requires a label.
+    /// matcher that was tried, or all alerts if none of these requires its label.
     private static func candidates(
         _ matchers: [Matcher], _ labels: borrowing LabelTable, _ alerts: borrowing AlertTable
     ) -> [AlertSlot] {

@@ -27,7 +27,7 @@ package struct Chunked<Index: TableIndex, Element: Sendable>: Sendable {
         _modify { yield &chunks[index.ordinal >> 6][index.ordinal & 63] }
     }
 
-    /// The address of an element. It is valid until the table changes.
+    /// The address of an element, valid until the table changes. It does not touch the chunk's memory.
     @inlinable @inline(always)
     func address(of index: Index) -> UnsafePointer<Element> {
         let ordinal = index.ordinal
