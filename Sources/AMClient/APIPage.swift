@@ -60,7 +60,7 @@ public struct APIPageOutlook: Sendable, Hashable {
 
 /// A page that a person has sent to a schedule.
 public struct APIPage: Sendable, Hashable {
-    /// The result of one integration's latest attempt to send the page.
+    /// One integration's last notification that listed the page, or its last attempt if that has failed.
     public struct Delivery: Sendable, Hashable {
         public var receiver: String
         /// Such as `webhook[0]`.

@@ -21,7 +21,8 @@ package struct HTTPServerConfiguration: Sendable {
     package var tls: (@Sendable () -> Result<ServerTLS, HTTPServerError>)?
     /// The response if the handler has not responded within `limits.answerMilliseconds`.
     package var timeoutResponse: @Sendable () -> HTTPResponse = { HTTPResponse(status: 503) }
-    /// Decides from a request's header section whether and how much of its body is read. Must not block.
+    /// Decides from the header section of a request that may have a body whether and how much of it is read.
+    /// Must not block.
     package var bodyPolicy: @Sendable (HTTPRequest) -> BodyPolicy = { _ in .read }
     /// Called when the server itself rejects a request after parsing its header section. Must not block.
     package var refused: @Sendable (HTTPRequest, HTTPResponse) -> Void = { _, _ in }

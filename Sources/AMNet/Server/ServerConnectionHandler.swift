@@ -16,7 +16,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
 
     let loop: ServerLoop
     private(set) var connection: ServerConnection
-    /// Checks whether the client's certificate is still accepted. Nil if clients are not checked.
+    /// Checks whether the client is still accepted. Nil for plain HTTP.
     var admission: ClientAdmission?
     /// Set if the channel is a stream of HTTP/2.
     private let stream: HTTP2StreamWriter?
