@@ -59,8 +59,8 @@ extension Alertmanager {
         return now.steady < firstWaitEnd ? min(interval, firstWaitEnd - now.steady) : interval
     }
 
-    /// Whether a restarted timer has reached the end of `group_wait` while an earlier flush is still running.
-    /// The caller then replaces that flush. It may be retrying a broken integration, and must not delay a new
+    /// Whether the first wait of a restarted timer has ended while an earlier flush is still running. The
+    /// caller then replaces that flush. It may be retrying a broken integration, and must not delay a new
     /// alert for the other integrations.
     func flushOutlastsFirstWait(of group: GroupIndex) -> Bool {
         guard let flush = tables.flush(of: group), !flush.awaitsCluster else { return false }

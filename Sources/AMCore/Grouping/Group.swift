@@ -29,11 +29,11 @@ package struct Group: Sendable {
     package var isOverdue: Bool
     /// Whether its last flush failed.
     package var hasFailed = false
-    /// Whether the next posted alert restarts the timer with `group_wait`. Alertmanager would not have this
+    /// Whether the next posted alert restarts the timer as for a new group. Alertmanager would not have this
     /// group, for example after a restart, and would create it for that alert.
     var awaitsFirstPost = false
-    /// When the `group_wait` of a restarted timer ends. The group is flushed then, even if the timer from
-    /// before the restart has caused a flush shortly before.
+    /// When the wait of a restarted timer (`firstWait`) ends. The group is flushed then, even if the timer
+    /// from before the restart has caused a flush shortly before.
     var firstWaitEnd = SteadyTime(nanoseconds: .min)
     /// When the group was created, or zero if it was restored from the journal.
     var createdAt = Timestamp.zero
@@ -41,14 +41,15 @@ package struct Group: Sendable {
     package var queued: [IntegrationID] = []
     /// Distinguishes the current timer from those that it replaced in the queue.
     package var timer: UInt32
-    /// The hash of the group key, or 0 until the first flush. While the group exists, notification log
+    /// The hash of the group key. It may be 0 until the first flush. While the group exists, notification log
     /// entries with this hash are kept even after their expiry.
     package var keyHash: UInt64 = 0
     /// The hash of the group's row in the journal, or 0 if unknown.
     var writtenHash = 0
-    /// Integrations that may have missed a firing notification. They must report resolved alerts even if they
-    /// never reported them as firing. An integration is listed while its notification waits in a queue. With
-    /// `notify_missed`, it is also listed from a failure until its next success. Without duplicates.
+    /// Integrations with `send_resolved` that may have missed a firing notification. They must report
+    /// resolved alerts even if they never reported them as firing. An integration is listed while its firing
+    /// notification waits in a queue. With `notify_missed`, it is also listed from a failure until its next
+    /// success. Without duplicates.
     package var missed: [IntegrationID] = []
     /// The integrations with a failed attempt that still reached some recipients. The notification log does
     /// not record such an attempt, so these recipients know more than the log says. The value is the

@@ -77,9 +77,9 @@ extension Group {
         }
     }
 
-    /// Call when a delivery has failed. If it had firing alerts and the integration has `notify_missed`, adds
-    /// the integration to `missed`, so that it later reports these alerts as resolved. A former recipient
-    /// (`Role.former`) is skipped, because it is only sent resolutions.
+    /// Call when a delivery has failed. If it had firing alerts and the integration has `notify_missed` and
+    /// `send_resolved`, adds the integration to `missed`, so that it later reports these alerts as resolved.
+    /// A former recipient (`Role.former`) is skipped, because it is only sent resolutions.
     mutating func markMissed(of flush: Flush, _ i: Int) {
         let delivery = flush.deliveries[i]
         guard delivery.integration.notifyMissed, delivery.integration.sendResolved, delivery.role != .former,

@@ -5,9 +5,9 @@ internal import AMText
 /// Below the limit every alert is accepted. Above it there is a reserve of 25 % of the limit, so that a storm
 /// of one alertname does not block the others.
 ///
-/// An alertname may use the reserve only while its number of alerts is below a quarter of the free reserve.
-/// So the names with the most alerts are rejected first. Several storms in a row could still use up the
-/// reserve, so its last part is kept for names that have no alert yet.
+/// Several storms in a row could use up the reserve, so its last quarter is kept for names that have no alert
+/// yet. Any other name may use the reserve only while its number of alerts is below a quarter of what is free
+/// before that last quarter. So the names with the most alerts are rejected first.
 struct AlertLimit: Sendable {
     /// An alert counts against the limit with its *weight*: 1, plus 1 for every this many bytes of labels,
     /// annotations and URL.

@@ -9,7 +9,7 @@ extension Alertmanager {
     }
 
     /// At the limit, tries to free capacity for a new alert. It removes resolved alerts. If that is not
-    /// enough, it resolves alerts that still count as firing although their `endsAt` has passed.
+    /// enough, it ends the resolve grace of others (`endOldestGraces`).
     mutating func makeRoomForAlert() {
         if alertLimit.isReached, now.steady >= alertLimit.nextSearch {
             // The search for resolved alerts may be partway through the table, so continue it first. If that

@@ -6,8 +6,8 @@ package struct OverloadLimits: Sendable {
     /// rejections are logged.
     package var reviewInterval: GoDuration = .seconds(10)
     package var logInterval: GoDuration = .minutes(1)
-    /// The minimum time between two searches for resolved alerts while the limit is reached. Without it, each
-    /// new alert of a storm would start a search.
+    /// While the limit is reached, the pause after a search for resolved alerts has covered the whole table.
+    /// Without it, each new alert of a storm would start a search.
     package var searchPause: GoDuration = .seconds(1)
     /// How long the status shows a warning after the last rejection. Prometheus resends an alert sooner than
     /// this, so the warning stays for as long as the alert is rejected.

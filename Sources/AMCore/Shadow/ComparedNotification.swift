@@ -29,7 +29,8 @@ struct ComparedNotification: Sendable {
     /// Whether its template has failed.
     var hasFailed = false
     /// Whether the peers sent it sooner or more often than the shadow's `group_wait` and `group_interval`
-    /// allow. A firing alert then counts as a difference even if it fired only briefly.
+    /// allow. A firing alert that the shadow has not listed then counts as a difference even if it fired only
+    /// briefly.
     var isFasterThanOurTimers = false
     private(set) var sampledAt: Timestamp?
     /// The alerts that this node has seen in the state that the notification reports, and those seen in

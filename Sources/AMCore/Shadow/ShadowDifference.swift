@@ -25,8 +25,8 @@ package struct ShadowDifference: Sendable, Equatable {
         case newIncident = "new-incident"
         case afterStart = "after-start"
 
-        /// Whether the difference is expected even with the same configuration and alerts, and so is listed
-        /// separately.
+        /// Whether the difference is expected even with the same configuration and alerts. It is then listed
+        /// separately, and does not count as a difference.
         package var standsApart: Bool { self == .newIncident || self == .afterStart }
 
         package var heading: String {

@@ -12,8 +12,8 @@ package struct ClusterView: Sendable {
     }
     /// The name of this node.
     package var name: String
-    /// Whether the cluster has settled: after startup, the node waits until the number of nodes is stable.
-    /// Once true, it stays true.
+    /// Whether the cluster has settled: after startup, the node waits until the number of nodes is stable, or
+    /// until a timeout. Once true, it stays true.
     package var isReady: Bool
     /// Sorted by the bytes of their names.
     package var peers: [Peer]

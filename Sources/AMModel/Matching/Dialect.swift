@@ -18,8 +18,8 @@ package enum MatcherDialect: Sendable, Hashable {
         }
     }
 
-    /// Whether a string is a label name of the classic form `[a-zA-Z_][a-zA-Z0-9_]*`. The deprecated
-    /// configuration keys `match` and `match_re` require this form in every dialect.
+    /// Whether a string is a label name of the classic form `[a-zA-Z_][a-zA-Z0-9_]*`. Deprecated
+    /// configuration keys, such as `match` and `source_match_re`, require this form in every dialect.
     package static func isClassicLabelName(_ name: String) -> Bool {
         var isFirst = true
         for byte in name.utf8 {

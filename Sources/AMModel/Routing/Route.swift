@@ -90,8 +90,8 @@ package struct IntegrationRef: Sendable, Hashable {
     /// With a pause, queued messages with a higher priority are sent first. The service's default is 0.
     package var priority = 0
     /// A hash of the sending account, such as a Twilio account and number. If the integration has a pause,
-    /// queued notifications with the same sender are combined into one message. Nil if they are never
-    /// combined.
+    /// notifications in one queue with the same sender are combined into one message, up to a limit. Nil if
+    /// they are never combined.
     package var sender: UInt64?
     /// A hash of all settings, which a reload uses to detect that a request in flight is outdated. Nil if the
     /// URL is in a file: an operator may have corrected that file, so every reload counts as a change.

@@ -34,8 +34,8 @@ package enum SpokenText {
             || lengths.indices.contains { lengths[$0...].starts(with: [8, 4, 4, 4, 12]) }
     }
 
-    /// Removes the port from `host:port`. Other words with a colon, such as `12:30` and `status:502`, are
-    /// unchanged.
+    /// Removes the port from `host:port`. A name without a dot keeps a number below 1024, so `status:502` is
+    /// unchanged, as is `12:30`.
     private static func withoutPort(_ word: String) -> String {
         guard let colon = word.lastIndex(of: ":"), let port = UInt16(word[colon...].dropFirst()) else {
             return word
