@@ -56,8 +56,8 @@ extension Alertmanager {
     /// Records that the journal has failed or recovered. On recovery, the whole state is rewritten from
     /// memory.
     ///
-    /// On failure, effects stop waiting for the journal. Waiting requests that posted alerts or an
-    /// acknowledgement still succeed. All other waiting requests get an error.
+    /// On failure, effects stop waiting for the journal. Waiting requests that posted alerts to the API, or
+    /// an acknowledgement, still succeed. All others get an error, including those to inbound webhooks.
     mutating func journalChanged(_ failure: String?) {
         journalFailure = failure
         guard let failure else {

@@ -25,8 +25,8 @@ package struct GroupRow: Sendable, Hashable {
     package var wasFlushed: Bool
     /// Whether the group must be flushed immediately after a restart.
     package var isFlushing: Bool
-    /// The integrations that have not yet delivered a notification of firing alerts, because it failed or is
-    /// queued. They must still report these alerts when they resolve.
+    /// The integrations with `send_resolved` whose notification of firing alerts is queued or, with
+    /// `notify_missed`, has failed. They must still report these alerts when they resolve.
     ///
     /// In journals older than format version 4, the receiver name is empty, which means the route's receiver.
     package var missed: [IntegrationID]

@@ -148,9 +148,9 @@ package struct Limits: Sendable {
     /// An attempt that has not ended after this time counts as failed for the escalation steps with `if:
     /// failed`. The attempt is not cancelled.
     package var unansweredAttempt: GoDuration = .seconds(20)
-    /// A user's request to escalate may cover several groups or acknowledged alerts, and then reaches the
-    /// peers in several messages. The requested steps are delayed by this time, so that all messages can
-    /// arrive. The node that notifies then makes one phone call instead of several.
+    /// In a cluster, a user's request to escalate several groups or acknowledged alerts reaches the peers in
+    /// several messages. Its steps are delayed by this time, so that all messages can arrive. The node that
+    /// notifies then makes one phone call instead of several.
     package var advanceDelay: GoDuration = .seconds(2)
     /// The minimum time between two acknowledgement notices to one integration about one group.
     package var noticePause: GoDuration = .seconds(10)
@@ -167,8 +167,9 @@ package struct Limits: Sendable {
     /// flush, but a notice has no flushes.
     package var rejectedHandoverRetry: GoDuration = .minutes(5)
     /// Peers reject an expired silence or log entry. But they need an expired silence that they still treat
-    /// as active, and an expired log entry whose resolved notification is still due. These are sent with an
-    /// expiry this far in the future. That gives a joining node time to receive the entry's alerts.
+    /// as active, and an expired log entry with open alerts if its group has on-call or an acknowledgement.
+    /// These are sent with an expiry this far in the future. That gives a joining node time to receive the
+    /// entry's alerts.
     package var owedEntryLife: GoDuration = .minutes(15)
     /// The head start of an urgent notification in a queue: it overtakes those that were queued up to this
     /// much earlier. New firing alerts give one head start, and an escalation step gives another. Each level

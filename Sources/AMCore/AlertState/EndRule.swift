@@ -4,8 +4,8 @@ internal import AMText
 /// notification. On a single node it always does. A node that shares alerts waits a little, because the post
 /// that extends the alert may have gone to a peer.
 struct EndRule: Sendable {
-    /// In a cluster of two nodes whose clocks disagree, the offset from this node's time to the slower clock.
-    /// It is negative if the peer has the slower clock, and otherwise zero.
+    /// The (negative) offset to the peer's clock, if there are only two nodes and that clock is behind by
+    /// more than the tolerance. Otherwise zero (`ClusterTime.behind`).
     var behind = GoDuration.zero
     /// How long an expired alert waits for an update that a peer may have received. Zero while all peers are
     /// reachable.

@@ -62,7 +62,7 @@ struct GapTracker: Sendable {
     /// When the latest gap ended: at startup, or at the end of a standstill.
     var resumedAt: Timestamp { latest.end }
 
-    /// Whether the node started without a journal.
+    /// Whether the latest gap ended with a startup without a journal.
     var startedEmpty: Bool { latest.begin.isZero }
 
     /// Whether a moment lies in the latest gap. A log entry from then was written by a peer, or by the

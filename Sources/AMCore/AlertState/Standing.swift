@@ -9,7 +9,7 @@ enum Standing: Sendable, Equatable {
     case owed
     /// It was posted after the latest gap, so this node has seen it resolve.
     case resolved
-    /// It was already resolved when a gap began, and has not been posted since. It may have fired again
+    /// It was already resolved when the first gap after its last update began. It may have fired again
     /// meanwhile, which only a peer would know.
     case resolvedBeforeGap(begin: Timestamp)
     /// It resolved during or after a gap or its resolve grace, and has not been posted since. Usually it was

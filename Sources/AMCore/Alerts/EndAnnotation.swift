@@ -11,8 +11,8 @@ package enum EndAnnotation {
 
 extension Tables {
     /// Whether a resolved alert came from an inbound webhook or a manual page, and has expired instead of
-    /// being resolved by anybody. This is computed and not stored, because a late update may make the alert
-    /// fire again.
+    /// being resolved by anybody. This is not stored, because every node can compute it, and a late update
+    /// may make the alert fire again.
     func hasTimedOut(_ slot: AlertSlot, _ times: AlertTimes) -> Bool {
         !times.isEndedBySender && (origin(of: slot) != nil || labels.texts.isManualPage(alerts[slot].labels))
     }

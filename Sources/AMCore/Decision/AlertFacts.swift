@@ -29,8 +29,8 @@ struct AlertFacts: Sendable {
     /// When its last acknowledgement ended, or zero if it had none. With `notify_when_unmuted`, the end of a
     /// mute counts too. Receivers that were last notified before this time are paged again.
     var muteEndedAt = Timestamp.zero
-    /// An acknowledgement does not cover alerts that begin after it. If such an acknowledgement matches this
-    /// alert, this is when the alert began. Otherwise it is zero.
+    /// If an acknowledgement matches this alert but does not cover it, because the alert began too late: the
+    /// alert's start or the acknowledgement's end, whichever is earlier. Otherwise zero.
     var refiredAt = Timestamp.zero
     /// If an escalation has lifted its acknowledgement: when the acknowledgement began, and when it was
     /// lifted.

@@ -2,8 +2,8 @@ internal import AMText
 
 /// Updates the notification log and the groups when alerts resolve.
 ///
-/// If no notification reports a resolution, for example because it is muted, the log entry is *amended*: it
-/// stops listing the alert as firing, so that the alert's next incident pages.
+/// If no notification reports a resolution, for example because it is muted, the log entry may be *amended*
+/// (`IncidentEnd.applies`): it stops listing the alert as firing, so that the alert's next incident pages.
 extension Alertmanager {
     mutating func amendLog(after event: IncidentEvent) {
         if case .flushEnded(let flush) = event { resolvedAlerts.updateMutes(after: flush, tables) }

@@ -1,9 +1,9 @@
 internal import AMText
 
 extension Flush {
-    /// Sets `isNew` on the alerts of a notification that its integration does not know as firing, or that
-    /// page again after a mute or an acknowledgement. For the notice of a silence, sets each alert's
-    /// `silence` instead.
+    /// If a notification announces firing alerts, sets `isNew` on those that its integration does not know as
+    /// firing, or that page again after a mute or an acknowledgement. For the notice of a silence, sets each
+    /// alert's `silence` instead.
     /// - Parameter positions: The index in the flush of each alert in `list`.
     func markNews(in list: inout [NotifiedAlert], among positions: [Int], of i: Int, _ tables: Tables) {
         let (marks, reason) = (plan.marks, deliveries[i].reason)

@@ -159,7 +159,8 @@ extension Alertmanager {
     }
 
     /// Call when an attempt has ended, if its flush was replaced during the attempt. The delivery switches to
-    /// the alerts of the new flush. It then starts over, unless it waits for a retry.
+    /// the alerts of the new flush. If its integration is still configured, it starts over after a success.
+    /// It also does after a final failure, unless a queue has started the new flush.
     private mutating func catchUp(_ flush: inout Flush, _ i: Int) {
         flush.deliveries[i].forgetAlerts()
         let old = flush.deliveries[i]

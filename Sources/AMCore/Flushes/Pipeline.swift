@@ -21,8 +21,8 @@ struct GroupStage {
     var suppresses: Counters.Suppression?
     let run: @Sendable (inout Alertmanager, inout Flush) -> StageResult
 
-    /// Whether the stage sets the state of alerts in the metrics. Silenced and inhibited alerts count as
-    /// suppressed, but alerts that a time interval mutes stay active.
+    /// Whether the stage decides `Group.states`. Silenced and inhibited alerts count as suppressed, but
+    /// alerts that a time interval mutes stay active.
     var decidesStates: Bool { suppresses == .inhibition || suppresses == .silence }
 }
 

@@ -19,8 +19,8 @@ extension Alertmanager {
 
     mutating func send(_ notification: Notification) { pending.add(.effect(.deliver(notification))) }
 
-    /// Sends notifications as one message. Acknowledging that message must cover all of its groups. So a log
-    /// record lists the groups, and is on disk before the message is sent.
+    /// Sends notifications as one message. If it can be acknowledged, that must cover all of its groups. A
+    /// log record then lists the groups, and is on disk before the message is sent.
     mutating func sendTogether(_ parts: [Notification]) {
         guard parts.count > 1, var message = Notification(bundling: parts) else {
             for one in parts { send(one) }

@@ -21,8 +21,8 @@ package enum Backoff {
         return GoDuration(nanoseconds: Int64(interval / 2 + fraction * (interval + 1)))
     }
 
-    /// The delay of a whole queue. It grows with the number of nodes, because peers do not see failed
-    /// attempts and retry too.
+    /// The delay of a whole queue. It grows with the number of nodes, up to `Limits.maxQueueRetryDelay`,
+    /// because peers do not see failed attempts and retry too. The service may ask for a longer delay.
     static func delay(of queue: DeliveryQueue, after outcome: DeliveryOutcome, nodes: Int, _ limits: Limits)
         -> GoDuration
     {

@@ -91,7 +91,8 @@ struct DeliveryQueue: Sendable {
     func isReady(at now: SteadyTime, peerWait: GoDuration) -> Bool { readyAt(peerWait: peerWait) <= now }
 
     /// The items that the next message covers. This is the first item. A phone call or SMS also covers the
-    /// items of other groups that are sent from the same account (`IntegrationRef.sender`).
+    /// items of other groups that are sent from the same account (`IntegrationRef.sender`), up to
+    /// `Limits.bundle` in all.
     var next: [QueueItem] {
         guard let first = items.first.flatMap({ items[$0] }) else { return [] }
         guard let sender = first.sender else { return [first] }

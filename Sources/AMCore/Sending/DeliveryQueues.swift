@@ -1,7 +1,7 @@
 internal import AMText
 
 /// The queues of the destinations that have a `pause`. Notifications for any other integration are sent at
-/// once, and are retried by their own flush.
+/// once, and are retried by their own flush. Views copy this value.
 struct DeliveryQueues: Sendable {
     /// In the order of the configuration.
     var all: [DeliveryQueue] = []
