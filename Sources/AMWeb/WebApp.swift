@@ -58,7 +58,7 @@ package struct WebOptions: Sendable {
     package var perAlertnameLimit = 0
     @Indirect package var interface = InterfaceOptions()
 
-    /// Removes extra slashes from both ends of `routePrefix`.
+    /// Normalises `routePrefix`: it is empty, or has one leading slash and no trailing one.
     package init(routePrefix: String = "", version: VersionInfo, startedAt: Timestamp) {
         let parts = routePrefix.split(separator: "/", omittingEmptySubsequences: false)
         let inner = parts.drop { $0.isEmpty }

@@ -5,9 +5,9 @@ import AMText
 
 /// Hands changes to the journal, reports which ones are on disk, and repairs the journal after a failure.
 ///
-/// After a failure the journal's file is not used again. The engine continues from memory while this type
-/// probes the disk with test writes. Once a probe succeeds, the engine submits its whole state, which is
-/// written to a new file.
+/// After a failure, this type probes the disk with test writes. Unless an immediate probe succeeds, the
+/// engine continues from memory meanwhile. Once a probe succeeds, the engine submits its whole state, which
+/// is written to a new file.
 final class JournalMonitor: Sendable {
     private struct State {
         /// A failure that `run` has not handled yet.

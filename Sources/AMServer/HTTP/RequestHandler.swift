@@ -132,8 +132,8 @@ final class RequestHandler: @unchecked Sendable {
             }
             responder.respond(response)
         }
-        // Endpoints that need no permission bypass the limits: a delayed or rejected health check could get a
-        // healthy server restarted.
+        // Open endpoints bypass the queue and the concurrency limit: a delayed or rejected health check could
+        // get a healthy server restarted.
         if match.access == .open { return perform(activeRequest.route.action, request, finish) }
         if activeRequest.route.isQueued { return enqueue(activeRequest, request, finish) }
         if let rejection = lock.inside({ limit.enter(method: request.method) }) {

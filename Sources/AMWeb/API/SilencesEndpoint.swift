@@ -9,7 +9,8 @@ enum SilencesEndpoint {
         list(try call.reader.silences(), call.revalidation, warns: false)
     }
 
-    /// GET /api/amserver/v1/silences. Silences that can never match get a `warning` field.
+    /// GET /api/amserver/v1/silences. Silences that can never match get a `warning` field. At most 1,000
+    /// candidates are checked.
     static func listWithWarnings(_ call: inout EndpointCall) throws(APIError) -> WebAction {
         list(try call.reader.silences(), call.revalidation, warns: true)
     }
@@ -55,7 +56,7 @@ enum SilencesEndpoint {
         }
     }
 
-    /// POST /silences. If the caller is a known user, that name replaces the posted `createdBy`.
+    /// POST /silences. The caller's `author`, if there is one, replaces the posted `createdBy`.
     static func post(_ call: inout EndpointCall) -> WebAction {
         let (request, caller) = (call.request, call.caller)
         if let rejection = RequestBody.problem(request, name: "silence") { return .answer(rejection) }

@@ -5,8 +5,8 @@ package import AMCore
 package struct Caller: Sendable {
     /// The name that the history records for a change: a user or `token:NAME`. Nil if the caller is unknown.
     package var name: String?
-    /// The authenticated user, whose name replaces the posted `createdBy` of a silence. Nil keeps the posted
-    /// name.
+    /// The user whose name replaces the posted `createdBy` of a silence, or nil to keep the posted name.
+    /// Without an access file, only `--web.user-header` sets it.
     package var author: String?
     /// The name of the token with which the caller has authenticated, if any.
     var token: String?

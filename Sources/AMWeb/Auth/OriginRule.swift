@@ -39,7 +39,7 @@ package struct OriginRule: Sendable {
     /// Other clients send neither `Sec-Fetch-Site` nor `Origin`.
     /// Source: Go net/http CrossOriginProtection.
     func isChangeFromElsewhere(_ request: HTTPRequest, needing right: Access.Right) -> Bool {
-        // A GET that needs the right `send` does change state, because it reports a beat to a heartbeat.
+        // A GET that needs the right `send` may change state: it can report a beat to a heartbeat.
         if right != .send, ["GET", "HEAD", "OPTIONS"].contains(request.method) { return false }
         if let site = request.headers["Sec-Fetch-Site"] { return site != "same-origin" && site != "none" }
         guard let origin = request.headers["Origin"] else { return false }

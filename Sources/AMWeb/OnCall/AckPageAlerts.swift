@@ -8,7 +8,7 @@ struct AckPageAlerts {
     /// - `counted`: the lines of the overview above the form, one per kind.
     /// - `kinds`: the kinds that are listed below the form.
     /// - `open`: the alerts per kind that are visible without expanding the list.
-    /// - `listed`: the alerts in total, divided evenly among the kinds.
+    /// - `listed`: the alerts in total, divided evenly among the kinds. Each kind lists at least one.
     private static let limits = (counted: 5, kinds: 200, open: 3, listed: 50)
     /// The maximum length of a summary, a description or the value of a label, in Unicode scalars.
     private static let maxTextLength = 500

@@ -2,7 +2,7 @@ internal import AMBytes
 internal import AMText
 
 /// Routes *signed links*: URLs with a token that replaces a login, for acknowledgements, calendars and
-/// inbound webhooks. Users open them in a browser, so errors are HTML pages.
+/// inbound webhooks. Users may open them in a browser, so the router's own errors are HTML pages.
 ///
 /// Every origin is allowed, because the web app of the ntfy push service calls the link from a script when
 /// its button is pressed. That is safe, as only the token authorises a request, never a cookie.
