@@ -8,7 +8,7 @@ package struct ClusterTLSSettings: Sendable, Hashable {
     /// `tls_client_config`: for outgoing connections.
     package let client: TLSClientSettings
 
-    /// Both sections as they are in the file, before they are checked for nil.
+    /// Both sections as they are in the file. Each is nil if it is null, and `server` also if it is missing.
     private struct File: Sendable {
         var server: ServerTLSSettings?
         var client: TLSClientSettings? = TLSClientSettings()

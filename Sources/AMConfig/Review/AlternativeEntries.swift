@@ -8,7 +8,7 @@ struct AlternativeEntries {
     let field: String
 
     /// Returns the first two entries that restrict different fields and were probably meant as AND. Nil if
-    /// there are none, or if any entry does not restrict exactly one field.
+    /// there are none. The search stops at an entry that does not restrict exactly one field.
     static func found(in elements: [TimeInterval]) -> (AlternativeEntries, AlternativeEntries)? {
         // `isFree` marks an entry for time off work, such as nights or weekends. Two such entries are not
         // reported, because "nights or weekends" is really meant as OR.

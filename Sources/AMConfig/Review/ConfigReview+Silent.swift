@@ -2,8 +2,8 @@ internal import AMModel
 internal import AMText
 
 extension ConfigReview {
-    /// The receivers that routes use but that have no integration, except those whose name, such as `null`,
-    /// shows that this is intended.
+    /// The receivers that routes use but that have neither an integration nor `on_call`, except those whose
+    /// name, such as `null`, shows that this is intended.
     var silentReceivers: [(offset: Int, element: Receiver)] {
         var used: Set<[UInt8]> = []
         walk(settings.route, at: ConfigPath().key("route")) { route, _ in

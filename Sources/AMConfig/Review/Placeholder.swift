@@ -245,7 +245,7 @@ private struct PlaceholderReader {
         return Placeholder(shown: "", isVariable: false)
     }
 
-    /// Finds `YOUR_…` in values that are neither addresses nor secrets.
+    /// Finds `YOUR_…` in values that are not addresses, secrets or matchers.
     private func capitals() -> Placeholder? {
         let mark = Array("YOUR_".utf8)
         guard purpose != .matcher, bytes.count > mark.count else { return nil }

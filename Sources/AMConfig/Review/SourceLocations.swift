@@ -2,7 +2,7 @@ internal import AMModel
 
 /// A position in a file.
 package struct SourceLocation: Sendable, Hashable, Comparable {
-    /// The path of the file, or nil if the configuration has only one file.
+    /// The path of the file, or nil if there is only one file and errors do not name it.
     package internal(set) var file: String?
     /// Counted from 1.
     package let line: Int

@@ -24,7 +24,7 @@ package struct YAMLNode: Sendable {
     package internal(set) var value: String
     /// Indices of the children; for an alias the index of its target.
     package internal(set) var children: [Int32]
-    /// The path of its file, or nil if the configuration has only one file.
+    /// The path of its file, or nil if there is only one file and errors do not name it.
     var file: String?
     /// Whether a scalar held a variable, so that `value` is not what the file says.
     var isExpanded = false

@@ -48,7 +48,8 @@ package struct AckChannelHealth: Sendable {
     }
 }
 
-/// Exponential backoff for consecutive failures. It starts at one second and doubles each time.
+/// Exponential backoff for consecutive failures. It starts at one second and doubles, up to
+/// `AckChannelHealth.maxPause`.
 struct ExponentialBackoff: Sendable {
     private var nextDelay = GoDuration.seconds(1)
 

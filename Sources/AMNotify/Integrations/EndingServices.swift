@@ -19,8 +19,8 @@ enum EndingServices {
     }
 
     /// Warns about a webhook of an Office 365 connector.
-    /// - Parameter file: The `webhook_url_file` of an `msteams_configs` entry, and otherwise empty. That
-    ///   integration works only with connectors, so the warning is given without reading the file.
+    /// - Parameter file: The key `webhook_url_file` if an `msteams_configs` entry sets it, otherwise empty.
+    ///   That integration works only with connectors, so the warning is given without reading the file.
     /// Source: Microsoft 365 developer blog, "Retirement of Office 365 connectors within Microsoft Teams".
     fileprivate static func connector(_ url: WebURL?, file: String = "") -> [ReviewFinding] {
         let isConnector = isHost(

@@ -74,8 +74,9 @@ struct VerdictRule: Sendable {
         }
     }
 
-    /// Returns the delay after a rate limit error: `retry_after_ms` in the body, or else `defaultRetryDelay`. Older
-    /// Matrix servers send that field but no `Retry-After` header.
+    /// Returns the delay after a rate limit error: `retry_after_ms` in the body, at most
+    /// `DeliveryAttempt.maxPause`, or else `defaultRetryDelay`. Older Matrix servers send that field but no
+    /// `Retry-After` header.
     private static func wait(_ json: JSONValue) -> GoDuration {
         guard let milliseconds = json["retry_after_ms"]?.integer, milliseconds > 0 else {
             return defaultRetryDelay

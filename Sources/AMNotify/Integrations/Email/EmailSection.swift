@@ -155,7 +155,7 @@ extension EmailSection: IntegrationSection {
             &authPassword, file: &authPasswordFile, from: Global.authPassword, Global.authPasswordFile)
         global.supply(&authSecret, file: &authSecretFile, from: Global.authSecret, Global.authSecretFile)
         if authIdentity.isEmpty { authIdentity = global[Global.authIdentity] }
-        // Any credentials in the entry take precedence over the XOAUTH2 settings in `global`.
+        // A password or secret in the entry takes precedence over the XOAUTH2 settings in `global`.
         if authXOAuth2 == nil && !hasOwnLogin { authXOAuth2 = global[Global.authXOAuth2] }
         if authXOAuth2 != nil && authUsername.isEmpty {
             throw ConfigError("auth_xoauth2 needs auth_username, the mailbox that sends")

@@ -43,7 +43,7 @@ enum MailHeader {
         return name + " <".utf8 + address + ">".utf8
     }
 
-    /// Folds the line before spaces, so that its pieces have the usual length where that is possible.
+    /// Folds the line before spaces or tabs, so that its pieces fit `preferredLineLength` where possible.
     private static func folded(_ line: [UInt8]) -> [UInt8] {
         guard line.count > preferredLineLength else { return line }
         var out: [UInt8] = []
@@ -53,7 +53,7 @@ enum MailHeader {
         var hasText = false
         var start = line.startIndex
         while start < line.endIndex {
-            // A piece is the spaces before a word, and the word.
+            // A piece is the spaces and tabs before a word, and the word.
             let word = line[start...].firstIndex { !isBlank($0) } ?? line.endIndex
             let end = line[word...].firstIndex(where: isBlank) ?? line.endIndex
             let isLast = line[end...].allSatisfy(isBlank)

@@ -90,7 +90,7 @@ struct JiraTemplates: Sendable {
 extension JiraTemplates {
     /// Renders the description, or returns nil if it is empty. Version 2 of the API takes a string, and
     /// version 3 a JSON document (Atlassian Document Format). For version 3, output that is already such a
-    /// document is sent as it is, and any other output is converted.
+    /// document is sent as it is unless it is too long, and any other output is converted.
     private func describe(_ rendering: Rendering, isVersion3: Bool) -> JSONValue? {
         let rendering = isVersion3 ? rendering.plain : rendering
         let text = rendering.message(description, "description")

@@ -9,7 +9,7 @@ extension PagerDuty {
     /// The maximum event size that PagerDuty accepts, in bytes.
     private static let maxEventBytes = 512_000
 
-    /// The maximum length of other fields, in Unicode scalars, so that an event without details always fits.
+    /// The maximum length of other fields, in Unicode scalars, to keep an event without details small enough.
     private static let maxFieldLength = 4_096
 
     private static func short(_ template: MessageTemplate, _ field: String, _ rendering: Rendering) -> String

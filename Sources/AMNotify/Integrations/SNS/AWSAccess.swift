@@ -67,7 +67,8 @@ struct AWSAccess: Sendable {
 
     /// Sends an action, repeatedly if necessary, and waits for the response.
     /// - Parameter keys: The credentials that sign the request, or nil to send it unsigned.
-    /// - Throws: The error of `StatusRule` if there is a response, and otherwise the transport error.
+    /// - Throws: The error of `StatusRule` if there is a response, and otherwise the transport error, which
+    ///   may be retried.
     func call(
         _ url: GoURL, service: String, _ form: AWSForm, with keys: AWSKeys?
     ) async throws(DeliveryFailure) -> [UInt8] {

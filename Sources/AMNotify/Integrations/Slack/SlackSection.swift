@@ -220,8 +220,7 @@ extension SlackSection: IntegrationSection {
         {
             throw ConfigError("ack_button needs socket_token or socket_token_file, the app-level token")
         }
-        // Inherit the token of `global` only if the entry has neither its own authorization nor a webhook
-        // URL.
+        // Inherit the token of `global` only if the entry has neither its own authorization nor `api_url`.
         if http?.authorization == nil && apiURL == nil {
             global.supply(&appToken, file: &appTokenFile, from: Global.appToken, Global.appTokenFile)
         }

@@ -29,7 +29,7 @@ package struct TelegramPoll: Sendable {
     /// could skip new updates.
     package private(set) var offset: Int?
     /// Whether the next request asks Telegram to respond at once instead of waiting for updates. It is set
-    /// after a failure, so that a recovery is noticed without delay.
+    /// after a failure other than a conflict (409), so that a recovery is noticed without delay.
     private var isProbing = false
 
     package init(_ connection: AckConnection) { self.connection = connection }
