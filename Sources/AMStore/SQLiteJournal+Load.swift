@@ -9,14 +9,17 @@ extension SQLiteJournal {
         return recovered
     }
 
-    /// Passes everything that was committed to `each`, as changes that rebuild the state from scratch.
-    /// Startup uses this to build its tables without holding the state twice.
+    /// Reads everything that was committed, and passes it to `each` one change at a time. Applying these
+    /// changes to an empty state rebuilds the stored state. Startup uses this method, so that it needs no
+    /// second copy of the state in memory.
     ///
-    /// What cannot be read is left out. A damaged file is then renamed, and replaced by a new one with the
-    /// content that could be read; `takeNotices` reports it. The file is left as it is if that replacement
-    /// fails, or if a read fails with a system error, because the file may then be intact. `failure` and
-    /// `isUnread` report these cases. A file that cannot be written is still read.
-    /// - Throws: `JournalFailure`; `failure` returns the same from then on.
+    /// Rows that cannot be read are skipped. A damaged file is renamed and replaced by a new file with the
+    /// readable rows, and `takeNotices` reports the replacement. A file that cannot be written is still read.
+    ///
+    /// The file is left as it is in two cases: if the replacement fails, and if a read fails with a system
+    /// error, because the file may then be intact. `failure` and `isUnread` report these cases.
+    /// - Throws: `JournalFailure` if the journal is closed, or if an error other than damage stops the
+    ///   reading. `failure` keeps the error of such a read.
     package func load(_ each: (Change) -> Void) throws(JournalFailure) {
         if outage != nil { return loadDuringOutage(each) }
         let (source, version) = salvage ?? (database, Schema.version)

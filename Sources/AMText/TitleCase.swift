@@ -22,7 +22,6 @@ package enum TitleCase {
         return writer.write(limit: limit)
     }
 
-    /// Converts to title case without a limit.
     package static func title(_ bytes: UnsafeBufferPointer<UInt8>) -> [UInt8] { title(bytes, limit: .max) }
 
     private static func map(
@@ -63,7 +62,6 @@ package enum TitleCase {
     }
 }
 
-/// Writes a string in title case.
 private struct TitleWriter {
     let bytes: UnsafeBufferPointer<UInt8>
     var at = 0

@@ -17,7 +17,6 @@ package struct ConfigurationStatus: Sendable {
     package var warnings: [String] = []
     /// By name.
     package var inboundWebhooks: [String: any InboundConverter] = [:]
-    /// When the current configuration was loaded.
     package var loadedAt: Timestamp
     package init(
         original: @autoclosure @escaping @Sendable () -> String, hash: UInt64, isCurrent: Bool,
@@ -71,7 +70,6 @@ package enum ReloadOutcome: Sendable, Equatable {
 
 /// What the server must do to handle a request. Every case ends in a response.
 package indirect enum WebAction: Sendable {
-    /// Send this response.
     case answer(HTTPResponse)
     /// Get a view and send the response that is built from it. This may be slow, so it runs on a reader
     /// thread.
@@ -107,7 +105,8 @@ package indirect enum WebAction: Sendable {
     }
 }
 
-/// The route of a request whose access is not checked yet. Query and body are read only after that check.
+/// The result of matching a request's method and path, before the caller's permissions are checked. `access`
+/// is what the caller needs. `route` parses the query and the body, so it is called only after that check.
 package struct RouteMatch: Sendable {
     package let access: Access
     /// Whether the request brings alerts or a beat, which are lost if it is denied.

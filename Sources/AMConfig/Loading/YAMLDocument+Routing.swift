@@ -16,7 +16,11 @@ extension YAMLDocument {
         return document
     }
 
-    /// Repairs empty patterns and null list entries, which are printed in forms that the loader rejects.
+    /// Repairs the values of the mapping at `index` that were printed in a form that the loader rejects.
+    ///
+    /// An empty regular expression in `match_re` is printed as `null`, and is changed back to an empty
+    /// string. A null list entry is printed as a time range that ends at 00:00, or as a receiver or time
+    /// interval with an empty name. Such an entry is removed.
     private mutating func repairEmptyValues(under index: Int) {
         for (key, value) in pairs(of: Int32(index)) {
             let (name, list) = (nodes[Int(key)].value, nodes[Int(value)].children)

@@ -18,7 +18,9 @@ struct CatchUp: Sendable {
     let until: SteadyTime
     /// 1 for a new catch-up, plus 1 each time that another pause of the process restarts it.
     let round: Int
-    /// When the catch-up ends, or nil if the other nodes have not responded yet.
+    /// The planned end of the catch-up, or nil while this node waits for responses. It is a short time after
+    /// the peers have responded, so that they can still send their latest log entries. If `until` is earlier,
+    /// the catch-up ends then.
     var endsAt: SteadyTime?
     /// When to retry because no node responded, or nil while requests are in flight.
     var asksAt: SteadyTime?
@@ -40,7 +42,6 @@ struct CatchUp: Sendable {
         asked[endpoint] = (exchanges, isLive)
     }
 
-    /// Records that an exchange ended.
     mutating func ended(_ endpoint: Endpoint, isFailure: Bool) {
         guard let (exchanges, isLive) = asked[endpoint] else { return }
         if !isFailure { hasAnswer = true }

@@ -53,7 +53,8 @@ package struct ShiftRecord: Sendable, Equatable {
         self.endsAt = endsAt
     }
 
-    /// Whether both name the same participant for the same reason.
+    /// Whether both records have the same participant, and either no override or the same override in place
+    /// of the same configured participant. Their times are not compared.
     package func isSameShift(as other: ShiftRecord) -> Bool {
         participant.sameBytes(as: other.participant) && cover?.id == other.cover?.id
             && cover?.replaces == other.cover?.replaces

@@ -17,7 +17,8 @@ struct OwedNotice: Sendable {
     }
 }
 
-/// What the notices of handovers ask the engine to do, in order.
+/// An action that the engine must perform for a handover notice. `Handovers` returns these actions in the
+/// order in which they must be performed.
 enum HandoverAction {
     case send(QueueItem.ID)
     /// Remove a notice that is no longer needed from its queue.

@@ -9,7 +9,9 @@ extension AlertTimes {
     /// Whether the server has filled in `startsAt` for these posted times.
     var hasMadeUpStart: Bool { hasMovingStart || isTimeout && startsAt == updatedAt }
 
-    /// The start that is compared with acknowledgements.
+    /// When the alert began, which decides whether an acknowledgement covers it. Normally this is `startsAt`.
+    /// A `startsAt` that was copied from `endsAt` may be in the future, so it is limited to the time of the
+    /// last update.
     var beganAt: Timestamp { hasMovingStart ? min(startsAt, updatedAt) : startsAt }
 
     /// Replaces a `startsAt` that the server has filled in by the earliest time at which the alert is known

@@ -11,8 +11,9 @@ extension OnCall {
         if let entry = entry(for: status, tables, at: now.wall) { actions.append(.share(entry)) }
     }
 
-    /// The log entry for a final status, or nil if no escalation needs it or the status of a later message is
-    /// known.
+    /// Returns the notification log entry that records a final status, or nil if the log already has the
+    /// status of a later message. Also returns nil if the group has no running escalation and the log has no
+    /// failed status to replace.
     private func entry(for status: FinalStatus, _ tables: Tables, at moment: Timestamp) -> LogEntry? {
         let (sent, id) = (status.sent, IntegrationID(status.sent))
         let groups = watches.groups(withKey: sent.groupKey)
@@ -40,8 +41,9 @@ extension OnCall {
     /// short `repeat_interval` says.
     private static let minStatusLifetime = GoDuration.hours(1)
 
-    /// Adds the failures that the final statuses of the route's receiver report, and removes those that they
-    /// end.
+    /// Updates `escalation.failures` from the final statuses that the notification log has for the
+    /// integrations of the route's receiver. A failed status adds a failure, if that began during the running
+    /// escalation and the current shift. A successful status removes the integration's earlier failure.
     func applyFinalStatuses(_ escalation: inout Escalation, of group: GroupIndex, _ tables: Tables) {
         guard let begin = escalation.unacknowledgedSince else { return }
         let receiver = tables.ownRecipient(of: tables.route(of: group), at: now.wall)
@@ -57,7 +59,9 @@ extension OnCall {
         }
     }
 
-    /// Call when the service has accepted another message. That must not clear a failure from a final status.
+    /// Restores the failures from final statuses in the group's escalation. This is needed because all
+    /// failures of an integration are removed when its service accepts a message. An accepted message may
+    /// still fail to arrive, so it must not end a failure from a final status.
     mutating func restoreLateFailures(of group: GroupIndex, _ tables: Tables) {
         guard var escalation = watches[group]?.escalation else { return }
         applyFinalStatuses(&escalation, of: group, tables)

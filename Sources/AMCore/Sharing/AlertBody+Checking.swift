@@ -18,8 +18,9 @@ extension AlertBody {
         self.init(bytes: Array(received)[...], detailsOffset: offset)
     }
 
-    /// Skips a list of names and values, and returns whether it is valid. Labels have at least one entry and
-    /// no empty value.
+    /// Skips a list of names and values, and returns whether it is valid.
+    /// - Parameter mayBeEmpty: Whether the list and its values may be empty. True for annotations, false for
+    ///   labels.
     private static func skipList(_ cursor: inout BodyCursor, mayBeEmpty: Bool) -> Bool {
         guard let count = cursor.varint(), count > 0 || mayBeEmpty else { return false }
         var last: UnsafeRawBufferPointer?

@@ -15,9 +15,10 @@ package struct AlertRegister: Sendable, Hashable {
     /// registers. The resolution itself may no longer be stored, because each node keeps only its latest
     /// register.
     package var followsResolution: Bool
-    /// A hash of annotations and generator URL. It shows whether a node has the right ones.
+    /// The hash of the update's annotations and generator URL. Another node compares it with the hash of its
+    /// own to see whether they are the same.
     package var details: UInt64
-    /// `updatedAt` is the time of the update by that node's clock.
+    /// The alert's times. Their `updatedAt` is the time of the update by the clock of the `origin` node.
     package var times: AlertTimes
 
     package init(

@@ -18,7 +18,6 @@ package struct AlertRegisters: Sendable, Hashable {
 
     package init() {}
 
-    /// The newest stamp.
     package var newest: HybridStamp? { all.last?.stamp }
 
     package var isEmpty: Bool { all.isEmpty }

@@ -16,8 +16,8 @@ extension AlertSharing {
         }
     }
 
-    /// Sends the alerts that were waiting for the first node to announce them, if the wait is over and it has
-    /// not done so.
+    /// Ends the wait for the alerts that the first node has announced, or for all alerts if the first node
+    /// has missed a deadline. Those that still have to be sent are added to the next batch.
     mutating func reviewAnnouncements() { release(announcements.takeEnded(at: now.steady)) }
 
     mutating func releaseAllAnnouncements() { release(announcements.takeAll()) }

@@ -1,12 +1,13 @@
 import AMText
 
 /// When a peer reports that an inbound webhook has resolved an alert, this node resolves its own copy too.
-/// That update is backdated to when the peer received the webhook. Otherwise it would win over a new incident
-/// of the alert that has not reached this node yet.
+/// That update is backdated to when the peer received the webhook, because the latest update of an alert
+/// wins. With the current time, the resolution would also end a new incident that has not reached this node
+/// yet.
 extension AlertSharing {
-    /// Returns the stamp (the timestamp that orders updates across nodes) for a backdated update. It is
-    /// `moment`, unless the alert has a newer update; then it is just after that update. Call before storing
-    /// the backdated update.
+    /// Returns the stamp (the timestamp that orders updates across nodes) for a backdated update, or nil if
+    /// the alert has no entry. The stamp is `moment`, or just after the alert's newest stamp if that is
+    /// later. Call before storing the update, because storing gives the alert a stamp with the current time.
     func stamp(of slot: AlertSlot, forPostAt moment: Timestamp) -> HybridStamp? {
         entry(slot).map { max(HybridStamp(moment), HybridStamp(wall: $0.newest.wall &+ 1)) }
     }

@@ -4,10 +4,10 @@ import AMText
 /// A *comparison* finds the alerts in which two nodes differ, and exchanges only these.
 ///
 /// Each firing alert has a *mark*, a hash of what the node knows about it, and belongs to a *bucket* by its
-/// fingerprint. One node sends a *digest*: the sum of the marks in each bucket. The peer lists the alerts in
-/// the buckets that differ, with their marks. The first node sends its records of the alerts that differ, and
-/// requests the peer's. This is one *step*. What does not fit is compared a moment later, for a limited
-/// number of steps, and the next periodic comparison continues from there.
+/// fingerprint. Node A sends a *digest*: the sum of the marks in each bucket. Node B lists the alerts in the
+/// buckets that differ, with their marks. A then sends its *records* (all that it knows) of the alerts that
+/// differ, and requests those of B. This is one *step*. Differences that do not fit into one step follow a
+/// moment later, up to `SharingLimits.steps` steps. The next periodic comparison finds the rest.
 extension AlertSharing {
     /// Schedules sending a digest to a peer.
     mutating func scheduleComparison(with name: NodeName, steps: Int) {
@@ -97,8 +97,8 @@ extension AlertSharing {
         for mark in message.marks where listed.insert(mark.fingerprint).inserted {
             let slot = reader.alerts.find(mark.fingerprint)
             let entry = slot.flatMap { self.entry($0) }
-            // Equal marks mean that there is nothing to exchange. The exception is an alert that counts as
-            // resolved here, because the peer lists only firing alerts.
+            // Skip an alert with equal marks, but only if it fires here. The peer lists only firing alerts,
+            // so the nodes disagree about a listed alert that counts as resolved here.
             if let entry, entry.mark == mark.mark, entry.isCompared(at: decisionTime) {
                 continue
             }

@@ -4,8 +4,9 @@ import AMText
 extension AlertSharing {
     mutating func markPeerMissing() { peerMissingAt = now.steady }
 
-    /// Records whether an alert was resolved long before `former`, its previous `endsAt`. If so, a missing
-    /// peer's copy keeps firing for a long time, so the resolved alert must be kept for longer.
+    /// Updates `endedEarly` for an alert that was just resolved. `former` is its `endsAt` before the
+    /// resolution, and a peer that missed the resolution treats the alert as firing until then. If that is
+    /// more than `resolvedRetention` away, the alert is added, so that it can be kept for longer.
     mutating func updateEndedEarly(of slot: AlertSlot, insteadOf former: Timestamp) {
         if former > now.wall + limits.resolvedRetention {
             endedEarly.insert(slot)
@@ -14,9 +15,9 @@ extension AlertSharing {
         }
     }
 
-    /// Whether a resolved alert must be kept. It must while its resolution waits to be sent. After that it is
-    /// kept for at most `retention`, and only if some node's version still fires or a peer went missing
-    /// recently.
+    /// Whether a resolved alert must be kept. It is always kept while its resolution waits to be sent. After
+    /// that it is kept for at most `retention`, and only if some node's version still fires or a peer went
+    /// missing recently.
     func isNeeded(_ slot: AlertSlot, _ times: AlertTimes, retention: GoDuration) -> Bool {
         if entry(slot)?.isQueued == true { return true }
         let firesAtPeer = entry(slot)?.registers.all.contains { $0.times.endsAt > now.wall } == true

@@ -12,9 +12,10 @@ extension AlertSharing {
         clock.receive(HybridStamp(min(alert.times.updatedAt, now.wall)), at: now.wall)
         lacksEntries = true
         restored.insert(slot)
-        // A peer that missed the resolution treats the alert as firing until its previous `endsAt`. The
-        // journal does not have that time, so assume that it is far ahead. Alerts in `endedEarly` are kept
-        // for longer, so that they can still override such a peer's copy.
+        // Add a resolved alert to `endedEarly`, so that it can be kept for longer. A peer that missed the
+        // resolution has a copy that fires until the alert's previous `endsAt`, and the resolved alert is
+        // needed to override that copy. The journal does not store that `endsAt`, so assume that it is far
+        // ahead.
         if alert.times.isEndedBySender { endedEarly.insert(slot) }
     }
 
@@ -28,7 +29,9 @@ extension AlertSharing {
         add(entry, in: slot)
     }
 
-    /// Records an update on a node without peers. Returns whether the alert needs no entry.
+    /// Returns whether an alert that is posted to a node without peers can do without an entry. It can if it
+    /// has no entry yet, or only a withheld one, which is removed here. `completeEntries` creates the entry
+    /// when a peer appears.
     mutating func staysWithoutEntry(_ slot: AlertSlot) -> Bool {
         guard slot >= entries.endIndex || entries[slot]?.isWithheld != false else { return false }
         forget(slot)
@@ -53,9 +56,9 @@ extension AlertSharing {
         let hash = AlertRegister.hash(details: alert.details)
         let stamp = HybridStamp(min(times.updatedAt, now.wall) + (isRestored ? .zero : clock.shift))
         var entry = SharedAlert(alert.fingerprint, details: hash, at: now.steady)
-        // The `startsAt` in the journal was already merged with the peers' versions. So if a peer has an
-        // older register with an earlier start, it belongs to a previous incident. `followsResolution` makes
-        // merging ignore that start.
+        // Merging normally keeps the earliest `startsAt` of all registers. But a restored `startsAt` is
+        // already the result of merging, so an older register with an earlier start belongs to a previous
+        // incident. Setting `followsResolution` makes merging ignore the start of such a register.
         let own = AlertRegister(
             origin: OriginTable.own, stamp: stamp, details: hash, times: times, followsResolution: isRestored)
         _ = entry.registers.put(own, origins)

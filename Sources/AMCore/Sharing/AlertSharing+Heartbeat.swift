@@ -38,8 +38,8 @@ extension AlertSharing {
             missing += 1
             for register in entry.registers.all where register.stamp >= recent { via.insert(register.origin) }
         }
-        // Ignore them if they are less than 1 % of the alerts: a load balancer may by chance send a few only
-        // to other nodes.
+        // Report no missing alerts if they are less than 1 % of the firing alerts. A load balancer may by
+        // chance send a few alerts only to other nodes.
         missingSenders = 100 * missing >= firing ? missing : 0
         via.remove(OriginTable.own)
         missingSendersVia = missingSenders == 0 ? [] : via.map { origins.name($0) }.sorted()

@@ -188,10 +188,10 @@ extension AlertSharing {
         let effective = entry.registers.effective(pending: entry.pending, origins)
         let isAdopted = effective.map { mergeDetails(of: record, newest: $0.details, into: &entry) } ?? false
         entry.updateMarkAndEnd(origins, makesOffers: makesOffers)
-        // If the cluster's first node has sent (announced) the same new or resolved alert, this node can drop
-        // it from its own queue. Normally this node is still waiting for that announcement. With very many
-        // alerts, the wait may have ended while the alert is still queued, so the first record received about
-        // an alert (`wasUnknown`) counts too.
+        // Remove the alert from this node's queue if the cluster's first node has sent (announced) the same
+        // new or resolved alert. A record from the first node counts as an announcement if this node was
+        // waiting for one. It also counts if the alert had no registers yet (`wasUnknown`), because with very
+        // many alerts the wait may end while the alert is still queued.
         let isAnnouncement = isFromFirstNode && (announcements.confirm(slot) || wasUnknown)
         let isAnnounced = makesOffers && isAnnouncement && entry.isQueued && peersKnowState(of: entry)
         if isAnnounced { (entry.isQueued, entry.isChanged) = (false, false) }
@@ -265,6 +265,7 @@ extension AlertSharing {
 }
 
 extension PeerMessage {
-    /// Whether it is a status message, and not part of a longer exchange.
+    /// Whether the message reports the sending node's status. Messages that carry or request records, and
+    /// responses to a digest, do not count.
     var isStatus: Bool { records.isEmpty && wanted.isEmpty && markedBuckets.isEmpty }
 }

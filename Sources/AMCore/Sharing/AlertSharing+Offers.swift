@@ -16,8 +16,8 @@ extension AlertSharing {
         scheduleOffers()
     }
 
-    /// Offers new peers all details that were never sent. It waits `SharingLimits.offerRepeat` first, so that
-    /// they have time to fetch the alerts.
+    /// Schedules offering new peers all details that were never sent. The offers wait for
+    /// `SharingLimits.offerRepeat`, so that the new peers can fetch the alerts first.
     mutating func offerAll(to names: [NodeName]) {
         var slots: [AlertSlot] = []
         entries.forEach { slot, entry in
@@ -72,7 +72,8 @@ extension AlertSharing {
             if slot.map({ lacks(offer, $0) }) ?? true { reply.accepted.append(offer.fingerprint) }
         }
         guard reply.accepted.isEmpty else { return send(reply, to: [message.from]) }
-        // A message can carry only one response.
+        // A message can carry only one response. So if the peer is still owed an earlier response, send that
+        // one now.
         if offers.owedAnswers[message.from] != nil { sendWithOwedAnswer(header(), to: message.from) }
         offers.owedAnswers[message.from] = message.offerNumber
         scheduleOffers()
@@ -106,8 +107,10 @@ extension AlertSharing {
         scheduleBatch()
     }
 
-    /// The cluster's current time as a stamp, the timestamp that orders updates across nodes. A peer's claim
-    /// that details were posted later than this is not believed unless a register is that new. Other nodes do
-    /// not know such a time, so their later updates would look older.
+    /// The cluster's current time as a stamp, the timestamp that orders updates across nodes.
+    ///
+    /// It limits the time at which a peer claims that details were posted. The details that were posted last
+    /// win, so details with a time in the future would win over later updates. A record may exceed this limit
+    /// up to the stamp of the alert's newest register, because later updates get a stamp after that one.
     var currentStamp: HybridStamp { HybridStamp(now.wall + clock.shift) }
 }

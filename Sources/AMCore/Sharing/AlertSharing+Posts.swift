@@ -101,7 +101,8 @@ extension AlertSharing {
         let maxWait = end < shared ? .zero : left - limits.minRefreshLead
         let untilHalf = left - (end - shared)
         // If the details are new, the first node waits too, so that the sender has time to post them to the
-        // peers. A peer that got the refresh first would fetch the details needlessly.
+        // peers. A refresh contains the hash of the details. So a peer that got the refresh first would find
+        // its own details outdated, and fetch the new ones needlessly.
         let waitsForSender = makesOffers && entries[taken: slot].hasUnsharedDetails
         let stagger = limits.delayPerRank * (waitsForSender ? rank + 1 : rank)
         // If the refresh is already overdue when the update arrives, count the stagger from now. Otherwise

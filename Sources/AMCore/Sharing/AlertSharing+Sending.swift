@@ -12,7 +12,6 @@ extension AlertSharing {
         sendAt = max(now.steady, sentAt.map { $0 + pause } ?? now.steady)
     }
 
-    /// Sends the next batch.
     mutating func sendBatch(_ reader: AlertReader) {
         sendAt = nil
         sentAt = now.steady
@@ -43,8 +42,9 @@ extension AlertSharing {
             }
             if isWanted, !entry.isQueued {
                 entry.sendPending(origins, makesOffers: makesOffers)
-                // With labels and details, a peer that lacks the alert will create it. So also include the
-                // registers that are newer than this node's, because they may resolve the alert.
+                // If the record has a body (labels and details), a peer that lacks the alert creates it from
+                // the record. So also include the registers that are newer than this node's, because they may
+                // show that the alert is resolved.
                 let sinceOwn = entry.registers.all.drop { $0.origin != OriginTable.own }
                 let registers = sinceOwn.prefix(hasBody ? sinceOwn.count : 1)
                 let body = hasBody ? reader.body(of: slot) : nil

@@ -35,7 +35,7 @@ struct AlertSharing: Sendable {
     var installation: Installation?
     /// The other live AMServer nodes of this installation that share alerts, sorted.
     private(set) var peers: [NodeName] = []
-    /// How many of them come before this node.
+    /// The number of `peers` whose names sort before this node's name. The cluster's first node has rank 0.
     private(set) var rank: Int64 = 0
     /// Whether this node and all peers support offers. Otherwise new details are sent at once.
     private(set) var makesOffers = true
@@ -105,7 +105,8 @@ struct AlertSharing: Sendable {
         return now
     }
 
-    /// Handles an input. This can change `now`.
+    /// Handles an input and returns the actions to perform. A peer's message can change `now`, because the
+    /// peer's clock is used to correct this node's time.
     mutating func handle(
         _ input: SharingInput, _ reader: AlertReader, using random: inout SeededRandom
     ) -> [SharingAction] {
@@ -149,13 +150,14 @@ struct AlertSharing: Sendable {
         return min(heartbeatAt, next ?? heartbeatAt)
     }
 
-    /// Called when the next batch is on disk and is sent.
+    /// Records that the oldest batch that waited for the disk has been written and is being sent.
     mutating func recordBatchSent() { lastSentBatch += 1 }
 
     /// Whether too many batches wait for the disk.
     var isBlocked: Bool { lastBatch - lastSentBatch >= limits.waitingBatches }
 
-    /// An alert counts as resolved if it ended before this time.
+    /// The time with which `endsAt` is compared to decide whether an alert is resolved. It is the current
+    /// time, or the peer's time if there are only two nodes and the peer's clock is too far behind.
     var decisionTime: Timestamp { now.wall + time.behind }
 
     mutating func forget(_ slot: AlertSlot) {
@@ -171,7 +173,8 @@ struct AlertSharing: Sendable {
 
     func entry(_ slot: AlertSlot) -> SharedAlert? { slot < entries.endIndex ? entries[slot] : nil }
 
-    /// When an alert counts as resolved in a notification. It changes with `begin` and `handle`.
+    /// The rule that decides when an alert counts as resolved in a notification. `begin` and `handle` can
+    /// change it.
     ///
     /// If a sender posts only to a peer, this node learns each new `endsAt` from that peer's refreshes. They
     /// normally arrive long before the old `endsAt`, but not while the peer is unreachable. So while any peer

@@ -20,8 +20,9 @@ extension Alertmanager {
         case .send(let message, let names):
             let withDifferences = cluster?.allSupportOffers(names) == true
             let data = message.encoded(withDifferences: withDifferences)
-            // Hashes and deltas do not compress. The exception is a digest (the hash sums by which nodes
-            // compare alerts) that is mostly zeros, because there are few alerts.
+            // A *compact* message is sent uncompressed, because it is mostly hashes and deltas, which do not
+            // compress. But a digest (the hash sums by which nodes compare alerts) is mostly zeros if there
+            // are few alerts, so a message with such a digest is not compact.
             let isCompact = withDifferences && 2 * message.digest.count { $0 == 0 } <= message.digest.count
             pass(.share(data, alerts: message.records.count, to: names, isCompact: isCompact))
         case .sendWhenWritten(let messages, let name): pending.add(.share(messages, to: name))

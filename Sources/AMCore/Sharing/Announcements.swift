@@ -11,9 +11,9 @@ struct Announcements: Sendable {
     /// The score falls by this much if the first node does not announce a request in time, and rises by 1 if
     /// it does.
     ///
-    /// Behind a load balancer, each request reaches only one node, so the score must fall. But if two senders
-    /// post the same alerts, the first node may still announce up to half of the requests. So a miss must
-    /// weigh more than a hit.
+    /// Behind a load balancer, each request reaches only one node, so waiting for the first node is useless
+    /// and the score must fall. But if two senders post the same alerts, the first node may still announce up
+    /// to half of the requests. So a miss must weigh more than a hit.
     private static let missPenalty = 2
 
     /// The alerts that the first node is expected to announce, each with its deadline, oldest first.

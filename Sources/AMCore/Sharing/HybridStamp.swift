@@ -26,7 +26,6 @@ package struct HybridStamp: Hashable, Comparable, Sendable {
         a.wall == b.wall ? a.counter < b.counter : a.wall < b.wall
     }
 
-    /// The next stamp after this one.
     package var next: HybridStamp {
         counter == .max ? HybridStamp(wall: wall + 1) : HybridStamp(wall: wall, counter: counter + 1)
     }

@@ -36,7 +36,7 @@ struct Installation: Sendable {
     var nodes: [Node] = []
     /// The addresses that `--cluster.peer` resolves to, without this node's address.
     var listed: Set<Endpoint> = []
-    /// Other IDs that its nodes have had. The latest comes last.
+    /// Other IDs that nodes of this installation have had. The latest comes last.
     private var formerIDs: [UInt64] = []
     private var storedID: UInt64?
     private var claims: [NodeName: Claim] = [:]
@@ -76,8 +76,8 @@ struct Installation: Sendable {
         return isNew || message.greeting != nil || !isOwn(message.installation)
     }
 
-    /// Call periodically. Forgets the nodes that are gone, and lets `review` repeat its handshakes
-    /// (greetings) with strangers, because one may have been lost.
+    /// Forgets the nodes that are gone, and lets `review` greet the strangers again. It is called
+    /// periodically, because a greeting (handshake message) may have been lost.
     mutating func beginRound() {
         claims = claims.filter { claim in nodes.contains { $0.name == claim.key } }
         greeted = []

@@ -48,8 +48,9 @@ struct OfferQueue: Sendable {
         return due.slots
     }
 
-    /// Schedules offering alerts to peers at `moment`, unless the peers respond before then.
-    /// - Returns: The number that identifies their response.
+    /// Records that `peers` must respond to an offer of the alerts in `slots`. At `moment`, the offer becomes
+    /// due for each peer that has not responded.
+    /// - Returns: The number of the offer, which a response must quote.
     @discardableResult
     mutating func expect(_ peers: [NodeName], toAnswer slots: [AlertSlot], by moment: SteadyTime) -> UInt64 {
         lastNumber += 1

@@ -136,7 +136,6 @@ package struct PeerMessage: Sendable, Hashable {
     package var answeredNumber: UInt64 = 0
     package var accepted: [Fingerprint] = []
 
-    /// Creates a message with only the sender.
     package init(from: NodeName) { self.from = from }
 
     package static func bucket(of fingerprint: Fingerprint) -> Int {

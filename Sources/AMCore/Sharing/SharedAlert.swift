@@ -6,7 +6,8 @@ struct SharedAlert: Sendable {
     // The fields are ordered to avoid padding.
 
     let fingerprint: Fingerprint
-    /// The registers that the peers know too. This node's own is the one that it sent last.
+    /// The register of each node, as it is shared with the peers. A new register of this node stays in
+    /// `pending` until it is sent, and then moves here.
     var registers = AlertRegisters()
     /// The hash of the details that this node has.
     private(set) var details: UInt64
@@ -31,7 +32,7 @@ struct SharedAlert: Sendable {
     /// Whether this node's register was restored from the journal. Its stamp is then never moved forward, so
     /// that it loses against updates that peers got while this node was down.
     var isRestored = false
-    /// Whether other nodes may not have its labels and details.
+    /// Whether this node has yet to send the alert's labels and details, which the peers may lack.
     var needsBody = true
     /// Whether a sender posted the details to this node.
     private(set) var wasPosted = false
@@ -55,7 +56,7 @@ struct SharedAlert: Sendable {
 
     static func second(of moment: SteadyTime) -> Int32 { Int32(clamping: moment.nanoseconds / 1_000_000_000) }
 
-    /// Its newest known stamp.
+    /// The newest stamp among `detailsAt`, `registers` and `pending`.
     var newest: HybridStamp {
         max(detailsAt, max(registers.newest ?? detailsAt, pending?.stamp ?? detailsAt))
     }
@@ -63,22 +64,29 @@ struct SharedAlert: Sendable {
     /// Whether nodes include the alert when they compare their alerts. Resolved alerts are left out.
     func isCompared(at moment: Timestamp) -> Bool { mark != 0 && sharedEndsAt > moment }
 
-    /// Withholds a new entry from the peers (see `isWithheld`). Its `mark` is then a hash of the fingerprint
-    /// alone. So a comparison finds no difference if the peer withholds the alert too, but fetches the peer's
-    /// copy if it has a normal one.
+    /// Withholds a new entry from the peers (see `isWithheld`), and asks for their copy until `end`.
+    ///
+    /// Nodes compare an alert by its `mark`, which is set to a hash of the fingerprint alone. A peer that
+    /// withholds the alert too has the same mark, so nothing is exchanged. A peer that has registers of the
+    /// alert has a different mark, so this node requests that peer's copy.
     mutating func withhold(lastPost: HybridStamp, askingUntil end: Timestamp) {
         (isWithheld, isRestored) = (true, true)
         (detailsAt, sharedEndsAt) = (lastPost, end)
         mark = max(AlertRegisters.mix(fingerprint.rawValue), 1)
     }
 
-    /// Call before a withheld alert gets its first register.
+    /// Stops withholding the alert, and clears the `mark` and `sharedEndsAt` that `withhold` set. Call before
+    /// the alert gets its first register, because `updateMarkAndEnd` skips a withheld alert.
     mutating func confirm() { (isWithheld, mark, sharedEndsAt) = (false, 0, .zero) }
 
-    /// Updates `mark` and `sharedEndsAt` after `registers` changed.
-    /// - Parameter makesOffers: Whether new details are sent only on request. Nodes then often have different
-    ///   details, but their marks should still be equal. So the mark uses the details hash of the newest
-    ///   register, unless this node's details are older than that register.
+    /// Recomputes `mark` and `sharedEndsAt` from `registers`, unless the alert is withheld.
+    ///
+    /// The mark includes a hash of the details. With offers, a node often has newer details that no peer
+    /// needs, and these must not make the marks differ. So the mark uses the details hash of the newest
+    /// register. But if this node's details are older than that register, the mark uses their hash, so that a
+    /// comparison finds the outdated details.
+    /// - Parameter makesOffers: Whether new details are sent only when a peer requests them. If false, the
+    ///   mark always uses the hash of this node's details.
     mutating func updateMarkAndEnd(_ origins: borrowing OriginTable, makesOffers: Bool) {
         guard !isWithheld else { return }
         let shared = registers.effective(pending: nil, origins)
@@ -87,7 +95,7 @@ struct SharedAlert: Sendable {
         sharedEndsAt = shared?.times.endsAt ?? .zero
     }
 
-    /// Moves this node's register to those that all nodes know, because it is being sent.
+    /// Moves this node's unsent register from `pending` to `registers`. The caller does the actual sending.
     mutating func sendPending(_ origins: borrowing OriginTable, makesOffers: Bool) {
         guard let own = pending else { return }
         pending = nil
@@ -95,10 +103,12 @@ struct SharedAlert: Sendable {
         updateMarkAndEnd(origins, makesOffers: makesOffers)
     }
 
-    /// Ends this node's unsent update if a peer has since received the alert's resolution.
+    /// Limits the `endsAt` of this node's unsent register (`pending`) to the time of the alert's resolution,
+    /// if a peer has received that resolution since.
     ///
-    /// Otherwise the update would still be firing when the next incident begins, and merging would give that
-    /// incident the old `startsAt`. The peers cannot prevent this, because they do not know the update.
+    /// Merging keeps the earliest `startsAt` while an alert fires. So if the unsent register still fired when
+    /// the next incident begins, that incident could get the old `startsAt`. The peers cannot prevent this,
+    /// because they do not have the unsent register.
     mutating func endSupersededPost() {
         guard let own = pending, let last = registers.all.last, own.stamp < last.stamp,
             last.times.isEndedBySender, own.times.startsAt < last.times.endsAt

@@ -23,7 +23,8 @@ package struct SharingLimits: Sendable {
     /// How much longer each node delays a refresh than the node before it, so that usually only the first
     /// sends it.
     package var delayPerRank: GoDuration = .seconds(2)
-    /// The minimum time between two checks of delayed refreshes.
+    /// A refresh that is due within this time is sent at once instead of being delayed. This is also the time
+    /// between two batches while too many batches wait for the disk.
     package var sweepSpacing: GoDuration = .seconds(1)
     /// How often a node sends offers (the hashes of changed annotations and URLs). A change is offered after
     /// one to three of these intervals.

@@ -47,7 +47,8 @@ extension Membership {
         members.shuffle(using: &step.randomSource)
         indexes.removeAll(keepingCapacity: true)
         for (index, member) in members.enumerated() { indexes[member.name] = index }
-        // any order, it stays a dictionary
+        // Drop the message counters of nodes that are not in `members`.
+        // any order, because the result is a dictionary too
         counts.aliveMessages = counts.aliveMessages.filter { [indexes] in indexes[$0.key] != nil }
     }
 
@@ -61,7 +62,6 @@ extension Membership {
         return wanted.prefix(taken).map { members[$0] }
     }
 
-    /// Checks what must hold after every step.
     package func checkInvariants() {
         precondition(indexes.count == members.count, "each name has an index")
         for (index, member) in members.enumerated() {

@@ -45,7 +45,6 @@ final class NotificationSender: Sendable {
         self.report = report
     }
 
-    /// Starts to send a notification.
     func deliver(_ notification: Notification) {
         let (id, integration) = (notification.id, IntegrationID(notification))
         let queue = state.withLock { state -> TaskQueue? in

@@ -4,7 +4,6 @@ import AMNotify
 import AMTemplate
 import AMText
 
-/// Runs the tests of one suite.
 struct SuiteRun: Sendable {
     struct Resources: Sendable {
         var files: FileAccess

@@ -4,7 +4,6 @@ struct ToolError: Error, Equatable {
     var text: String
     /// Whether an empty line follows.
     var hasBlankLine = true
-    /// The exit code of the program.
     var code: Int32 = 1
 
     init(_ text: String, hasBlankLine: Bool = true, code: Int32 = 1) {
