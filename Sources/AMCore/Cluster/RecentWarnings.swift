@@ -11,7 +11,7 @@ struct RecentWarnings: Sendable {
             lastSeenAt[sentence] = now
             return before < oldest
         }
-        lastSeenAt = lastSeenAt.filter { $0.value >= oldest }
+        lastSeenAt = lastSeenAt.filter { $0.value >= oldest }  // any order, the result is a dictionary
         guard lastSeenAt.count < Self.maxCount else { return false }
         lastSeenAt[sentence] = now
         return true
