@@ -5,7 +5,7 @@ set -u
 
 packages=(
     libxxhash-dev libyaml-dev libsqlite3-dev libcurl4-openssl-dev libssl-dev libcrypt-dev libre2-dev
-    zlib1g-dev pkg-config tzdata ca-certificates librdkafka1 "$@"
+    zlib1g-dev pkg-config tzdata ca-certificates librdkafka1 python3 "$@"
 )
 
 "$(dirname "$0")/check-swift.sh" || exit 1

@@ -45,19 +45,21 @@ start() {
     (
         trap - INT # A background job would ignore Ctrl-C.
         exec >"$results/output-$BASHPID" 2>&1
-        "$@"
+        "$@" || true # It has recorded its own result.
     ) &
     started+=($!)
 }
 started=()
+collected=()
 
 # Waits for steps that `start` has started, and prints their output. Arguments: their processes; none: all.
 collect() {
     local process
     for process in ${*:-${started[*]}}; do
-        wait "$process" 2>/dev/null
-        [ ! -f "$results/output-$process" ] || cat "$results/output-$process"
-        rm -f "$results/output-$process"
+        [ -z "${collected[process]:-}" ] || continue
+        collected[process]=1
+        wait "$process" || junit record "$(report_of "process $process")" "a step died before it had a result" 1
+        cat "$results/output-$process" && rm "$results/output-$process"
     done
 }
 
