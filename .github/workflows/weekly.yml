@@ -37,6 +37,9 @@ jobs:
       - name: Try every kind of certificate
         if: ${{ !cancelled() }}
         run: make conform ARGS="certificates --all"
+      - name: Kill the server at random moments, and compare the traces with Alertmanager's
+        if: ${{ !cancelled() }}
+        run: make conform ARGS="kill9 tracing"
       - name: Run a shadow beside three Alertmanagers
         if: ${{ !cancelled() }}
         run: make conform ARGS=shadow

@@ -49,6 +49,7 @@ MARKERS = {
     "company": [pytest.mark.xdist_group("company")],
     "split": [pytest.mark.root],
     "loss": [pytest.mark.root],
+    "exchange": [pytest.mark.exclusive],
     "large": [pytest.mark.exclusive],
     "late": [pytest.mark.exclusive],
 }

@@ -9,7 +9,12 @@ from scenarios.cluster.shadow_site import WINDOW, Site
 from scenarios.cluster.shadow_trial import UNIQUE, Trial
 from scenarios.support import eventually, tools
 
-pytestmark = [pytest.mark.weekly, pytest.mark.part("shadow"), pytest.mark.prints_results]
+pytestmark = [
+    pytest.mark.weekly,
+    pytest.mark.part("shadow"),
+    pytest.mark.exclusive,
+    pytest.mark.prints_results,
+]
 
 # For this long after a peer's start, a notification that it did not send stands apart.
 AFTER_START = 135 + 3 * WINDOW

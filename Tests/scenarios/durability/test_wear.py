@@ -33,10 +33,13 @@ REST_TIMEOUT = 90
 
 def live_a_tenth(events: Events, scale: int) -> float:
     """Returns the CPU time that the nodes have used."""
-    before = events.cpu_seconds()
+    used = 0.0
     for _ in range(scale):
+        before = events.cpu_seconds()
         events.happen()
-    return events.cpu_seconds() - before
+        used += events.cpu_seconds() - before
+        events.settle()
+    return used
 
 
 def compare_time(old: Events, scale: int) -> tuple[float, float, bool]:

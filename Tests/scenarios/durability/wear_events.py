@@ -32,6 +32,7 @@ class Events(contextlib.ExitStack):
         self.prepare()
         # The warm-up. The first scrape adds series about scrapes.
         self.happen()
+        self.settle()
         self.levels()
 
     def prepare(self) -> None:
@@ -43,6 +44,12 @@ class Events(contextlib.ExitStack):
     def happen(self) -> None:
         """Makes `tenth` events happen, and returns when the first node has dealt with them."""
         raise NotImplementedError
+
+    def settle(self) -> None:
+        """Waits for what must end before the next events. Its CPU time is not measured."""
+
+    def has_no_groups(self) -> bool:
+        return b"\nalertmanager_dispatcher_aggregation_groups 0\n" in self.node.ask("GET", "/metrics")
 
     def names(self) -> list[str]:
         """A name for each event, none of which was used before."""
@@ -127,8 +134,7 @@ class Labels(Events):
     def happen(self) -> None:
         labels = [{"pod": name, name: "new"} for name in self.names()]
         self.post(labels, is_firing=True, seconds=1)
-        gauge = b"\nalertmanager_dispatcher_aggregation_groups 0\n"
-        eventually("no groups", lambda: gauge in self.node.ask("GET", "/metrics"))
+        eventually("no groups", self.has_no_groups)
 
 
 class Notifications(Events):
@@ -163,13 +169,9 @@ class Refusals(Notifications):
 
     statuses = "400"
 
-    def happen(self) -> None:
-        super().happen()
-        # Each flush retries. Attempts that overlap with the next burst would open more connections.
-        no_groups = b"\nalertmanager_dispatcher_aggregation_groups 0\n"
-        eventually(
-            "the groups are gone", lambda: no_groups in self.node.ask("GET", "/metrics"), interval=0.25
-        )
+    def settle(self) -> None:
+        """Each flush retries. Attempts that overlap with the next burst would open more connections."""
+        eventually("no groups", self.has_no_groups, interval=0.25)
 
 
 class Silences(Events):

@@ -79,13 +79,9 @@ class Node(Server):
     def ask(self, method: str, path: str, body: object = None) -> bytes:
         """Sends a request on a connection that stays open. The status must be 200."""
         data = None if body is None else json.dumps(body).encode()
-        try:
-            self.connection.request(method, path, data, {"Content-Type": "application/json"})
-            response = self.connection.getresponse()
-            text = response.read()
-        except ConnectionError as error:
-            # Otherwise `eventually` would retry on a new connection.
-            raise AssertionError(f"{method} {path}: the connection was lost") from error
+        self.connection.request(method, path, data, {"Content-Type": "application/json"})
+        response = self.connection.getresponse()
+        text = response.read()
         assert response.status == 200, f"{method} {path}: {response.status} {text[:200]!r}"
         return text
 

@@ -35,6 +35,10 @@ def add_implied_markers(item: pytest.Item) -> None:
         item.add_marker(pytest.mark.xdist_group(item.path.stem))
 
 
+def matches(item: pytest.Item, pattern: str) -> bool:
+    return bool(re.search(pattern, f"{item.path.stem}::{item.getmodpath()}" if item.cls else item.name))
+
+
 def is_selected(item: pytest.Item, config: pytest.Config) -> bool:
     parts, only = config.getoption("parts"), config.getoption("only")
     if parts and parts_of(item).isdisjoint(parts):
@@ -45,8 +49,7 @@ def is_selected(item: pytest.Item, config: pytest.Config) -> bool:
         return False
     if config.getoption("quick") and not item.get_closest_marker("ci"):
         return False
-    name = f"{item.path.stem}::{item.getmodpath()}" if item.cls else item.name
-    return not only or any(re.search(pattern, name) for pattern in only.split(","))
+    return not only or any(matches(item, pattern) for pattern in only.split(","))
 
 
 # First, because -m, -k and xdist read the markers.
@@ -61,6 +64,9 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         raise pytest.UsageError(f"there is no part {unknown[0]}; the parts are {', '.join(sorted(known))}")
     config.hook.pytest_deselected(items=[item for item in items if not is_selected(item, config)])
     selected = [item for item in items if is_selected(item, config)]
+    for pattern in filter(None, (config.getoption("only") or "").split(",")):
+        if not any(matches(item, pattern) for item in selected):
+            raise pytest.UsageError(f"--only: no test matches {pattern}")
     items[:] = sorted(selected, key=lambda item: item.get_closest_marker("exclusive") is not None)
 
 

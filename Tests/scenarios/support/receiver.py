@@ -60,6 +60,7 @@ class Receiver(ThreadingHTTPServer):
 
     It responds with 200, unless it is given `respond` or a subclass overrides that method. Each connection
     has a thread, so `respond` may block, for example on `closing` to imitate a receiver that hangs.
+    If `respond` raises an exception, such as for a malformed request, closing the receiver raises it again.
     """
 
     request_queue_size = 4096
@@ -76,6 +77,7 @@ class Receiver(ThreadingHTTPServer):
         record: bool = True,
     ) -> None:
         self.requests: list[Request] = []
+        self.errors: list[Exception] = []
         self.closing = threading.Event()
         self.responder, self.tls, self.keep_alive, self.record = respond, tls, keep_alive, record
         self.thread = threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True)
@@ -107,6 +109,8 @@ class Receiver(ThreadingHTTPServer):
         if self.thread.is_alive():
             self.shutdown()
         super().server_close()
+        if self.errors:
+            raise self.errors.pop(0)
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -125,7 +129,14 @@ class Handler(BaseHTTPRequestHandler):
         request = Request(self.command, self.path, self.headers, body, time.monotonic(), port)
         if self.server.record:
             self.server.requests.append(request)
-        response = self.server.respond(request)
+        try:
+            response = self.server.respond(request)
+        except ConnectionError:
+            # This is how a mock drops a connection.
+            raise
+        except Exception as error:
+            self.server.errors.append(error)
+            raise
         # One write, because the benchmarks share the machine with this handler.
         reason = self.responses.get(response.status, ("",))[0]
         headers = {"Content-Length": str(len(response.body)), **response.headers}

@@ -14,7 +14,7 @@ Value = TypeVar("Value")
 def eventually(
     what: str, probe: Callable[[], Value | None], timeout: float = TIMEOUT, interval: float = 0.05
 ) -> Value:
-    """Returns the first true result of the probe. A failed connection counts as a false result."""
+    """Returns the first true result of the probe. A refused connection counts as a false result."""
     __tracebackhide__ = True
     deadline = time.monotonic() + timeout
     last_error = None
@@ -22,7 +22,7 @@ def eventually(
         try:
             if result := probe():
                 return result
-        except (ConnectionError, requests.ConnectionError) as error:
+        except (ConnectionRefusedError, requests.ConnectionError) as error:
             last_error = error
         if time.monotonic() >= deadline:
             raise AssertionError(f"not seen within {timeout} s: {what}") from last_error

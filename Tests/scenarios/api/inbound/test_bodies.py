@@ -1,5 +1,6 @@
 """The effect of each kind of body, also of those that no example knows."""
 
+import itertools
 import json
 import re
 import socket
@@ -13,17 +14,15 @@ from scenarios.api.inbound.steps import EXAMPLES, get, post, signed_path
 pytestmark = [pytest.mark.ci, pytest.mark.part("inbound")]
 
 
-@pytest.mark.parametrize(
-    "service", [posts.sentry, posts.cloudwatch, posts.uptime_kuma, posts.healthchecks, posts.mail]
-)
-def test_each_kind_of_post_has_its_effect(server, service):
-    path = "/api/amserver/v1/inbound/" + service.__name__.replace("_", "-")
-    for body, expected in service():
-        assert server.json("POST", path, body if isinstance(body, str) else json.dumps(body))[0] == 200
-        firing = [
-            f"{one['labels']['severity']} {one['annotations']['summary']}" for one in get(server, "alerts")
-        ]
-        assert sorted(firing) == expected, body
+def test_each_kind_of_post_has_its_effect_only_on_the_alerts_of_its_service(server):
+    for service in (posts.sentry, posts.cloudwatch, posts.uptime_kuma, posts.healthchecks, posts.mail):
+        path = "/api/amserver/v1/inbound/" + service.__name__.replace("_", "-")
+        earlier = {alert["fingerprint"] for alert in get(server, "alerts")}
+        for body, expected in service():
+            assert server.json("POST", path, body if isinstance(body, str) else json.dumps(body))[0] == 200
+            own = [alert for alert in get(server, "alerts") if alert["fingerprint"] not in earlier]
+            firing = [f"{one['labels']['severity']} {one['annotations']['summary']}" for one in own]
+            assert sorted(firing) == expected, (path, body)
     assert "doubtful post" not in server.log_text()
 
 
@@ -58,18 +57,17 @@ def test_a_body_that_is_not_quite_json_pages(server, twilio, amtool):
     assert 'Nightly "full" backup' in twilio.awaited("POST", "Messages").fields["Body"]
 
 
-@pytest.mark.parametrize("example", sorted(path.stem for path in EXAMPLES.glob("*.yml")))
-def test_an_unknown_body_has_the_severity_of_a_page(server, example):
+def test_an_unknown_body_is_a_new_page_in_every_example(server):
     inner = ['{"heartbeat": {"status": 0, "ping": NaN}, "msg": "down"}', '{"other": 1}', "text"]
     bodies = [urlencode({"data": text, "Message": text}) for text in inner]
     bodies += ["data=a&data=b", "[1]", '{"data": [1]}', "msg=down&data=x", inner[0]]
     # These have the words by which the examples know a test or a notice.
     bodies += ['[{"msg": "down", "name": "LATEST", "SubscribeURL": "x"}]', '{"data": ["sample_event"]}']
-    for body in bodies:
+    for example, body in itertools.product(sorted(path.stem for path in EXAMPLES.glob("*.yml")), bodies):
         earlier = {alert["fingerprint"] for alert in get(server, "alerts")}
         assert server.json("POST", "/api/amserver/v1/inbound/" + example, body)[0] == 200
         [new] = [one["labels"] for one in get(server, "alerts") if one["fingerprint"] not in earlier]
-        assert new.get("severity") == "page" and "unknown_body" in new, body
+        assert new.get("severity") == "page" and "unknown_body" in new, (example, body)
 
 
 def test_every_rejection_is_counted(server, amtool):

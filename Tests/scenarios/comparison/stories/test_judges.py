@@ -16,7 +16,7 @@ from scenarios.comparison.stories.script import Action, Batch, Sender, Settings,
 from scenarios.comparison.stories.servers import TICK, Notification
 from scenarios.comparison.stories.verdict import Verdict
 
-pytestmark = [pytest.mark.ci, pytest.mark.part("judges")]
+pytestmark = [pytest.mark.ci, pytest.mark.exclusive, pytest.mark.part("judges")]
 
 # On a busy machine the judges' clock runs slow. These leave room for it to lose a third of its ticks.
 WAIT, INTERVAL = 1, 20

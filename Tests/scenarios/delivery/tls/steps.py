@@ -84,6 +84,8 @@ def relay(
 
     with Server(address, Handler) as server:
         threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
-        yield server.server_address[1]
-        closing.set()
-        server.shutdown()
+        try:
+            yield server.server_address[1]
+        finally:
+            closing.set()
+            server.shutdown()
