@@ -29,4 +29,4 @@ def anchor(heading: str) -> str:
 def with_folders(text: str) -> str:
     """Makes links that name a page without its folder work on a page in docs/reference/."""
     guides = "|".join(re.escape(page.name) for page in (ROOT / "docs/guides").glob("*.md"))
-    return re.sub(rf"\]\(({guides})", r"](../guides/\1", text).replace("](integrations.md#", "](#")
+    return re.sub(rf"\]\(({guides})", r"](../guides/\1", text)
