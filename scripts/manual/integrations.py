@@ -2,8 +2,8 @@
 
 Settings, types and defaults come from the declarations of the sections, and their meaning from the doc
 comments of the properties. Title, description and example come from examples/integrations/. In a doc comment,
-"Default: ..." and "Required." fill the column of defaults, "Nil: ..." is for readers of the code alone, and a
-link names a page of the manual without its folder.
+"Default: ..." and "Required." fill the column of defaults, "Nil stands for ..." is for readers of the code
+alone, and a link names a page of the manual without its directory.
 """
 
 import re
@@ -138,7 +138,7 @@ class Tables:
         rows: list[Row] = []
         for setting, owner, kind in self.declarations.rows(name):
             declared = self.declarations.owner(*owner)
-            text = re.sub(r" ?Nil: [^.]*\.", "", self.declarations.properties[declared])
+            text = re.sub(r" ?Nil stands for [^.]*\.", "", self.declarations.properties[declared])
             initial = self.declarations.initial
             default = shown_default(initial.get(owner) or initial.get(declared, ""))
             if given := re.search(r" ?Default: (.*)\.$", text):

@@ -20,7 +20,7 @@ package struct MattermostAttachment: Sendable, Hashable {
     package var title = ""
     /// The URL that the title links to.
     package var titleLink = ""
-    /// Fields, shown as a table. Nil: stands for a `null` in the YAML list, which is skipped.
+    /// Fields, shown as a table. Nil stands for a `null` in the YAML list, which is skipped.
     package var fields: [MattermostField?] = []
     /// The URL of a thumbnail next to the text.
     package var thumbURL = ""

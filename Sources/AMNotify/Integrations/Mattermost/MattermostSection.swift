@@ -24,7 +24,7 @@ package struct MattermostSection: Sendable {
     /// The default attachment, made from the entry's top-level settings such as `title` and `text`. If
     /// `attachments` is set, only its `text` is used, as the text of the message itself.
     package var own = MattermostAttachment()
-    /// Attachments instead of the one that the settings above describe. Nil: stands for a `null` in the YAML
+    /// Attachments instead of the one that the settings above describe. Nil stands for a `null` in the YAML
     /// list, which is skipped.
     package var attachments: [MattermostAttachment?] = []
     /// Properties of the post.

@@ -38,10 +38,10 @@ package struct RocketchatSection: Sendable {
     package var imageURL = ""
     /// The URL of a thumbnail next to the text.
     package var thumbURL = ""
-    /// Fields of the attachment, shown as a table. Nil: stands for a `null` in the YAML list, which is
+    /// Fields of the attachment, shown as a table. Nil stands for a `null` in the YAML list, which is
     /// skipped.
     package var fields: [RocketchatField?] = []
-    /// Buttons below the message. Nil: stands for a `null` in the YAML list, which is skipped.
+    /// Buttons below the message. Nil stands for a `null` in the YAML list, which is skipped.
     package var actions: [RocketchatAction?] = []
     /// Whether fields without `short` are shown side by side.
     package var shortFields = false

@@ -36,7 +36,7 @@ package struct SlackSection: Sendable {
     package var text = ""
     /// The text of the message itself, besides its attachment.
     package var messageText = ""
-    /// Fields of the attachment, shown as a table. Nil: stands for a `null` in the YAML list, which is
+    /// Fields of the attachment, shown as a table. Nil stands for a `null` in the YAML list, which is
     /// skipped.
     package var fields: [SlackFieldSection?] = []
     /// Whether fields without `short` are shown side by side.
@@ -59,7 +59,7 @@ package struct SlackSection: Sendable {
     package var linksNames = false
     /// The fields in which Slack interprets its markup. Default: `fallback`, `pretext`, `text`.
     package var markdownIn: [String] = []
-    /// Buttons below the attachment. Nil: stands for a `null` in the YAML list, which is skipped.
+    /// Buttons below the attachment. Nil stands for a `null` in the YAML list, which is skipped.
     package var actions: [SlackActionSection?] = []
     /// Whether to update the group's message instead of posting a new one. Needs `app_token`, or an `api_url`
     /// that ends in `/chat.postMessage`.

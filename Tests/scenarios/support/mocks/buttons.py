@@ -1,4 +1,4 @@
-"""Mocks of Slack, Telegram and a proxy. delivery/test_buttons.py verifies the first two with their SDKs."""
+"""Mocks of Slack, Telegram and a proxy. delivery/buttons verifies the first two with their SDKs."""
 
 import contextlib
 import itertools

@@ -1,4 +1,4 @@
-"""Mocks of Twilio and Pushover. delivery/test_calls.py verifies the first with Twilio's package."""
+"""Mocks of Twilio and Pushover. delivery/calls verifies the first with Twilio's package."""
 
 import base64
 import re
