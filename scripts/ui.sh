@@ -16,7 +16,7 @@ export CONDA_PREFIX=$tools/tools PYTHONPATH=$root/Tests/Conformance
 export PATH=$CONDA_PREFIX/bin:$PATH
 
 install_browser() {
-    need_packages chromium fonts-inter
+    need_packages chromium-headless-shell fonts-inter
     use_test_packages
 }
 

@@ -12,7 +12,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any, Self
 
-from playwright.sync_api import Browser, expect, sync_playwright
+from playwright.sync_api import Browser, BrowserType, expect, sync_playwright
 
 from proxy import Listener, Proxy, Receiver
 from samples import SHOP, Json, alert, shop_alerts, shop_silences
@@ -116,11 +116,15 @@ def night_zone() -> str:
     return f"Etc/GMT{(datetime.now(UTC).hour - 3 + 12) % 24 - 12:+}"
 
 
+def launch(browser_type: BrowserType, *flags: str) -> Browser:
+    """Starts the headless shell. The full Chromium would also render a window for each test."""
+    program = shutil.which("chromium-headless-shell")
+    return browser_type.launch(executable_path=program, args=["--disable-gpu", *flags])
+
+
 @contextlib.contextmanager
 def chromium() -> Iterator[Browser]:
     expect.set_options(timeout=PATIENCE)
     os.environ["FONTCONFIG_FILE"] = str(Path(__file__).with_name("fonts.conf"))
     with sync_playwright() as playwright:
-        yield playwright.chromium.launch(
-            executable_path=shutil.which("chromium"), args=["--disable-gpu", "--font-render-hinting=none"]
-        )
+        yield launch(playwright.chromium, "--font-render-hinting=none")

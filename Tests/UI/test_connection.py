@@ -168,6 +168,7 @@ def test_the_user_that_a_proxy_announces_is_the_author(page: Page, cleanup: Exit
     expect(page.get_by_label("Created by")).not_to_be_editable()
 
 
+@pytest.mark.alertmanager
 @pytest.mark.failing_requests
 def test_alertmanager_gets_what_api_v2_allows(page: Page, cleanup: ExitStack) -> None:
     shop = cleanup.enter_context(Deployment(program=ALERTMANAGER)).with_shop()

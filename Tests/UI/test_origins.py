@@ -4,12 +4,11 @@ A browser trusts loopback like HTTPS and sends Sec-Fetch-Site there, so these pa
 """
 
 import json
-import shutil
 from contextlib import ExitStack
 
 from playwright.sync_api import Browser
 
-from deployment import PATIENCE, Deployment
+from deployment import PATIENCE, Deployment, launch
 from proxy import Handler, Listener
 from samples import alert
 from steps import click, shows, visit
@@ -42,8 +41,7 @@ def test_our_page_can_silence_and_a_foreign_one_cannot(browser: Browser, cleanup
     site = cleanup.enter_context(Deployment("--web.cors.origin="))
     site.proxy.added_headers["Host"] = f"127.0.0.1:{site.server.port}"
     site.post_alerts([alert({"alertname": "DiskFull"})])
-    flags = ["--disable-gpu", "--no-proxy-server", "--host-resolver-rules=MAP *.test 127.0.0.1"]
-    named = browser.browser_type.launch(executable_path=shutil.which("chromium"), args=flags)
+    named = launch(browser.browser_type, "--no-proxy-server", "--host-resolver-rules=MAP *.test 127.0.0.1")
     cleanup.callback(named.close)
     own, foreign = named.new_page(), named.new_page()
     for page in (own, foreign):

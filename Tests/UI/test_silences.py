@@ -21,7 +21,9 @@ def minutes(one: Json) -> int:
     "program",
     [
         pytest.param(AMSERVER, id="amserver"),
-        pytest.param(ALERTMANAGER, id="alertmanager", marks=pytest.mark.failing_requests),
+        pytest.param(
+            ALERTMANAGER, id="alertmanager", marks=[pytest.mark.alertmanager, pytest.mark.failing_requests]
+        ),
     ],
 )
 def test_create_edit_extend_expire_recreate(page: Page, cleanup: ExitStack, program: str) -> None:
