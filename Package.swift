@@ -35,7 +35,12 @@ func tests(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
 }
 
 /// Swift Testing has no static library. Optimising tests takes far more time than it saves when they run.
-let longTestSettings = strict + [.unsafeFlags(["-no-static-stdlib", "-Onone"])]
+/// The other options shorten the build, like those of the debug build in scripts/swift.sh.
+let longTestSettings =
+    strict + [
+        .unsafeFlags(["-no-static-stdlib", "-Onone"]),
+        .unsafeFlags(["-no-emit-module-separately-wmo", "-Xfrontend", "-sil-verify-none"]),
+    ]
 
 /// The test target of a module that has long tests. For `make test-long` it is built as a library of the
 /// program `LongTests`, because a test target cannot use the release options and so could not reuse the

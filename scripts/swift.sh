@@ -10,7 +10,6 @@ shift 2
 scripts/check-swift.sh
 
 # Debug information slows a build down. AM_DEBUG_INFO=1 keeps it, for a debugger.
-# The index has to stay: SwiftPM builds no test program without it.
 # Later versions of Swift have another build system by default, whose folders the scripts do not know.
 options=(-Xswiftc -use-ld=lld --build-system native)
 [ "${AM_DEBUG_INFO:-}" = 1 ] || options+=(-debug-info-format none)
@@ -28,13 +27,17 @@ case $kind in
 debug)
     # An editor builds in .build, with other options.
     options+=(--scratch-path .build-debug)
+    # SwiftPM builds no test program without an index of the tests, but it never reads that of the libraries.
+    options+=(-Xswiftc -index-ignore-system-modules -Xswiftc -index-ignore-clang-modules)
     precompile_headers .build-debug -O0
     # The compiler's checks of its own intermediate code take a fifth of the time. The release build keeps them.
-    options+=(-Xswiftc -Xfrontend -Xswiftc -sil-verify-none)
+    options+=(-Xswiftc -Xfrontend -Xswiftc -sil-verify-none -Xswiftc -Xfrontend -Xswiftc -disable-llvm-verify)
     # One compiler process for each module takes less CPU time, but any change recompiles its module.
     # Without -num-threads, the compiler would write one object file where SwiftPM expects one for each source file.
     if [ "${AM_WHOLE_MODULES:-}" = 1 ]; then
         options+=(-Xswiftc -wmo -Xswiftc -disable-batch-mode -Xswiftc -num-threads -Xswiftc 1)
+        # Otherwise a second process expands the same macros and checks the same declarations, to write the module.
+        options+=(-Xswiftc -no-emit-module-separately-wmo)
     fi
     ;;
 release)
