@@ -89,11 +89,9 @@ extension Flush {
             // Find when its last silence ended. Skip acknowledgements, which have their own rule, and
             // silences that were expired before they began, which have muted nothing.
             // Scene: `a silence that was expired before it began makes no new incident`
-            let mutedUntil = tables.alerts[alert.slot].silences.lazy
-                .map { tables.silences.slots[taken: $0] }
-                .filter { $0.purpose == .mute && $0.startsAt < $0.endsAt && $0.endsAt <= now }
-                .map(\.endsAt).max()
-            guard let mutedUntil else { continue }
+            let silences = tables.alerts[alert.slot].silences.lazy.map { tables.silences.slots[taken: $0] }
+            let ended = silences.filter { $0.purpose == .mute && $0.startsAt < $0.endsAt && $0.endsAt <= now }
+            guard let mutedUntil = ended.map(\.endsAt).max() else { continue }
             // Amend only an entry from before the alert began. Otherwise the alert has merely outlasted the
             // silence.
             // Scene: `a later start without an end is no new incident`
