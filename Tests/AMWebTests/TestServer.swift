@@ -2,14 +2,15 @@ import AMBytes
 import AMConfig
 import AMCore
 import AMNotify
+import AMTesting
 import AMText
 import AMWeb
 import Synchronization
 
 /// The HTTP interface with a live engine, without sockets, threads or clocks.
 struct TestServer {
-    var app: WebApp
-    var value: Alertmanager
+    @Boxed var app: WebApp
+    @Boxed var value: Alertmanager
     var now: Now
     var configuration: ConfigurationStatus
     var gate: WebGate

@@ -18,6 +18,9 @@ final class Node {
         self.life = life
     }
 
+    /// Reads the engine in place. A computed property of `value` would be called on a copy.
+    func read<Result>(_ body: (inout Alertmanager) -> Result) -> Result { body(&value) }
+
     func turn(_ inputs: [Input], at now: Now) -> Turn {
         let turn = value.turn(inputs, at: now, durableUpTo: durableUpTo)
         if value.journalFailure != nil { writing = [] }

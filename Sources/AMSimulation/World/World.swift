@@ -217,18 +217,15 @@ package struct World {
     mutating func turn(_ machine: Int, _ inputs: [Input]) {
         if machines[machine].standstill != nil { return keep(.inputs(inputs), for: machine) }
         let now = now(machine)
-        guard let life = machines[machine].node?.life,
-            let turn = machines[machine].node?.turn(inputs, at: now)
-        else { return }
+        guard let node = machines[machine].node else { return }
+        let turn = node.turn(inputs, at: now)
         turns += 1
         for change in turn.changes { digest.add(change) }
-        let process = ProcessID(machine: machine, life: life)
-        checkers.recordTime(
-            now.wall, inUse: machines[machine].node?.value.timeInUse ?? now.wall, on: machine, at: second)
+        let process = ProcessID(machine: machine, life: node.life)
+        let (timeInUse, position) = node.read { ($0.timeInUse, $0.position) }
+        checkers.recordTime(now.wall, inUse: timeInUse, on: machine, at: second)
         checkers.watch(changes(of: turn, machine), on: machine, wall: now.wall, at: second)
-        if let position = machines[machine].node?.value.position,
-            position != machines[machine].positions.last?.position
-        {
+        if let position, position != machines[machine].positions.last?.position {
             machines[machine].positions.append((second, position))
         }
         trace("turn \(turn.number) of \(machine): \(inputs.map(Self.summary)), \(turn.changes.count) changes")

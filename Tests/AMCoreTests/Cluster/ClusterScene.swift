@@ -1,15 +1,16 @@
 import AMBytes
 import AMCore
 import AMGossip
+import AMTesting
 import AMText
 
 /// Several engines in simulated time, connected by a network that carries encoded messages.
 struct ClusterScene {
     /// One node, running or not.
     struct Node {
-        var value: Alertmanager
-        var options: EngineOptions
-        var disk = JournalContents()
+        @Boxed var value: Alertmanager
+        @Boxed var options: EngineOptions
+        @Boxed var disk = JournalContents()
         var isUp = true
         /// Only nodes with the same value reach each other.
         var side = 0

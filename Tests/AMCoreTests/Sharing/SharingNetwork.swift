@@ -8,10 +8,10 @@ import AMText
 /// little time.
 struct SharingNetwork {
     struct Node {
-        var value: Alertmanager
+        @Boxed var value: Alertmanager
         let name: String
         let endpoint: Endpoint
-        var disk = JournalContents()
+        @Boxed var disk = JournalContents()
         /// How far its wall clock is ahead.
         var skew = GoDuration.zero
         var isUp = true
@@ -20,7 +20,7 @@ struct SharingNetwork {
         /// The number of its current process. Events for an earlier one are dropped.
         var process = 0
         var wakes = 0
-        var options: EngineOptions
+        @Boxed var options: EngineOptions
         var logs: [LogLine] = []
         /// How long a commit takes, in milliseconds.
         var commitDelay: Int64 = 2

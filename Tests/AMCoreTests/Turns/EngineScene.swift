@@ -1,12 +1,13 @@
 import AMCore
+import AMTesting
 import AMText
 
 /// One engine in simulated time. Tests post alerts, advance the time and check the notifications.
 struct EngineScene {
-    var value: Alertmanager
+    @Boxed var value: Alertmanager
     var now: Now
     /// The contents of the journal.
-    var disk = JournalContents()
+    @Boxed var disk = JournalContents()
     /// Notifications in the order in which they were sent.
     var notifications: [(at: Double, notification: Notification)] = []
     var replies: [RequestID: Reply] = [:]

@@ -15,7 +15,7 @@ struct GossipNetwork {
 
     /// A node and its application state, which is a grow-only set of strings.
     struct Node {
-        var membership: Membership
+        @Boxed var membership: Membership
         let endpoint: Endpoint
         /// The difference of its clock, in nanoseconds.
         var skew: Int64 = 0
