@@ -35,8 +35,8 @@ fetch_tools() {
     unpack registry docker-registry
 }
 
-[ "$(id -u)" = 0 ] || fail "debootstrap and systemd-nspawn need root"
-scripts/setup.sh curl debian-archive-keyring debootstrap gh iproute2 lintian openssl procps python3-venv \
+[ "$(id -u)" = 0 ] || fail "mmdebstrap and systemd-nspawn need root"
+scripts/setup.sh curl debian-archive-keyring gh iproute2 lintian mmdebstrap openssl procps python3-venv \
     shellcheck skopeo systemd-container umoci || fail "packages are missing"
 [ -n "${AM_RELEASED:-}" ] || scripts/release.sh || fail "make release failed"
 

@@ -9,14 +9,13 @@ tree=$2
 
 # shellcheck disable=SC2016 # apt replaces the variable.
 mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
+options='APT::Install-Recommends "false"; Acquire::Languages "none"; Acquire::Retries "3";'
+options+=$(apt-config dump Acquire | sed -nE 's/^Acquire::(Check-|https?::)/ &/p')
 rm -rf "$tree.part"
-# The namespaces take debootstrap's mounts and processes with them, however it ends.
-unshare --mount --pid --fork --kill-child debootstrap --variant=minbase "$suite" "$tree.part" ${mirror:+"$mirror"}
-apt-config dump Acquire | grep -E '^Acquire::(Check-|https?::)' >"$tree.part/etc/apt/apt.conf.d/50system" || true
-echo 'APT::Install-Recommends "false"; Acquire::Languages "none"; Acquire::Retries "3";' \
-    >"$tree.part/etc/apt/apt.conf.d/60tests"
+# The namespaces take mmdebstrap's mounts and processes with them, however it ends.
+unshare --mount --pid --fork --kill-child mmdebstrap --mode=root --variant=minbase --skip=cleanup/apt/lists \
+    --aptopt="$options" "$suite" "$tree.part" ${mirror:+"$mirror"} </dev/null
 cp /etc/hosts "$tree.part/etc/hosts"
-chroot "$tree.part" apt-get update
 chroot "$tree.part" apt-get install --yes --download-only \
     systemd prometheus-alertmanager adduser ca-certificates libcurl4 tzdata
 mv "$tree.part" "$tree"
