@@ -29,6 +29,7 @@ group_of() {
     case ${1%Tests} in
     AMBytes | AMText | AMTemplate | AMGossip | AMCore | AMWeb | Simulation | SourceRule) echo pure ;;
     AMNet | AMServer | AMClient) echo network ;;
+    AMStore) echo storage ;;
     *) echo other ;;
     esac
 }
@@ -45,7 +46,7 @@ start_tests() {
     local target group
     local -A members=()
     for target in "${targets[@]}"; do members[$(group_of "$target")]+="|$target"; done
-    for group in pure other network; do
+    for group in pure other storage network; do
         [ -n "${members[$group]:-}" ] || continue
         local command=("${program[@]}" --no-parallel) filter="^(?:${members[$group]#|})[.]"
         [ $group != pure ] || command=(nice "${program[@]}" --parallel)
