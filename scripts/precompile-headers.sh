@@ -12,6 +12,8 @@ clang=$(sed -n 's|.*"runtimeResourcePath": "\(.*\)/lib/swift".*|\1/bin/clang|p' 
 [ -x "$clang" ] || exit 0
 options=("$2" -std=c++17 -fPIC -fblocks -x c++-header)
 
+# Do not add BoringSSL's own headers. Their `#pragma redefine_extname` is lost for functions that a later header
+# declares, so a call of MD5, for example, would be linked to the function of OpenSSL.
 names=(algorithm array atomic iterator limits memory optional string_view utility variant)
 source=$(printf '#include <%s>\n' "${names[@]}")
 
