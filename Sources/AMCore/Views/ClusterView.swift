@@ -36,13 +36,11 @@ package struct ClusterView: Sendable {
 
 /// Counters of the cluster, except those of the memberlist protocol (`GossipCounts`).
 package struct ClusterCounters: Sendable {
-    /// Counters of messages that are too long for a packet. `sent` counts a message once for each node, and
-    /// `dropped` counts messages that found the queue full. `seconds` is the time needed to send a message to
-    /// all nodes.
+    /// Counters of messages that are too long for a packet. `sent` counts a message once for each node.
+    /// `seconds` is the time needed to send a message to all nodes.
     package struct Oversized: Sendable {
         package var sent: UInt64 = 0
         package var failed: UInt64 = 0
-        package var dropped: UInt64 = 0
         package var seconds = Histogram(bounds: Histogram.defaultBounds, isNative: true)
 
         package init() {}

@@ -51,7 +51,7 @@ extension MetricCatalogue {
         "Messages too long for a packet that could not be sent to a node.")
     static let oversizedDropped = counter(
         "alertmanager_oversized_gossip_message_dropped_total",
-        "Messages too long for a packet that were dropped because too many waited.")
+        "Messages too long for a packet that were dropped from a full queue.")
     static let oversizedDuration = histogram(
         "alertmanager_oversize_gossip_message_duration_seconds",
         "Time until every node was sent a message too long for a packet.")

@@ -58,7 +58,8 @@ extension MetricsPage {
     ) {
         page.add(MetricCatalogue.oversizedSent, counters.sent, ("key", key))
         page.add(MetricCatalogue.oversizedFailed, counters.failed, ("key", key))
-        page.add(MetricCatalogue.oversizedDropped, counters.dropped, ("key", key))
+        // Alertmanager drops a message if 200 are queued. An outbox holds each record once and is never full.
+        page.add(MetricCatalogue.oversizedDropped, 0.0, ("key", key))
         page.addHistogram(MetricCatalogue.oversizedDuration, counters.seconds, labels: [("key", key)])
     }
 

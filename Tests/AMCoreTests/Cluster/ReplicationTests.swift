@@ -141,10 +141,9 @@ import Testing
         }
         scene.run(to: 12)
         let counts = (0..<3).map { scene.comments(at: $0).count }
-        let dropped = scene.nodes.compactMap { $0.value.view().cluster?.counters.oversizedSilences.dropped }
         let pruned = scene.nodes.compactMap { $0.value.view().cluster?.gossip.pruned }
         #expect(counts == [500, 500, 500])
-        #expect(dropped == [0, 0, 0] && pruned == [0, 0, 0])
+        #expect(pruned == [0, 0, 0])
         #expect(scene.faults == [])
     }
 
