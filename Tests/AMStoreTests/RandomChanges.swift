@@ -97,7 +97,7 @@ struct RandomChanges {
 
     private mutating func long() -> String {
         number(0...3) > 0
-            ? String(repeating: "x", count: number(0...9000))
+            ? String(decoding: [UInt8](repeating: UInt8(ascii: "x"), count: number(0...9000)), as: UTF8.self)
             : .noise(number(0...5000), seed: generator.next())
     }
 

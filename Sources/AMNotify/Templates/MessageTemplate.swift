@@ -62,10 +62,11 @@ package struct MessageTemplate: Sendable {
 }
 
 extension IntegrationResources {
+    /// Compiled once, because tests and fuzzers create thousands of resources.
+    private static let builtInTemplates = BuiltInTemplates.set(zones: ZoneDatabase { _ in nil })
+
     /// Resources with only the built-in templates, and with UTC as the only zone.
-    package init(files: FileAccess) {
-        self.init(files: files, templates: BuiltInTemplates.set(zones: ZoneDatabase { _ in nil }))
-    }
+    package init(files: FileAccess) { self.init(files: files, templates: Self.builtInTemplates) }
 
     /// A template for plain text.
     package func text(_ source: String) -> MessageTemplate {

@@ -142,6 +142,8 @@ extension String {
         guard utf8.count == other.utf8.count else { return false }
         let comparison = utf8.withContiguousStorageIfAvailable { x in
             other.utf8.withContiguousStorageIfAvailable { y in
+                // A loop in a template may look up the same long text in each iteration.
+                if x.baseAddress == y.baseAddress { return true }
                 var i = 0
                 while i < x.count && x[i] == y[i] { i += 1 }
                 return i == x.count
