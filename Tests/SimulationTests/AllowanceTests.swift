@@ -259,6 +259,26 @@ struct AllowanceTests {
         #expect(!isExcused(shares: true))
     }
 
+    @Test(arguments: [
+        (crash: 930.0, flush: 1_059.0, isExcused: true), (930, 1_061, false), (1_021, 1_040, false),
+        (2_000, 1_019, true), (2_000, 1_021, false),
+    ])
+    func `a returned node may lack a sender until it has run for a whole resend interval`(
+        crash: Double, flush: Double, isExcused: Bool
+    ) {
+        let plan = Self.plan(
+            nodes: 2, Trouble(kind: .absence, machine: 0, span: 500..<900),
+            Trouble(kind: .restart, machine: 0, span: crash..<crash + 10))
+        #expect(plan.mayLackSender(ofAlertSince: 600, for: Self.message(at: flush)) == isExcused)
+        #expect(!plan.mayLackSender(ofAlertSince: 600, for: Self.message(at: flush, by: 1)))
+    }
+
+    @Test(arguments: [(100.0, false), (505, true)])
+    func `a short restart loses no sender of an older alert`(start: Double, isExcused: Bool) {
+        let plan = Self.plan(Trouble(kind: .restart, machine: 0, span: 500..<510))
+        #expect(plan.mayLackSender(ofAlertSince: start, for: Self.message(at: 520)) == isExcused)
+    }
+
     @Test func `a crash excuses only the message that its own node has just sent`() {
         let plan = Self.plan(nodes: 2, Trouble(kind: .restart, machine: 0, span: 500..<510))
         #expect(plan.wasInFlight(Self.message(at: 498.5)))

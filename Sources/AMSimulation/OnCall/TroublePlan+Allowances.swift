@@ -173,6 +173,22 @@ extension TroublePlan {
             && deaf.contains { $0.machine == message.machine && $0.span.upperBound < message.second }
     }
 
+    /// Whether the node that sent a message may not have heard of an alert from every sender. This is so if it
+    /// restarted without the alert or with an expired one, and no run since then has lasted for a whole
+    /// resend interval.
+    func mayLackSender(ofAlertSince start: Double, for message: ReceivedNotification) -> Bool {
+        var runEnd = message.flushSecond
+        for trouble in troubles.reversed()
+        where trouble.endsProcess && trouble.machine == message.machine && trouble.span.upperBound <= runEnd {
+            let (down, back) = (trouble.span.lowerBound, trouble.span.upperBound)
+            guard runEnd - back < Prometheus.resend else { return false }
+            let lacksAll = trouble.isEmpty || down + Prometheus.alertLife < back
+            if lacksAll || trouble.backupAt ?? down < start + 1 { return true }
+            runEnd = down
+        }
+        return false
+    }
+
     /// Whether an alert resolved while muted, and the cluster may have forgotten that. This happens if the
     /// only AMServer node is replaced by an empty one, because its Alertmanager peer does not record such
     /// resolutions.

@@ -239,21 +239,13 @@ struct EscalationChecks {
     }
 
     /// Whether the sending node considers an alert free because it has heard from only one of the two
-    /// senders. This happens just after a restart, if the node lacks the alert or the alert has expired. That
-    /// sender reports a later `startsAt`, which no acknowledgement covers.
+    /// senders. That sender reports a later `startsAt`, which no acknowledgement covers.
     private func knowsOneSender(_ message: ReceivedNotification) -> Bool {
-        let trouble = group.plan.troubles.troubles.last {
-            $0.endsProcess && $0.machine == message.machine
-                && (0..<Prometheus.resend).contains(message.flushSecond - $0.span.upperBound)
-        }
-        guard let trouble else { return false }
-        let lacksAll =
-            trouble.isEmpty || trouble.span.lowerBound + Prometheus.alertLife < trouble.span.upperBound
-        return group.firings.contains { firing in
-            guard let alert = firing.alert(in: message), alert.isFree,
-                lacksAll || trouble.backupAt ?? trouble.span.lowerBound < firing.span.lowerBound + 1
-            else { return false }
-            return alert.startsAt > World.moment(firing.span.lowerBound + 0.001)
+        group.firings.contains { firing in
+            guard let alert = firing.alert(in: message), alert.isFree else { return false }
+            let start = firing.span.lowerBound
+            return alert.startsAt > World.moment(start + 0.001)
+                && group.plan.troubles.mayLackSender(ofAlertSince: start, for: message)
         }
     }
 
