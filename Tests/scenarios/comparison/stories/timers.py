@@ -15,7 +15,7 @@ from scenarios.comparison.stories.facts import Span, State
 from scenarios.comparison.stories.judge import LAG, PRECISION, Finding, Judge, delivered, last_mention
 from scenarios.comparison.stories.servers import Channel, Notification
 
-NEW_GROUP = "of a new group"
+NEW_GROUP, RELOAD = "of a new group", "of a reload"
 
 
 class TimerJudge:
@@ -51,9 +51,10 @@ class TimerJudge:
             and len(self.facts.possible_settings(span)) == 1
             and not any(gap.overlaps(span) for gap in self.facts.outages + self.facts.standstills)
             and not any(
-                occasion != NEW_GROUP and span.begin - self.timers.group_wait <= moment <= span.end + LAG
+                occasion != NEW_GROUP
+                and span.begin - self.timers.group_wait <= request.just_after <= span.end + LAG
                 for alert in self.judge.members(last.channel)
-                for occasion, moment in self.beginnings(alert)
+                for occasion, request in self.beginnings(alert)
             )
         )
 
@@ -64,9 +65,10 @@ class TimerJudge:
                 yield duty.span.end, Finding(kind, channel, duty.alert)
 
     def deadlines_of(self, alert: str) -> Iterator[tuple[str, Duty]]:
-        for occasion, moment in self.beginnings(alert):
-            for duty in self.duties.within(self.timers.group_wait, moment, alert):
-                yield f"not sent within group_wait {occasion}", duty
+        for occasion, request in self.beginnings(alert):
+            if not self.may_miss_flush(alert, occasion, request):
+                for duty in self.duties.within(self.timers.group_wait, request.just_after, alert):
+                    yield f"not sent within group_wait {occasion}", duty
         for duty in self.duties.by_interval(alert):
             yield "not sent within group_interval", duty
         for last in self.judge.ours:
@@ -76,10 +78,18 @@ class TimerJudge:
                     if duty.fires and duty.channel == last.channel:
                         yield "not repeated", replace(duty, last_end=last.time)
 
-    def beginnings(self, alert: str) -> Iterator[tuple[str, float]]:
-        """When the timer of an alert's group began with `group_wait`."""
+    def may_miss_flush(self, alert: str, occasion: str, request: Span) -> bool:
+        """Whether a flush during a slow request may have found the alert still muted, or in its previous
+        state. The alert then waits for `group_interval`."""
+        settings = self.facts.possible_settings(request)[-1]
+        applied = replace(self.facts, settings=[(Span(-math.inf, -math.inf), settings)])
+        has_changed = occasion == RELOAD and len(self.facts.states(alert, request)) > 1
+        return has_changed or True in applied.muting(alert, request)
+
+    def beginnings(self, alert: str) -> Iterator[tuple[str, Span]]:
+        """The requests that started the timer of an alert's group with `group_wait`."""
         for reload, _ in self.facts.settings[1:]:
-            yield "of a reload", reload.just_after
+            yield RELOAD, reload
         posts = {
             name: [post.request for post in self.facts.received(name) if post.expires]
             for name in self.facts.posts
@@ -90,9 +100,9 @@ class TimerJudge:
             earlier = (one.end for name in members for one in posts[name] if one.begin < post.begin)
             previous = max(earlier, default=-math.inf)
             if previous <= self.judge.last_seen_resolved(members, post.begin):
-                yield NEW_GROUP, post.just_after
+                yield NEW_GROUP, post
             elif any(previous < outage.begin < post.begin for outage in self.facts.outages):
-                yield "of the first post after a start", post.just_after
+                yield "of the first post after a start", post
 
     def is_excused(self, duty: Duty, sent: list[Notification]) -> bool:
         if sent and self.judge.may_be_unrecorded(sent[-1]):
