@@ -38,6 +38,13 @@ def lose_packets():
     command("tc filter add dev lo ingress bpf da bytecode".split() + [DROPS_FIVE_PERCENT])
 
 
+def spare_port(port):
+    """After `lose_packets`, lets all IPv4 packets from and to a port pass."""
+    # Classic BPF: the source port is at offset 34 of the frame, and the destination port at 36. 0 is TC_ACT_OK.
+    program = f"6,40 0 0 34,21 2 0 {port},40 0 0 36,21 0 1 {port},6 0 0 0,6 0 0 4294967295"
+    command("tc filter add dev lo ingress priority 1 bpf da bytecode".split() + [program])
+
+
 class SeparateNetworks:
     """A network for each node, with one link to this thread's network for requests and notifications, and one for gossip."""
 

@@ -9,7 +9,7 @@ import tempfile
 import threading
 import time
 
-from mesh_network import SeparateNetworks, lose_packets
+from mesh_network import SeparateNetworks, lose_packets, spare_port
 from mesh_nodes import CONFIGURATION, GROUP_INTERVAL, ALERTMANAGER, AMSERVER, Cluster, Sink, stamp, until, wait_until
 from mesh_scenes import LAST_TURN, SPREAD, equal, same_silences, stop_in_order
 from mesh_state import large_state, read_log, read_silences
@@ -139,6 +139,8 @@ def loss(run):
     turns = 2 * 3 + 1
     with Cluster(run.programs, run.mix, flags=["--cluster.pushpull-interval=5s", "--cluster.peer-timeout=3s"],
                  configuration=CONFIGURATION.replace("group_interval: 4s", "group_interval: 10s")) as cluster:
+        # Repeated losses can delay a notification beyond the peer timeout, and the next node must then send it too.
+        spare_port(cluster.sink.receiver.ports["http"])
         cluster.start(60)
         sink, feeder = cluster.sink, cluster.feed()
         names = ["Lossy%02d" % n for n in range(40)]
