@@ -50,7 +50,7 @@ def test_telegram_acknowledges_and_reports_a_conflict(start, bot):
 
     bot.set_webhook(True)
     until("the conflict", lambda: channel_up(server, "telegram") == "0")
-    assert "the bot is used elsewhere" in server.log_text()
+    until("its cause in the log", lambda: "the bot is used elsewhere" in server.log_text())
     fire(server, "NodeDown")
     query = bot.press(telegram_data(bot, "NodeDown"))
     bot.set_webhook(False)

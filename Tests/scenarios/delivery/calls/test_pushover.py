@@ -86,7 +86,7 @@ def test_a_failure_to_read_receipts_shows_and_delays_nothing(start, pushover):
     fire(server, "First")
     gauge = 'amserver_ack_channel_up{integration="pushover"} '
     until("the failure", lambda: gauge + "0" in server.request("GET", "/metrics")[2])
-    assert "<secret> is suspended" in server.log_text()
+    until("its cause in the log", lambda: "<secret> is suspended" in server.log_text())
     fire(server, "Second")
     pushover.awaited("POST", "messages", 2)
     pushover.is_rejecting = False

@@ -172,7 +172,7 @@ def test_a_temporary_rejection_is_retried(start, exit_stack):
     fire(server)
     twilio.awaited("GET")
     assert [one.method for one in twilio.requests] == ["POST"] * 4 + ["GET"]
-    assert "code 20429: Too many requests" in server.log_text()
+    until("the rejection in the log", lambda: "code 20429: Too many requests" in server.log_text())
 
 
 def test_the_test_of_a_receiver_shows_the_message_and_its_status(amserver, exit_stack, tmp_path):
