@@ -6,7 +6,7 @@ of time, and are answered with what may have been the case in it. A slow machine
 
 import math
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 
 from scenarios.comparison.stories.script import RESEND_INTERVAL, SOURCE, UNCONFIRMED, Settings
@@ -73,6 +73,19 @@ class Facts:
     silences: list[Silence] = field(default_factory=list)
     # Whether resolved alerts are collected every few seconds.
     collects_often: bool = False
+
+    def with_applied(self, request: Span) -> "Facts":
+        """The facts as a flush sees them once a request has taken effect, although it has no response yet."""
+        moment = math.nextafter(request.begin, -math.inf)
+        before = Span(moment, moment)
+        return replace(
+            self,
+            settings=[(before if reload == request else reload, one) for reload, one in self.settings],
+            posts={
+                alert: [replace(one, request=before) if one.request == request else one for one in posts]
+                for alert, posts in self.posts.items()
+            },
+        )
 
     def possibilities(self, alert: str, span: Span) -> Iterator[tuple[State, str | None]]:
         """Each state that an alert may have had, with its description."""

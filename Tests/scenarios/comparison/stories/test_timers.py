@@ -26,15 +26,15 @@ def firing(request, until=NEVER):
     return Post(request, starts=0, expires=until, description="1", is_lost=False)
 
 
-def is_due_within_group_wait(occasion, posts, *, silence_ends=None, before_reload=None):
+def is_due_within_group_wait(occasion, posts, *, settings=SETTINGS, silence_ends=None, before_reload=None):
     """Whether the judge demands a notification of alert `a` after the slow request."""
     start = Span(-math.inf, -math.inf)
-    settings = [(start, before_reload), (SLOW_REQUEST, SETTINGS)] if before_reload else [(start, SETTINGS)]
+    reloads = [(start, before_reload), (SLOW_REQUEST, settings)] if before_reload else [(start, settings)]
     silences = [Silence("a", Span(0, 0), silence_ends)] if silence_ends else []
     clock = Clock()
     clock.ticks = [TICK * number for number in range(200)]
     program = SimpleNamespace(clock=clock, notifications={0: []})
-    timers = TimerJudge(Judge(0, Facts(posts, settings, [], [], [], silences), program, program))
+    timers = TimerJudge(Judge(0, Facts(posts, reloads, [], [], [], silences), program, program))
     return f"not sent within group_wait {occasion}" in {kind for kind, _ in timers.deadlines_of("a")}
 
 
@@ -57,3 +57,10 @@ class TestAFlushDuringASlowRequestMayMissAChange:
 def test_an_inhibition_that_the_reload_removes_excuses_nothing():
     posts = {"a": [firing(Span(1, 1))], SOURCE: [firing(Span(1, 1))]}
     assert is_due_within_group_wait("of a reload", posts, before_reload=replace(SETTINGS, inhibits=True))
+
+
+def test_an_inhibition_that_the_first_post_ends_excuses_nothing():
+    resolution = replace(firing(SLOW_REQUEST), expires=None)
+    posts = {"a": [firing(SLOW_REQUEST)], SOURCE: [firing(Span(1, 1)), resolution]}
+    settings = replace(SETTINGS, group_by=("alertname",), inhibits=True)
+    assert is_due_within_group_wait("of a new group", posts, settings=settings)

@@ -15,7 +15,7 @@ from scenarios.comparison.stories.facts import Span, State
 from scenarios.comparison.stories.judge import LAG, PRECISION, Finding, Judge, delivered, last_mention
 from scenarios.comparison.stories.servers import Channel, Notification
 
-NEW_GROUP, RELOAD = "of a new group", "of a reload"
+NEW_GROUP = "of a new group"
 
 
 class TimerJudge:
@@ -66,7 +66,7 @@ class TimerJudge:
 
     def deadlines_of(self, alert: str) -> Iterator[tuple[str, Duty]]:
         for occasion, request in self.beginnings(alert):
-            if not self.may_miss_flush(alert, occasion, request):
+            if not self.may_miss_flush(alert, request):
                 for duty in self.duties.within(self.timers.group_wait, request.just_after, alert):
                     yield f"not sent within group_wait {occasion}", duty
         for duty in self.duties.by_interval(alert):
@@ -78,18 +78,16 @@ class TimerJudge:
                     if duty.fires and duty.channel == last.channel:
                         yield "not repeated", replace(duty, last_end=last.time)
 
-    def may_miss_flush(self, alert: str, occasion: str, request: Span) -> bool:
+    def may_miss_flush(self, alert: str, request: Span) -> bool:
         """Whether a flush during a slow request may have found the alert still muted, or in its previous
         state. The alert then waits for `group_interval`."""
-        settings = self.facts.possible_settings(request)[-1]
-        applied = replace(self.facts, settings=[(Span(-math.inf, -math.inf), settings)])
-        has_changed = occasion == RELOAD and len(self.facts.states(alert, request)) > 1
-        return has_changed or True in applied.muting(alert, request)
+        facts = self.facts.with_applied(request)
+        return len(facts.states(alert, request)) > 1 or True in facts.muting(alert, request)
 
     def beginnings(self, alert: str) -> Iterator[tuple[str, Span]]:
         """The requests that started the timer of an alert's group with `group_wait`."""
         for reload, _ in self.facts.settings[1:]:
-            yield RELOAD, reload
+            yield "of a reload", reload
         posts = {
             name: [post.request for post in self.facts.received(name) if post.expires]
             for name in self.facts.posts
