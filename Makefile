@@ -22,6 +22,7 @@
 #   make fuzz TARGET=matcher SECONDS=60      fuzz one decoder (make fuzz: the list)
 #
 #   make bench                    measure one server next to Alertmanager
+#   make bench ARGS=--previous    also next to the previous release; marks the rows that are worse
 #   make bench-mesh               measure clusters of three nodes next to Alertmanager's
 #   make bench-ui                 measure the web interface in Chromium
 #
@@ -30,10 +31,11 @@
 #   make lint-workflows           lint the GitHub workflows
 #   make docs                     write the generated parts of the manual
 #   make release                  archive, Debian package and images in dist/
+#   make release-check            what a release needs beyond .ci/run (as root); ARGS=mesh selects steps
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := build
-.PHONY: build programs test test-long test-ui test-release sim run dev fuzz bench bench-ui bench-mesh conform wear soak soak-receivers demo format lint lint-workflows list-tests help docs release setup
+.PHONY: build programs test test-long test-ui test-release sim run dev fuzz bench bench-ui bench-mesh conform wear soak soak-receivers demo format lint lint-workflows list-tests help docs release release-check setup
 
 SERVER := .build-release/release/amserver
 
@@ -140,6 +142,9 @@ docs: setup
 
 release:
 	@scripts/release.sh
+
+release-check:
+	@scripts/release-check.sh $(ARGS)
 
 test-release:
 	@Tests/Release/run.sh $(ARGS)

@@ -40,7 +40,13 @@ run_tests() {
     return "$status"
 }
 
-# Runs one of these functions in the background, and keeps its output for `collect`. Sets $! to its process.
+# Runs black-box scenarios for `run_tests`. Arguments: those of `make conform`.
+scenarios() { make --no-print-directory conform ARGS="$* --junit-xml=$report"; }
+
+# Records a step that does not run. $1: the title. $2: the reason.
+skip() { junit skip "$(report_of "$1")" "$1" "$2"; }
+
+# Runs a step in the background, and keeps its output for `collect`. Sets $! to its process.
 start() {
     (
         trap - INT # A background job would ignore Ctrl-C.

@@ -22,39 +22,12 @@ jobs:
     needs: tag
     uses: ./.github/workflows/ci.yml
 
-  procedures:
+  release-check:
     needs: tag
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    container: swift:6.3-bookworm
-    steps:
-      - run: apt-get update && apt-get install --yes --no-install-recommends make python3
-      - uses: actions/checkout@v5
-        with:
-          persist-credentials: false
-          # The previous release is built from its commit.
-          fetch-depth: 0
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Switch, upgrade and go back as the manual says
-        run: make conform ARGS=procedures
-
-  code-order:
-    needs: tag
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    container:
-      image: swift:6.3-bookworm
-      options: --privileged
-    steps:
-      - run: apt-get update && apt-get install --yes --no-install-recommends make python3
-      - uses: actions/checkout@v5
-        with:
-          persist-credentials: false
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: make test-release ARGS=Memory
+    uses: ./.github/workflows/release-check.yml
 
   publish:
-    needs: [build, procedures, code-order]
+    needs: [build, release-check]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

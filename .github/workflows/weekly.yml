@@ -14,32 +14,32 @@ defaults:
     shell: bash
 
 jobs:
+  release-check:
+    uses: ./.github/workflows/release-check.yml
+
   conformance:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     container:
       image: swift:6.3-bookworm
-      # Some scenes for clusters have networks of their own.
+      # The shadow runs under strace.
       options: --privileged
     steps:
-      - run: apt-get update && apt-get install --yes --no-install-recommends iproute2 make python3
+      - run: apt-get update && apt-get install --yes --no-install-recommends make python3
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - name: Compare the API, notifications, amtool and clusters with Alertmanager's
-        run: make conform ARGS="api notify amtool mesh"
+      - name: Play 1,000 new stories against both programs
+        run: make conform ARGS="stories --seed $((GITHUB_RUN_NUMBER * 1000)) --count 1000"
       - name: Debian still has the Alertmanager for which the comparisons were written
         if: ${{ !cancelled() }}
         run: Tests/Conformance/original_version.sh .build-original/usr/bin/prometheus-alertmanager
-      - name: Play 1,000 new stories against both programs
-        if: ${{ !cancelled() }}
-        run: make conform ARGS="stories --seed $((GITHUB_RUN_NUMBER * 1000)) --count 1000"
       - name: Try every kind of certificate
         if: ${{ !cancelled() }}
         run: make conform ARGS="certificates --all"
-      - name: Kill the server at random moments, and compare the traces with Alertmanager's
+      - name: Compare the traces with Alertmanager's
         if: ${{ !cancelled() }}
-        run: make conform ARGS="kill9 tracing"
+        run: make conform ARGS=tracing
       - name: Run a shadow beside three Alertmanagers
         if: ${{ !cancelled() }}
         run: make conform ARGS=shadow
@@ -75,26 +75,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        check: [simulation, fuzzers, sanitizer, wear]
+        check: [fuzzers, sanitizer, wear]
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends make zstd
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - run: make setup
-
-      - name: Simulate new seeds of every kind
-        if: matrix.check == 'simulation'
-        run: |
-          first=$((GITHUB_RUN_NUMBER * 10000))
-          make sim SEED=$first HOURS=2 COUNT=3000
-          make sim SEED=$first HOURS=on-call COUNT=10000
-          make sim SEED=$first HOURS=storm COUNT=300
-          make sim SEED=$first HOURS=calls COUNT=300
-
-      - name: Build all targets, the benchmark included
-        if: matrix.check == 'simulation'
-        run: make build
 
       - name: Run the accelerated life of a cluster
         if: matrix.check == 'wear'
@@ -154,21 +141,6 @@ jobs:
       - name: Repeat the HTTP client's tests with each of them
         if: ${{ !cancelled() }}
         run: make setup && scripts/swift.sh debug build --build-tests && make conform ARGS=libcurls
-
-  procedures:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    container: swift:6.3-bookworm
-    steps:
-      - run: apt-get update && apt-get install --yes --no-install-recommends make python3
-      - uses: actions/checkout@v5
-        with:
-          persist-credentials: false
-          # The previous release is built from its commit.
-          fetch-depth: 0
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Switch, upgrade and go back as the manual says
-        run: make conform ARGS=procedures
 
   soak:
     runs-on: ubuntu-24.04

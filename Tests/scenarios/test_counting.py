@@ -18,6 +18,14 @@ check first true
 """
 
 
+def run_steps(folder, steps):
+    (folder / "scripts").mkdir()
+    for name in ("steps.sh", "junit.py"):
+        shutil.copy(ROOT / "scripts" / name, folder / "scripts")
+    script = f"{FUNCTIONS}\n{steps}\nfinish"
+    return subprocess.run(["bash", "-c", script], cwd=folder, capture_output=True, text=True)
+
+
 @pytest.mark.parametrize(
     "step, summary",
     [
@@ -39,10 +47,21 @@ check first true
     ],
 )
 def test_the_last_line_and_the_status_show_the_result(tmp_path, step, summary):
-    (tmp_path / "scripts").mkdir()
-    for name in ("steps.sh", "junit.py"):
-        shutil.copy(ROOT / "scripts" / name, tmp_path / "scripts")
-    script = f"{FUNCTIONS}\n{step}\nfinish"
-    result = subprocess.run(["bash", "-c", script], cwd=tmp_path, capture_output=True, text=True)
+    result = run_steps(tmp_path, step)
     assert result.stdout.splitlines()[-1] == summary
     assert (result.returncode == 0) == summary.endswith(" 0 failed")
+
+
+def test_skipped_steps_and_tests_are_listed_with_their_reasons(tmp_path):
+    steps = """
+        run_tests mesh write '<testcase name="split"><skipped message="needs root"/></testcase>' 0
+        skip upgrade "not selected"
+        junit skipped "$results"
+    """
+    assert run_steps(tmp_path, steps).stdout.splitlines()[-5:] == [
+        "skipped: split: needs root",
+        "skipped: upgrade: not selected",
+        "",
+        "2 skipped",
+        "1 passed, 0 failed",
+    ]

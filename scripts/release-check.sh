@@ -1,0 +1,42 @@
+#!/bin/bash
+# The checks that a release needs beyond .ci/run. Some measure time, so nothing else should run on the machine.
+# Arguments: the steps to run; none: all. It lists what it has skipped, such as tests that need root.
+# The last line is "N passed, N failed". The exit status is 0 only if something passed and nothing failed.
+set -u -o pipefail
+cd "$(dirname "$0")/.."
+unset ONLY FILTER AM_TESTS AM_LONG_TESTS
+
+steps=(comparisons mesh kill9 upgrade code-order swift-test)
+for step in "$@"; do
+    [[ " ${steps[*]} " == *" $step "* ]] && continue
+    echo "release-check: there is no step $step; the steps are: ${steps[*]}" >&2
+    exit 2
+done
+
+source scripts/steps.sh release-check
+source scripts/test-steps.sh
+
+# Runs the package's tests as an editor or a newcomer does, without the options of swift.sh.
+plain_swift_test() {
+    NO_COLOR=1 swift test >"$logs/swift-test" 2>&1
+    local status=$?
+    without_progress "$logs/swift-test" | grep -av '^\[[0-9]*/[0-9]*\] ' | tail -400
+    return $status
+}
+
+run_step() {
+    case $1 in
+    comparisons) run_tests "$1" scenarios api notify amtool ;;
+    mesh | kill9) run_tests "$1" scenarios "$1" ;;
+    upgrade) run_tests "$1" scenarios procedures ;;
+    code-order) if [ "$(id -u)" = 0 ]; then check "$1" Tests/Release/run.sh Memory; else skip "$1" "needs root"; fi ;;
+    swift-test) check "$1" plain_swift_test ;;
+    esac
+}
+
+must "setup" scripts/setup.sh iproute2 || finish
+for step in "${steps[@]}"; do
+    if [[ $# = 0 || " $* " == *" $step "* ]]; then run_step "$step"; else skip "$step" "not selected"; fi
+done
+junit skipped "$results"
+finish
