@@ -76,7 +76,8 @@ extension Alertmanager {
 
     /// Fails a delivery at the deadline of its flush.
     mutating func giveUp(_ flush: inout Flush, _ i: Int) {
-        guard cancelAttempt(&flush, i, .contextDeadlineExceeded) || flush.deliveries[i].attempts > 0 else {
+        let wasInFlight = cancelAttempt(&flush, i, .contextDeadlineExceeded)
+        guard wasInFlight || flush.deliveries[i].attempts > 0 else {
             // No attempt was made, because this node was still waiting for the nodes with a lower position.
             flush.deliveries[i].state = .failed(DeliveryOutcome.deadlineExceeded)
             return
@@ -85,7 +86,7 @@ extension Alertmanager {
         // Report the last failure before the deadline, not the deadline itself.
         let (attempts, last) = (flush.deliveries[i].attempts, flush.deliveries[i].lastFailure)
         let why = last.isEmpty ? DeliveryOutcome.deadlineExceeded : last
-        if last.isEmpty { markFailing(flush, i, why) }
+        if wasInFlight || last.isEmpty { markFailing(flush, i, why) }
         fail(
             &flush, i, "notify retry canceled after \(attempts) attempts: \(why)",
             flush.deliveries[i].lastReason)

@@ -96,6 +96,17 @@ struct EscalationTests {
             ])
     }
 
+    /// The message about B hangs from 110 to 210, and its failure starts no timer, because it pages nobody. Its
+    /// retry pages A, and hangs until the end of the flush that began when the acknowledgement ended.
+    @Test func `a page that hangs until its flush ends has failed, even if it is a retry`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 10, if: .failed)]), firing: "A", "B")
+        scene.acknowledge("A", 20...125)
+        scene.answer = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
+        scene.resolve("B", at: 50)
+        let steps = scene.pages(until: 300).filter { $0.contains("backup") }
+        #expect(steps.map { $0.prefix(13) } == ["235 backup +A"])
+    }
+
     @Test func `a step neither waits for an attempt that hangs nor repeats it`() {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 30)]), firing: "A")
         scene.answer = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
