@@ -191,16 +191,18 @@ import Testing
                 $0.tls = { current.withLock { $0 } }
                 $0.notice = { notices.put($0) }
             }, ServerUnderTest.echo)
+        // Versions of OpenSSL differ in their default format for names.
+        let client = ["openssl", "s_client", "-nameopt", "RFC2253", "-connect", "127.0.0.1:\(server.port)"]
         let subject = {
-            Command.run(["openssl", "s_client", "-connect", "127.0.0.1:\(server.port)"]).output
-                .split(separator: "\n").first { $0.hasPrefix("subject=") }.map(String.init)
+            Command.run(client).output.split(separator: "\n").first { $0.hasPrefix("subject=") }.map(
+                String.init)
         }
         let first = subject()
         current.withLock { $0 = .success(pair("other")) }
         let second = subject()
         current.withLock { $0 = .failure(HTTPServerError(.tls, "failed to read cert_file (x)")) }
         let third = subject()
-        #expect([first, second, third] == ["subject=CN = server.test", "subject=CN = other.test", nil])
+        #expect([first, second, third] == ["subject=CN=server.test", "subject=CN=other.test", nil])
         #expect(notices.take() == .tlsUnusable(text: "failed to read cert_file (x)"))
     }
 
