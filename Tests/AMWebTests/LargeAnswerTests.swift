@@ -42,15 +42,21 @@ import Testing
             return String(repeating: "x", count: n % 70) + ["", "<", "é", "\"\n"][n % 4] + "\(n)"
         }
         var posted: [String: [LabelSet]] = [:]
+        var urls: [String: String] = [:]
         var server = try Self.server(alerts: 0)
         for i in 0..<count {
             let long = String(repeating: "y", count: i % 50 == 2 ? 70_000 : 1)
-            let labels: LabelSet = ["a&": text(of: 3), "b": text(of: 70), "c": text(of: 300), "n": "\(i)"]
+            let rare = text(of: 300) + String(repeating: "z", count: i % 200 == 1 ? 70_000 : 0)
+            let labels: LabelSet = [
+                "a&": text(of: 3), "b": text(of: 70), "c" + text(of: 150): rare, "n": "\(i)",
+            ]
             let annotations: LabelSet = i % 5 == 0 ? [:] : ["empty": "", "text": text(of: 1000) + long]
             posted[AlertBody(labels: labels, annotations: [:], generatorURL: "").fingerprint.description] = [
                 labels, annotations,
             ]
-            let alert = PlainAlert(labels: labels, annotations: annotations)
+            let url = random.pick(["", "http://a/?x&y", "http://a/?x&z", "http://b/"])
+            urls["\(i)"] = url
+            let alert = PlainAlert(labels: labels, annotations: annotations, generatorURL: url)
             server.take(.alerts(AlertBatch(alerts: [alert], now: server.now.wall), RequestID(number: 0)))
         }
         let all = try JSONValue(parsing: bytes(server.answer(HTTPRequest("GET", "/api/v2/alerts"))))
@@ -59,6 +65,8 @@ import Testing
             #expect(list?.count == count)
             for alert in list ?? [] {
                 let sets = try #require(posted[alert["fingerprint"]?.string ?? ""])
+                let url = alert["generatorURL"]?.string ?? ""
+                #expect(url == urls[sets[0]["n"] ?? ""])
                 for (key, set) in zip(["labels", "annotations"], sets) {
                     #expect(set.labels.allSatisfy { alert[key]?[$0.name]?.string == $0.value })
                 }

@@ -59,7 +59,7 @@ struct AlertContent: Sendable {
     }
 
     struct Bytes {
-        let labels: LabelRun.Elements
+        var labels: LabelRun.Elements
         fileprivate let base: UnsafeRawBufferPointer
 
         /// Returns the patch from these details to `new`, or nil if they are equal.

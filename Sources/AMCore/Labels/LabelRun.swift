@@ -45,7 +45,7 @@ package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLit
     }
 
     struct Elements: RandomAccessCollection {
-        let bytes: UnsafeRawBufferPointer
+        var bytes: UnsafeRawBufferPointer
         var startIndex: Int { 0 }
         let endIndex: Int
         fileprivate let isWide: Bool

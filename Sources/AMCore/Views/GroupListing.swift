@@ -35,8 +35,9 @@ extension AlertmanagerView {
             let slot = candidates?[i] ?? AlertSlot(ordinal: i)
             guard selector.accepts(slot) else { continue }
             let key = order.key(of: alerts[taken: slot].labels, slot: slot)
-            for group in groups(of: slot) where listsAll || isListed(group) {
-                members.add(key, to: group, of: groups)
+            for position in 0..<alerts[taken: slot].groups.endIndex {
+                let group = alerts[taken: slot].groups[position]
+                if listsAll || isListed(group) { members.add(key, to: group, of: groups) }
             }
         }
         var listed: [ListedGroup] = []

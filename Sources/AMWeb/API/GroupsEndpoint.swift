@@ -25,6 +25,8 @@ private struct GroupList: ResponseWriter {
     private var group = 0
     private var alert = 0
     private var writer: AlertWriter
+    /// By route: the routing of the alerts that are on no other route.
+    private var routings: [Int: AlertRouting] = [:]
 
     init(_ context: ResponseContext, _ groups: [ListedGroup], _ receiver: ReceiverQuery, zone: Zone) {
         self.context = context
@@ -60,8 +62,11 @@ private struct GroupList: ResponseWriter {
     }
 
     private mutating func appendAlerts(of group: ListedGroup, to out: inout [UInt8]) {
-        let receiver = context.view.routes.entries[group.route].receiver.name
-        let own = AlertRouting(receivers: [receiver], mutedBy: group.mutedBy)
+        let own =
+            routings[group.route]
+            ?? AlertRouting(
+                receivers: [context.view.routes.entries[group.route].receiver.name], mutedBy: group.mutedBy)
+        routings[group.route] = own
         alert += writer.append(someOf: group.alerts[alert...], to: &out) { alert in
             if alert.groupCount == 1 { return own }
             let names = context.view.receivers(groups: context.view.groups(of: alert.slot), filter)

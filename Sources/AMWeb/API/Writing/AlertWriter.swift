@@ -30,13 +30,16 @@ struct AlertWriter {
     private var ends = TimeText()
     private var updates = TimeText()
 
+    /// JSON moves to the response in pieces of this many bytes, so that its buffer stays in the CPU's cache.
+    private static var flushSize: Int { 4096 }
+
     /// - Parameter count: About how many alerts will be written.
     init(_ view: AlertmanagerView, count: Int, zone: Zone, at now: Timestamp) {
         self.view = view
         self.zone = zone
         reader = StatusReader(view, at: now)
         period = zone.period(at: now)
-        labels = LabelWriter(alertCount: count)
+        labels = LabelWriter(view.labels, alertCount: count)
     }
 
     /// Appends the first few alerts, separated by commas.
@@ -47,31 +50,53 @@ struct AlertWriter {
         routing: (UnpackedAlerts.Head) -> AlertRouting
     ) -> Int {
         let alerts = UnpackedAlerts(slots, of: view, known: labels.known)
-        let allLabels = alerts.labels
-        var json = ByteBuilder(capacity: 1024 * alerts.heads.count)
-        alerts.texts.read { bytes in
-            var texts = BodyCursor(bytes)
-            var first = 0
-            for alert in alerts.heads {
-                let routing = routing(alert)
-                if json.count > 0 { json.append(UInt8(ascii: ",")) }
-                json.append(#"{"annotations":"#)
-                json.appendJSONObject(from: &texts)
-                append(alert, routing, to: &json)
-                if let url = texts.text(), !url.isEmpty {
-                    json.append(#","generatorURL":"#)
-                    json.append(json: url)
-                }
-                json.append(#","labels":"#)
-                labels.append(
-                    allLabels.span.extracting(first..<first + alert.labelCount), from: &texts, to: &json)
-                first += alert.labelCount
-                if !routing.extraMembers.isEmpty { json.append(routing.extraMembers) }
-                json.append(UInt8(ascii: "}"))
+        alerts.texts.read { texts in
+            alerts.values.read {
+                append(alerts, BodyCursor(texts), BodyCursor($0), to: &out, routing: routing)
             }
         }
-        json.read { $0.append(to: &out) }
         return alerts.heads.count
+    }
+
+    @inline(always)
+    private mutating func append(
+        _ alerts: borrowing UnpackedAlerts, _ texts: BodyCursor, _ values: BodyCursor,
+        to out: inout [UInt8], routing: (UnpackedAlerts.Head) -> AlertRouting
+    ) {
+        var (texts, values, first) = (texts, values, 0)
+        let allLabels = alerts.labels
+        var json = ByteBuilder(capacity: 2 * Self.flushSize)
+        defer { json.read { $0.append(to: &out) } }
+        // The alerts of a group mostly share their generator URL, which always has a `&` to escape.
+        var lastURL = ByteBuilder()
+        var urlMember = ByteBuilder()
+        for alert in alerts.heads {
+            let routing = routing(alert)
+            if json.count > 0 { json.append(UInt8(ascii: ",")) }
+            if json.count >= Self.flushSize {
+                json.read { $0.append(to: &out) }
+                json.removeAll()
+            }
+            json.append(#"{"annotations":"#)
+            json.appendJSONObject(from: &texts)
+            append(alert, routing, to: &json)
+            if let url = texts.text(), !url.isEmpty {
+                if !lastURL.read({ $0.sameBytes(as: url) }) {
+                    lastURL.removeAll()
+                    lastURL.append(url)
+                    urlMember.removeAll()
+                    urlMember.append(#","generatorURL":"#)
+                    urlMember.append(json: url)
+                }
+                urlMember.read { json.append($0) }
+            }
+            json.append(#","labels":"#)
+            labels.append(
+                allLabels.span.extracting(first..<first + alert.labelCount), values: &values, to: &json)
+            first += alert.labelCount
+            if !routing.extraMembers.isEmpty { json.append(routing.extraMembers) }
+            json.append(UInt8(ascii: "}"))
+        }
     }
 
     /// Appends the members from `endsAt` to `updatedAt`.

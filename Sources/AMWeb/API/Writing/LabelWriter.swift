@@ -1,6 +1,7 @@
 internal import AMCore
 
-/// Writes the labels of one response. It caches the JSON of common labels, so that each is escaped once.
+/// Writes the labels of one response. It caches the JSON of names and common labels, so that each is escaped
+/// once.
 struct LabelWriter {
     private typealias Text = ShortText<SIMD64<UInt8>>
 
@@ -12,18 +13,24 @@ struct LabelWriter {
     private(set) var known: [LabelID]
     /// `"name":"value"` for each of `known`.
     private var texts: [Text]
+    /// `"name":` for recent names, indexed by their IDs modulo the count.
+    private var names: [(id: UInt32, text: Text)] = Array(repeating: (.max, Text()), count: nameCount)
+    private let table: LabelTexts
+
+    private static var nameCount: Int { 64 }
 
     /// Allocates a cache for at most 4,096 labels, which use 340 kB.
-    init(alertCount: Int) {
+    init(_ table: LabelTexts, alertCount: Int) {
+        self.table = table
         let count = 1 << min(12, Int.bitWidth - alertCount.leadingZeroBitCount)
         known = Array(repeating: .max, count: count)
         texts = Array(repeating: Text(), count: count)
     }
 
-    /// Appends labels as an object. `source` supplies the names and values of labels that are not cached.
+    /// Appends labels as an object. `values` supplies the values of labels that are not cached.
     @inline(never)
     mutating func append(
-        _ labels: Span<UnpackedAlerts.Label>, from source: inout BodyCursor, to out: inout ByteBuilder
+        _ labels: Span<UnpackedAlerts.Label>, values: inout BodyCursor, to out: inout ByteBuilder
     ) {
         out.append(UInt8(ascii: "{"))
         let mask = texts.count - 1
@@ -34,13 +41,27 @@ struct LabelWriter {
                 texts[position].append(to: &out)
                 continue
             }
+            guard let value = values.text() else {
+                preconditionFailure("a label is neither cached nor unpacked")
+            }
             let start = out.count
-            out.appendJSONMember(from: &source)
+            append(name: labels[i].nameID, to: &out)
+            out.append(json: value)
             if labels[i].isCommon, known[position] == .max, out.count - start <= Text.capacity {
                 known[position] = labels[i].id
                 texts[position] = out.read { Text($0[start...]) }
             }
         }
         out.append(UInt8(ascii: "}"))
+    }
+
+    @inline(always)
+    private mutating func append(name id: UInt32, to out: inout ByteBuilder) {
+        let position = Int(id) % Self.nameCount
+        if names[position].id == id { return names[position].text.append(to: &out) }
+        let start = out.count
+        out.append(json: table.names[Int(id)].name)
+        out.append(UInt8(ascii: ":"))
+        if out.count - start <= Text.capacity { names[position] = (id, out.read { Text($0[start...]) }) }
     }
 }
