@@ -158,10 +158,9 @@ package struct Alertmanager: Sendable {
         out.wakeAt = earliest(isStopping ? nil : standstill.readsUntil ?? ownWakeAt, cluster?.wakeAt)
         out.spans = tracer.takeEnded()
         out.hasClusterState = hasClusterState
+        out.clockCorrection = clockCorrection
         standstill.end(wakeAt: out.wakeAt)
-        let turn = out
-        out = Turn()
-        return turn
+        return exchange(&out, with: Turn())
     }
 
     private mutating func runDueWork() {
@@ -197,6 +196,7 @@ package struct Alertmanager: Sendable {
     }
 
     /// When the next turn is due for anything but the cluster.
+    @inline(always)
     private var ownWakeAt: SteadyTime? {
         let groups = earliest(
             earliest(timers.first, events?.wakeAt), backlog.wakeAt.map { max($0, now.steady) })
@@ -348,7 +348,8 @@ package struct Alertmanager: Sendable {
     package func bareView() -> AlertmanagerView { AlertmanagerView(self, cluster: clusterView, isBare: true) }
 
     /// What the engine adds to this node's wall clock (`ClusterTime`).
-    package var clockCorrection: GoDuration { sharing?.time.correction ?? .zero }
+    @inline(always)
+    var clockCorrection: GoDuration { sharing?.time.correction ?? .zero }
 
     private var clusterView: ClusterView? { cluster?.view(at: now, warnings: sharing?.health.warnings ?? []) }
 

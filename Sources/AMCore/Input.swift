@@ -139,6 +139,8 @@ package struct Turn: Sendable {
     /// Whether the node has received the cluster's state since startup, or has none to wait for. It is
     /// returned here because reading it from another module would copy the whole engine.
     package var hasClusterState = true
+    /// What the engine adds to this node's wall clock. It is returned here for the same reason.
+    package var clockCorrection = GoDuration.zero
     /// The latest time for the next turn, or nil if only an input requires one. Replaces the time that an
     /// earlier turn returned.
     package var wakeAt: SteadyTime?

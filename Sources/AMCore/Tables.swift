@@ -21,6 +21,7 @@ struct Tables: Sendable {
     /// The gaps: when this node could not receive alerts.
     var gapTracker: GapTracker
 
+    @inline(always)
     func life(of slot: AlertSlot, at moment: Timestamp) -> Life {
         gapTracker.life(of: alerts[slot].times, endRule, at: moment)
     }

@@ -50,6 +50,27 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
             try JSONValue(parsing: listed).array?.first?["annotations"] == JSONValue(parsing: annotations))
     }
 
+    /// The decoder reuses the last time if the next bytes are the same.
+    @Test func `a time is read alike whatever the alert before it had`() throws {
+        func listedStart(_ times: [String]) throws -> String? {
+            var server = try TestServer(file: file)
+            let alerts = zip(["last", "first"], times.reversed()).reversed().map {
+                "{\"labels\":{\"a\":\"\($0)\"},\"startsAt\":\($1)}"
+            }
+            let body = "[" + alerts.joined(separator: ",") + "]"
+            _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: body))
+            let listed = server.answer(HTTPRequest("GET", "/api/v2/alerts?filter=a%3Dlast"))
+            return try JSONValue(parsing: bytes(listed)).array?.first?["startsAt"]?.string
+        }
+        let times =
+            ["Z", "", ".5Z", "+02:00", "Zx"].map { "\"2020-01-01T00:00:00\($0)\"" } + ["\"\"", "null", "7"]
+        #expect(try listedStart([times[0]]) == "2020-01-01T00:00:00.000Z")
+        for time in times {
+            let alone = try listedStart([time])
+            for before in times { #expect(try listedStart([before, time]) == alone) }
+        }
+    }
+
     @Test func `malformed bodies get their errors`() throws {
         let deep = String(repeating: "[", count: 100_000)
         let cases: [(String, String)] = [

@@ -250,16 +250,14 @@ extension AlertBatchBuilder {
     /// The first invalid label name, quoted.
     private func invalidName(_ entries: [Entry], in texts: Span<UInt8>) -> String? {
         // Outside the classic dialect only the empty name is invalid. It sorts first, so one check is enough.
-        for entry in entries.prefix(dialect == .classic ? .max : 1)
-        where !isValid(texts.extracting(entry.name)) {
-            return Quote.quote(String(decoding: texts.extracting(entry.name)))
+        guard case .classic = dialect else {
+            return entries.first?.name.isEmpty == true ? Quote.quote("") : nil
+        }
+        for entry in entries {
+            let name = String(decoding: texts.extracting(entry.name))
+            if !dialect.isValidLabelName(name) { return Quote.quote(name) }
         }
         return nil
-    }
-
-    private func isValid(_ name: Span<UInt8>) -> Bool {
-        guard dialect == .classic else { return !name.isEmpty }
-        return dialect.isValidLabelName(String(decoding: name))
     }
 
     private func fingerprint(in texts: Span<UInt8>) -> Fingerprint {

@@ -64,7 +64,7 @@ package struct AlertTable: Sendable {
     }
 
     /// Replaces the content of an alert. The new content must have the same labels.
-    mutating func setContent(_ content: AlertContent, of slot: AlertSlot) {
+    mutating func setContent(_ content: consuming AlertContent, of slot: AlertSlot) {
         self[slot].content = content
         packer.countChange(of: slot, in: &slots)
     }

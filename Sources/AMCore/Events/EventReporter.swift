@@ -94,6 +94,7 @@ struct EventReporter: Sendable {
     /// Puts an alert's new annotations into the event that was just reported for it. An update stores the
     /// times first, so that event still has the old annotations. The new ones describe the new incident, or
     /// say who or what resolved the alert.
+    @inline(always)
     mutating func detailsChanged(_ slot: AlertSlot, _ tables: Tables) {
         switch latest.last {
         case .alertFiredAgain(let alert) where alert.fingerprint == tables.alerts[slot].fingerprint:

@@ -151,9 +151,13 @@ struct Flush: Sendable {
     /// Whether a condition is true for every delivery's copy of the alerts. If a delivery still has the
     /// alerts of a replaced flush, `snapshot` is checked instead.
     func holdsForAllDeliveries(_ condition: ([FlushAlert]) -> Bool) -> Bool {
-        deliveries.isEmpty
-            ? condition(snapshot)
-            : deliveries.allSatisfy { condition($0.isOutdated ? snapshot : $0.currentSnapshot ?? snapshot) }
+        guard !deliveries.isEmpty else { return condition(snapshot) }
+        return deliveries.indices.allSatisfy { i in
+            guard !deliveries[i].isOutdated, let current = deliveries[i].currentSnapshot else {
+                return condition(snapshot)
+            }
+            return condition(current)
+        }
     }
 
     /// Returns the alerts that may leave the group: every delivery saw them as resolved, and they have not

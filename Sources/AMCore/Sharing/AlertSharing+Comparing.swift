@@ -64,10 +64,7 @@ extension AlertSharing {
         let first = differing.firstIndex { $0 >= nextBucket } ?? 0
         let ordered = differing[first...] + differing[..<first]
         var sizes = [Int](repeating: 0, count: PeerMessage.buckets)
-        entries.forEach { _, entry in
-            guard let entry, entry.isCompared(at: decisionTime) else { return }
-            sizes[PeerMessage.bucket(of: entry.fingerprint)] += 1
-        }
+        forEachCompared { _, alert in sizes[PeerMessage.bucket(of: alert.fingerprint)] += 1 }
         var chosen: [Int] = []
         var remaining = limits.marksPerStep
         for bucket in ordered where chosen.isEmpty || sizes[bucket] <= remaining {
@@ -79,11 +76,8 @@ extension AlertSharing {
         var message = header()
         message.markedBuckets = chosen.sorted()
         message.steps = steps
-        entries.forEach { _, entry in
-            guard let entry, entry.isCompared(at: decisionTime),
-                wanted.contains(PeerMessage.bucket(of: entry.fingerprint))
-            else { return }
-            message.marks.append(PeerMessage.Mark(fingerprint: entry.fingerprint, mark: entry.mark))
+        forEachCompared { _, alert in
+            if wanted.contains(PeerMessage.bucket(of: alert.fingerprint)) { message.marks.append(alert) }
         }
         send(message, to: [name])
         if chosen.count < differing.count { scheduleComparison(with: name, steps: steps - 1) }
@@ -107,14 +101,13 @@ extension AlertSharing {
             if let slot, entry != nil { differing.append(slot) }
         }
         let buckets = Set(message.markedBuckets)
-        entries.forEach { slot, entry in
-            guard let entry, entry.isCompared(at: decisionTime),
-                !listed.contains(entry.fingerprint),
-                buckets.contains(PeerMessage.bucket(of: entry.fingerprint))
+        forEachCompared { slot, alert in
+            guard buckets.contains(PeerMessage.bucket(of: alert.fingerprint)),
+                !listed.contains(alert.fingerprint)
             else { return }
             // The peer did not list this alert, so it either lacks it or has resolved it. Send it, and ask
             // for the peer's version.
-            reply.wanted.append(entry.fingerprint)
+            reply.wanted.append(alert.fingerprint)
             differing.append(slot)
         }
         reply.steps = message.steps
@@ -133,10 +126,16 @@ extension AlertSharing {
     /// The sums of the marks of each bucket.
     var digest: [UInt64] {
         var sums = [UInt64](repeating: 0, count: PeerMessage.buckets)
-        entries.forEach { _, entry in
-            guard let entry, entry.isCompared(at: decisionTime) else { return }
-            sums[PeerMessage.bucket(of: entry.fingerprint)] &+= entry.mark
-        }
+        forEachCompared { _, alert in sums[PeerMessage.bucket(of: alert.fingerprint)] &+= alert.mark }
         return sums
+    }
+
+    /// Calls `body` with the mark of each alert that the nodes compare. It copies no entry.
+    private func forEachCompared(_ body: (AlertSlot, PeerMessage.Mark) -> Void) {
+        let moment = decisionTime
+        for slot in entries.indices where entries[slot]?.isCompared(at: moment) == true {
+            let (fingerprint, mark) = (entries[taken: slot].fingerprint, entries[taken: slot].mark)
+            body(slot, PeerMessage.Mark(fingerprint: fingerprint, mark: mark))
+        }
     }
 }

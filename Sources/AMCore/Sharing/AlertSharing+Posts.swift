@@ -48,7 +48,7 @@ extension AlertSharing {
         entry.refreshes = 0
         let effective = entry.registers.effective(pending: entry.pending, origins)?.times ?? merged
         if peers.isEmpty { entry.sendPending(origins, makesOffers: makesOffers) }
-        entries[slot] = entry
+        entries[slot] = consume entry
         return effective
     }
 

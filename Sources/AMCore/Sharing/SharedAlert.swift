@@ -57,11 +57,13 @@ struct SharedAlert: Sendable {
     static func second(of moment: SteadyTime) -> Int32 { Int32(clamping: moment.nanoseconds / 1_000_000_000) }
 
     /// The newest stamp among `detailsAt`, `registers` and `pending`.
+    @inline(always)
     var newest: HybridStamp {
         max(detailsAt, max(registers.newest ?? detailsAt, pending?.stamp ?? detailsAt))
     }
 
     /// Whether nodes include the alert when they compare their alerts. Resolved alerts are left out.
+    @inline(always)
     func isCompared(at moment: Timestamp) -> Bool { mark != 0 && sharedEndsAt > moment }
 
     /// Withholds a new entry from the peers (see `isWithheld`), and asks for their copy until `end`.
@@ -119,6 +121,7 @@ struct SharedAlert: Sendable {
     // MARK: Details
 
     /// Whether this node's details were posted no earlier than the newest update in `registers`.
+    @inline(always)
     var hasNewestDetails: Bool { registers.newest.map { $0 <= detailsAt } ?? true }
 
     var hasDetailsToOffer: Bool { wasPosted && needsBody }

@@ -61,7 +61,7 @@ final class EngineLoop {
         let turn = value.turn(all, at: start, durableUpTo: durableUpTo)
         if engine.views.turnEnded(
             generation: value.generation, hasClusterState: turn.hasClusterState,
-            clockCorrection: value.clockCorrection)
+            clockCorrection: turn.clockCorrection)
         {
             engine.views.replaceBareView(value.bareView(), generation: value.generation)
         }

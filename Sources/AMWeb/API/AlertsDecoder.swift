@@ -219,10 +219,14 @@ struct AlertsDecoder: ~Copyable {
         _ body: Body, _ current: inout Current, after last: ReadTime
     ) throws(BodyError) -> ReadTime {
         let start = at
+        let next = body.extracting(droppingFirst: start).extracting(first: last.json.count)
+        if !last.json.isEmpty, compareBytes(next, body.extracting(last.json)) == 0 {
+            at += next.count
+            return last
+        }
         let range = try stringValue(body, &current)
         if current.fault != nil { return ReadTime() }
         let json = start..<at
-        if compareBytes(body.extracting(json), body.extracting(last.json)) == 0 { return last }
         do throws(TimeError) {
             let parsed = try Timestamp.parseAPI(text(in: range))
             let time = PostedTime(parsed.moment, offset: Int16(clamping: parsed.offsetSeconds / 60))

@@ -10,7 +10,7 @@ package struct Caller: Sendable {
     package var author: String?
     /// The name of the token with which the caller has authenticated, if any.
     var token: String?
-    package var rights: Set<Access.Right> = [.send, .page, .read, .silence, .reload]
+    package var rights: Set<Access.Right> = Self.defaultRights
     package var silences = SilencePermission.standard
     /// Whether the caller has only the rights that an access file gives to `anyone`.
     var isAnonymous = false
@@ -21,6 +21,8 @@ package struct Caller: Sendable {
     /// The successful password check of this request, if any. A long-running request is authorised again
     /// later (`WebGate.stillAllows`), and this result saves running bcrypt again.
     var verifiedPasswords = BasicAuthCache()
+
+    private static let defaultRights: Set<Access.Right> = [.send, .page, .read, .silence, .reload]
 
     /// A caller of a server without an access file.
     /// - Parameter user: The user in the header that `--web.user-header` names.

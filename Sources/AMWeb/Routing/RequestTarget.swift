@@ -25,7 +25,8 @@ struct RequestTarget: Sendable {
             path = String(rest)
             query = nil
         }
-        guard path.hasPrefix("/"), let decoded = URLEscape.decodePathSegment(path) else { return nil }
+        let decoded = path.utf8.contains(UInt8(ascii: "%")) ? URLEscape.decodePathSegment(path) : path
+        guard path.hasPrefix("/"), let decoded else { return nil }
         decodedPath = decoded
     }
 
