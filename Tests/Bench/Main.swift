@@ -33,11 +33,12 @@ import Glibc
         let page = try settings.page.map { (path) throws(BenchError) in try BenchmarkPage(path) }
         let machine = Machine.text(settings)
         var report = Report()
+        var regressions = Regressions()
         var failures: [String] = []
         for scenario in Scenario.all
         where settings.only.isEmpty ? scenario.hasRows : settings.only.contains(scenario.name) {
             do throws(BenchError) {
-                report.runs[scenario.name] = try measure(scenario, settings)
+                report.runs[scenario.name] = try measure(scenario, settings, &regressions)
             } catch {
                 // The other scenarios still give their figures.
                 try Interruption.check()
@@ -47,31 +48,47 @@ import Glibc
         }
         let figures = machine + "\n" + report.table(of: Row.all)
         output(figures)
+        if settings.previous != nil { output("\n" + regressions.table) }
         if let path = settings.table { try ServerProcess.write(figures, to: path) }
         guard failures.isEmpty else { throw BenchError("failed: " + failures.joined(separator: ", ")) }
         try page?.write(figures)
+        guard regressions.worseRows.isEmpty else {
+            output("ambench: the marked rows are worse than in the previous release\n", to: 2)
+            exit(3)
+        }
     }
 
     /// Runs the servers in turns, because the speed of a machine drifts. Returns the runs of each server.
-    private static func measure(_ scenario: Scenario, _ settings: Settings) throws(BenchError) -> [[Figures]]
-    {
+    private static func measure(
+        _ scenario: Scenario, _ settings: Settings, _ regressions: inout Regressions
+    ) throws(BenchError) -> [[Figures]] {
+        func measureBuilds() throws(BenchError) -> Figures {
+            let current = try measure(scenario, settings, on: settings.servers[0])
+            if let server = settings.previous {
+                let previous = try measure(scenario, settings, on: server)
+                regressions.pairs[scenario.name, default: []].append((current, previous))
+            }
+            return current
+        }
         var runs: [[Figures]] = settings.servers.map { _ in [] }
         for _ in 0..<settings.repetitions {
-            for (index, server) in settings.servers.enumerated() {
+            runs[0].append(try measureBuilds())
+            for (index, server) in settings.servers.enumerated().dropFirst() {
                 // Alertmanager falls behind the load when the machine is disturbed. AMServer must never fail.
-                let figures = try measure(scenario, settings, on: server, attempts: index == 0 ? 1 : 3)
-                runs[index].append(figures)
-                output(figures.line(scenario: scenario.name, server: server.name), to: 2)
+                runs[index].append(try measure(scenario, settings, on: server, attempts: 3))
             }
         }
+        while regressions.needsAnotherPair(of: scenario.name) { _ = try measureBuilds() }
         return runs
     }
 
     private static func measure(
-        _ scenario: Scenario, _ settings: Settings, on server: Settings.Server, attempts: Int
+        _ scenario: Scenario, _ settings: Settings, on server: Settings.Server, attempts: Int = 1
     ) throws(BenchError) -> Figures {
         do throws(BenchError) {
-            return try scenario.run(settings, server.command)
+            let figures = try scenario.run(settings, server.command)
+            output(figures.line(scenario: scenario.name, server: server.name), to: 2)
+            return figures
         } catch {
             try Interruption.check()
             let text = "\(scenario.name), \(server.name): \(error.text)"

@@ -25,7 +25,7 @@ struct Report {
     }
 
     /// The median, and the lowest and highest value if they differ.
-    private static func cell(_ values: [Double], _ unit: String) -> String {
+    static func cell(_ values: [Double], _ unit: String) -> String {
         let (median, low, high) = (values.median, values.min() ?? 0, values.max() ?? 0)
         let spread = low.grouped == high.grouped ? "" : " (\(low.grouped)–\(high.grouped))"
         return "\(median.grouped) \(unit)\(spread)"

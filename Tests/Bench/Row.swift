@@ -31,7 +31,7 @@ struct Row {
         Row("intake", "bytes_per_alert", "… memory per alert", "B"),
         Row("intake", "read_all_s", "… `GET /alerts`, all alerts", "s"),
         Row("intake", "read_one_ms", "… `GET /alerts`, one alert by label", "ms"),
-        Row("intake", "read_groups_ms", "… `GET /alerts/groups`, all 2,000 groups", "ms"),
+        Row("intake", "read_groups_ms", "… `GET /alerts/groups`, all 1,000 groups", "ms"),
         Row("groups", "cpu_s", "10,000 groups notified at once, CPU time", "s"),
         Row("prompt", "notified_p50_ms", "latency from POST to webhook, without `group_wait`", "ms"),
         Row("silencing", "p50_ms", "creating a silence", "ms"),

@@ -31,7 +31,8 @@ extension Scenario {
             try session.settle()
             let idle = Memory(of: session.server.id)
             let written = session.writtenBytes
-            try post(count, in: session, as: "new", by: AlertWriter(), to: &figures)
+            let writer = AlertWriter(shape: AlertWriter.Shape(clusters: 10))
+            try post(count, in: session, as: "new", by: writer, to: &figures)
             figures["written_per_alert"] = (session.writtenBytes - written) / Double(count)
             let full = Memory(of: session.server.id)
             figures["bytes_per_alert"] = Double(full.anonymous - idle.anonymous) / Double(count)
@@ -40,7 +41,7 @@ extension Scenario {
             let found = all.body.occurrences(of: "\"fingerprint\"")
             guard found == count else { throw BenchError("\(found) alerts of \(count) are listed") }
             figures["read_all_s"] = Double(all.duration) / 1e9
-            let label = Request.escaped("instance=\"\(AlertWriter().instance(count / 2))\"")
+            let label = Request.escaped("instance=\"\(writer.instance(count / 2))\"")
             let one = try session.reading("/api/v2/alerts?filter=\(label)", times: 3, count: 1)
             figures["read_one_ms"] = one.seconds * 1000
             let groups = try session.reading("/api/v2/alerts/groups", times: 5, count: count)

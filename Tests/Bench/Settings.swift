@@ -8,6 +8,8 @@ struct Settings {
     }
 
     var servers: [Server] = []
+    /// An earlier build of the first server, if any.
+    var previous: Server?
     /// The names of the scenarios to run. If empty, the default ones run.
     var only: [String] = []
     /// The number of runs of each scenario for each server.
@@ -29,6 +31,7 @@ struct Settings {
           ambench --server "PROGRAM [FLAGS]" [--server …] [options]
 
           --server COMMAND   a server; the first one is compared with the second one
+          --previous COMMAND an earlier build of the first server; exit with 3 if a row is now worse
           --only NAME        run this scenario (repeatable)
           --list             list the scenarios
           --repeat N         the number of runs of each scenario for each server (default 3)
@@ -61,6 +64,7 @@ struct Settings {
                     servers.isEmpty
                     ? "AMServer" : servers.count == 1 ? "Alertmanager" : "server \(servers.count + 1)"
                 servers.append(Server(name: name, command: try value(flag)))
+            case "--previous": previous = Server(name: "previous release", command: try value(flag))
             case "--only": only.append(try value(flag))
             case "--list": wantsList = true
             case "--repeat": repetitions = try number(flag)

@@ -5,6 +5,7 @@ import json
 import os
 import random
 import re
+import sys
 import time
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -15,6 +16,8 @@ START, END = "<!-- written by make bench from here on -->", "<!-- written by mak
 # The first scrape, the first evaluation and the first notifications. Unit: seconds.
 WARM_UP = 135
 RULES_IN_GROUP = 5
+# The ratio of CPU times from which a build is worse: 5 %, plus the 3 % by which equal builds differ.
+WORSE = 1.08
 ANNOTATIONS = {
     "summary": "{{ $labels.instance }} is short of memory",
     "description": "The pod {{ $labels.pod }} has used {{ $value }}% of its memory limit for 15 minutes.",
@@ -58,6 +61,10 @@ class Cluster:
     nodes: list[Node] = field(default_factory=list)
     # Processor seconds, written bytes and received alerts of a node.
     used: tuple[float, ...] = (0, 0, 0)
+
+    @property
+    def title(self) -> str:
+        return f"{self.alerts:,} alerts, {'one node' if len(self.nodes) == 1 else 'one of three nodes'}"
 
     def start(self, program: str, size: int) -> "Cluster":
         gossip = [f"127.0.0.1:{free_port()}" for _ in range(size)]
@@ -119,7 +126,7 @@ def row(ours: Cluster, theirs: Cluster, minutes: int) -> str:
         return f"{mine:,.0f} against {other:,.0f} {unit} ({other / mine:.1f} ×)"
 
     cells = [
-        f"{ours.alerts:,} alerts, {'one node' if len(ours.nodes) == 1 else 'one of three nodes'}",
+        ours.title,
         compared(*(one.used[0] * 1000 / minutes for one in (ours, theirs)), "ms"),
         compared(*(max(node.most_memory for node in one.nodes) / 1e6 for one in (ours, theirs)), "MB"),
         f"{ours.used[1] / 1e6 / minutes:.1f} MB",
@@ -127,7 +134,8 @@ def row(ours: Cluster, theirs: Cluster, minutes: int) -> str:
     return f"| {' | '.join(cells)} |"
 
 
-def measure(programs: tuple[str, str], minutes: int) -> str:
+def measure(programs: list[str], minutes: int) -> list[list[Cluster]]:
+    """Returns the clusters of each program, one for each load."""
     with Machine() as machine, Receiver(respond, keep_alive=True, record=False) as outside:
         address = f"127.0.0.1:{outside.server_port}"
         route = {"receiver": "team", "group_by": ["alertname", "cluster"], "group_wait": "10s"}
@@ -150,27 +158,48 @@ def measure(programs: tuple[str, str], minutes: int) -> str:
         for cluster in clusters:
             cluster.read()
             assert cluster.used[2] > 1.8 * cluster.alerts * minutes, "Prometheus has not sent all alerts"
+    return [clusters[first :: len(programs)] for first in range(len(programs))]
+
+
+def table(ours: list[Cluster], theirs: list[Cluster], minutes: int) -> str:
     head = [
         "| load | CPU time per minute | peak anonymous memory | written per minute |",
         "| --- " * 4 + "|",
     ]
-    return "\n".join(head + [row(*pair, minutes) for pair in zip(clusters[::2], clusters[1::2], strict=True)])
+    return "\n".join(head + [row(*pair, minutes) for pair in zip(ours, theirs, strict=True)])
+
+
+def report_regressions(current: list[Cluster], previous: list[Cluster], minutes: int) -> bool:
+    """Prints the CPU times of two builds, and returns whether the current one is worse under any load."""
+    print("\n| CPU time per minute | this build | previous release | cost |\n| --- | ---: | ---: | ---: |")
+    ratios = []
+    for pair in zip(current, previous, strict=True):
+        new, old = (cluster.used[0] * 1000 / minutes for cluster in pair)
+        ratios.append(new / old)
+        mark = " **worse**" if ratios[-1] >= WORSE else ""
+        print(f"| {pair[0].title} | {new:,.0f} ms | {old:,.0f} ms | {ratios[-1]:.2f} ×{mark} |")
+    return max(ratios) >= WORSE
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     for program in ("amserver", "alertmanager"):
         parser.add_argument(program, type=os.path.abspath)
+    parser.add_argument("--previous", type=os.path.abspath, help="an earlier build of amserver")
     parser.add_argument("--minutes", type=int, default=5, help="a multiple of group_interval")
     parser.add_argument("--summary", type=Path, help="a page whose table is replaced")
     options = parser.parse_args()
     marked = re.compile(f"{START}.*{END}", re.S)
     if options.summary and not marked.search(options.summary.read_text()):
         parser.error(f"{options.summary} lacks the lines {START} and {END}")
-    table = measure((options.amserver, options.alertmanager), options.minutes)
-    print(table)
+    programs = [options.amserver, options.alertmanager] + ([options.previous] if options.previous else [])
+    ours, theirs, *previous = measure(programs, options.minutes)
+    text = table(ours, theirs, options.minutes)
+    print(text)
     if options.summary:
-        options.summary.write_text(marked.sub(f"{START}\n\n{table}\n\n{END}", options.summary.read_text()))
+        options.summary.write_text(marked.sub(f"{START}\n\n{text}\n\n{END}", options.summary.read_text()))
+    if previous and report_regressions(ours, previous[0], options.minutes):
+        sys.exit(3)
 
 
 if __name__ == "__main__":

@@ -5,7 +5,8 @@
 #   run.sh [options of ambench]     e.g. --only intake, --repeat 1, --list
 #   run.sh --only prometheus        the second part alone
 #   run.sh --only https [options of https_load.py]     the notifications over HTTPS alone
-# AMSERVER and ORIGINAL are paths of other programs to measure.
+#   run.sh --previous               also compare with the previous release, and exit with 3 if a row is worse
+# AMSERVER, ORIGINAL and PREVIOUS are paths of other programs to measure.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../Conformance/setup.sh"
 
@@ -34,9 +35,15 @@ fi
 options=()
 page=()
 summary=()
+previous=()
+status=0
 while [ $# -gt 0 ]; do
     case $1 in
     --summary) summary=("$1" "${2:?--summary needs a file}") && shift ;;
+    --previous)
+        program=${PREVIOUS:-$("$root/Tests/Conformance/previous_release.sh")}
+        previous=("$1" "$program")
+        ;;
     --page) page=("$1" "${2:?--page needs a file}") && options+=("$1") ;;
     *) options+=("$1") ;;
     esac
@@ -46,12 +53,16 @@ done
 if [ "${options[*]}" != "--only prometheus" ]; then
     build_release ambench
     ambench=("$root/.build-release/release/ambench" --server "${programs[0]}" --server "${programs[1]}")
+    ambench+=("${previous[@]}")
     for word in "${options[@]}"; do
         case $word in --only | --scale | --table | --list | --help) exec "${ambench[@]}" "${options[@]}" ;; esac
     done
-    "${ambench[@]}" --table "$root/.build-release/benchmarks.md" "${options[@]}"
+    "${ambench[@]}" --table "$root/.build-release/benchmarks.md" "${options[@]}" || status=$?
+    # After a worse row, the other measurements are still wanted.
+    [ $status = 0 ] || [ $status = 3 ] || exit $status
     measure_https "${page[@]}"
 fi
 
 fetch_original
-PATH=$original/usr/bin:$PATH measure prometheus_load.py "${summary[@]}"
+PATH=$original/usr/bin:$PATH measure prometheus_load.py "${summary[@]}" "${previous[@]}"
+exit $status
