@@ -58,7 +58,8 @@ import Testing
         _ = try await first.post("Up")
         let notification = await receiver.next()
         _ = try await first.silence("Other", comment: "kept")
-        // The notification is in the log once the reply to a later request is sent.
+        // A shutdown cancels an attempt whose response is still on its way, and the restart would repeat it.
+        try await pollWhile { try await first.metric("amserver_notification_log_entries") != 1 }
         first.server.stop()
         let second = try TestNode(TestNode.configuration(receiver, path: "/second"), in: folder)
         let alerts = try await second.get("/api/v2/alerts").text
