@@ -16,7 +16,7 @@ START, END = "<!-- written by make bench from here on -->", "<!-- written by mak
 # The first scrape, the first evaluation and the first notifications. Unit: seconds.
 WARM_UP = 135
 RULES_IN_GROUP = 5
-# The ratio of CPU times from which a build is worse: 5 %, plus the 3 % by which equal builds differ.
+# The ratio of CPU times from which a build is worse: 5 %, plus an allowance of 3 % for noise.
 WORSE = 1.08
 ANNOTATIONS = {
     "summary": "{{ $labels.instance }} is short of memory",
