@@ -86,10 +86,10 @@ extension Alertmanager {
         // Report the last failure before the deadline, not the deadline itself.
         let (attempts, last) = (flush.deliveries[i].attempts, flush.deliveries[i].lastFailure)
         let why = last.isEmpty ? DeliveryOutcome.deadlineExceeded : last
-        if wasInFlight || last.isEmpty { markFailing(flush, i, why) }
-        fail(
-            &flush, i, "notify retry canceled after \(attempts) attempts: \(why)",
-            flush.deliveries[i].lastReason)
+        let reason = flush.deliveries[i].lastReason
+        // The deadline can cut off a retry after milliseconds, which must not turn a rate limit into a failure.
+        if last.isEmpty || wasInFlight && reason != .rateLimited { markFailing(flush, i, why) }
+        fail(&flush, i, "notify retry canceled after \(attempts) attempts: \(why)", reason)
     }
 
     /// Fails the attempts that have passed their original deadline. A flush that replaces another one takes

@@ -42,6 +42,22 @@ struct FaultTests {
         #expect(Self.steps(&scene) == ["130 +N0", "130 +N1"])
     }
 
+    /// The retry begins at 109. Its flush ends at 110, and the next one succeeds.
+    @Test func `too fast is no failure if the flush ends during a retry`() throws {
+        var scene = Self.scene(pause: 0, groups: 1)
+        scene.answer = { _ in nil }
+        scene.advance(to: 10)
+        let id = try #require(scene.notifications.first?.notification.id)
+        scene.turn([
+            .delivered(DeliveryOutcome(id: id, result: .tooFast, seconds: 0, retryAfter: .seconds(99)))
+        ])
+        scene.advance(to: 109.5)
+        scene.answer = { _ in .delivered(keep: nil) }
+        #expect(Self.steps(&scene) == [])
+        #expect(scene.cancelled.count == 1)
+        #expect(scene.disk.logEntries.count == 1)
+    }
+
     @Test(arguments: [0, 1] as [Int64]) func `a service that asks for an hour does not put off the step`(
         pause: Int64
     ) throws {
