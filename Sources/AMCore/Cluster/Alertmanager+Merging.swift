@@ -102,7 +102,7 @@ extension Alertmanager {
                 if silence.isOverride { changesOverrides = true }
             }
             if let before, before.isOverride {
-                if let restored = tables.silences.restoringAnnotation(of: before) { amend(restored) }
+                if let restored = tables.silences.repairingEdit(of: before) { amend(restored) }
                 for copy in tables.silences.copiesFollowingEdit(of: before) { amend(copy) }
                 changesOverrides = true
             }

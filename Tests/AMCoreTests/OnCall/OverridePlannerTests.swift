@@ -35,6 +35,28 @@ struct OverridePlannerTests {
         #expect(scene.participants(at: 55, 80) == expected)
     }
 
+    /// The absence must not begin before the copy of the takeover, which outranks it from 30.5 on.
+    @Test(arguments: [false, true])
+    func `an edit at a peer that truncates the start pages nobody`(dropsAnnotations: Bool) {
+        var scene = EngineScene(.rotating(), firing: "A")
+        scene.set(.override(by: "two", 0...9_000), at: 0)
+        var absence = SilenceDraft.override(by: "team", of: nil, for: "one", 30...200)
+        absence.id = scene.set(absence, at: 30.5)
+        if dropsAnnotations { absence.annotations = [:] }
+        scene.merge(absence, at: 60)
+        #expect(scene.participants(at: 30.25) == ["two"])
+        #expect(scene.pages(until: 290) == [])
+    }
+
+    @Test func `a node that only knew the truncated start accepts the repair`() {
+        var scene = EngineScene(.rotating())
+        var takeover = SilenceDraft.override(by: "two", 30...200, id: "7")
+        scene.merge(takeover, at: 60)
+        takeover.startsAt = scene.wall(30.5)
+        scene.merge(takeover, at: 61)
+        #expect(scene.participants(at: 30.25, 30.75) == ["one", "two"])
+    }
+
     @Test func `the ID of a copy stands for the whole override`() throws {
         var (scene, id) = Self.sceneWithCopy()
         let copy = try #require(scene.disk.silences.values.first { $0.annotations["override_copy_of"] == id })

@@ -18,20 +18,26 @@ extension Tables {
 extension SilenceTable {
     var overrides: [Override] { slots.indices.compactMap { slots[$0].flatMap(Override.init) } }
 
-    /// Restores the annotation of an override that was edited on a peer. A client that does not support
-    /// annotations drops it, and the silence would no longer be an override. Every node that knew the
-    /// override makes the same repair, so a node that has lost its journal gets the repaired version from its
-    /// peers.
+    /// Restores what an override has lost in an edit on a peer. A client that does not support annotations
+    /// drops them, and the silence would no longer be an override. Clients also truncate the start, which would
+    /// move a past handover and page again. Every node that knew the override makes the same repair, so a node
+    /// that has lost its journal gets the repaired version from its peers.
     /// - Parameter before: The version before the peer's edit.
     /// - Returns: The repaired silence, or nil if it has lost nothing.
-    func restoringAnnotation(of before: Silence) -> Silence? {
-        guard before.isOverride, var silence = self[before.id],
-            silence.annotations[SilenceAnnotation.override] == nil, silence.matcherSets == before.matcherSets
+    func repairingEdit(of before: Silence) -> Silence? {
+        guard before.isOverride, var silence = self[before.id], silence.matcherSets == before.matcherSets
         else { return nil }
-        for name in [SilenceAnnotation.override, SilenceAnnotation.copyOf, SilenceAnnotation.swap] {
+        let lacksAnnotations = silence.annotations[SilenceAnnotation.override] == nil
+        for name in [SilenceAnnotation.override, SilenceAnnotation.copyOf, SilenceAnnotation.swap]
+        where lacksAnnotations {
             silence.annotations.set(name, to: before.annotations[name])
         }
-        return silence
+        // A repair only moves the start forward, so two nodes cannot undo each other's repairs forever.
+        let isTruncated =
+            silence.startsAt < before.startsAt && silence.startsAt.seconds == before.startsAt.seconds
+            && before.startsAt <= silence.updatedAt
+        if isTruncated { silence.startsAt = before.startsAt }
+        return lacksAnnotations || isTruncated ? silence : nil
     }
 
     /// Returns the copies of an override whose times a peer has changed, adjusted to the new times.
