@@ -5,6 +5,8 @@ set -eu
 cd "$(dirname "$0")/.."
 export AM_FUZZ=1 AM_TESTS=amfuzz
 scripts/check-swift.sh
+# SwiftPM evaluates all manifests and plans the build again after any change of the environment.
+unset TARGET SECONDS MAKEFLAGS MAKEOVERRIDES
 swift build --build-system native --scratch-path .build-fuzz --product amfuzz
 fuzz=.build-fuzz/debug/amfuzz
 # The sanitizer reports crashes. Swift's own backtrace would wait for input from the pipe.

@@ -28,7 +28,8 @@ enum AccessFiles {
         for right in AccessRules.Right.allCases {
             guard case .allowed(let caller) = gate.decide(request, needing: .user(right), BasicAuthCache())
             else { continue }
-            let grants = rules.grants.filter { $0.rights.contains(right) }
+            let including: Set<AccessRules.Right> = right == .page ? [.page, .send] : [right]
+            let grants = rules.grants.filter { !$0.rights.isDisjoint(with: including) }
             must(!grants.isEmpty, "a right comes from a grant")
             must(
                 caller.name != nil || grants.contains { $0.subjects.contains(.anyone) },

@@ -60,7 +60,8 @@ enum Shown {
     static func mail(_ input: [UInt8]) {
         let text = String(decoding: input, as: UTF8.self)
         if let found = try? MailAddressList.addresses(in: text) {
-            must(found.allSatisfy { $0.contains("@") }, "an address has an @")
+            // Before a combining mark, the @ is no `Character` of its own.
+            must(found.allSatisfy { $0.unicodeScalars.contains("@") }, "an address has an @")
         }
         _ = ParsedMail(input).part(ofType: "text/plain")
     }
