@@ -66,9 +66,11 @@ extension Alertmanager {
     func flushOutlastsFirstWait(of group: GroupIndex) -> Bool {
         guard let flush = tables.flush(of: group), !flush.awaitsCluster else { return false }
         // Do not replace a flush that still waits for the nodes with a lower cluster position. The new alert
-        // would skip that wait.
+        // would skip that wait. The flush keeps its wait if one of those nodes leaves.
         // Scene: `an alert that ends the first wait still waits for the nodes before this one`
-        guard flush.startedAt.steady + positionWait < now.steady else { return false }
+        guard flush.startedAt.steady + max(flush.positionWait, positionWait) < now.steady else {
+            return false
+        }
         let end = tables.groups[group].firstWaitEnd
         return flush.startedAt.steady < end && end <= now.steady
     }

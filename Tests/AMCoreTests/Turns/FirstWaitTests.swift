@@ -83,6 +83,23 @@ import Testing
             ])
     }
 
+    /// The third node's stored flush waits from 350 to 380. It is the second when its first wait ends at 370.
+    @Test(.long) func `such an alert also waits if a node has left meanwhile`() {
+        var scene = ClusterScene(Self.settings, count: 3)
+        scene.run(to: 20)
+        scene.post(["alertname": "A"], until: 9000, to: [2])
+        scene.run(to: 100)
+        scene.restart(2)
+        for (second, name) in [(340.0, "B"), (355, "C")] {
+            scene.run(to: second)
+            scene.post(["alertname": name], until: 9000, to: [2])
+        }
+        scene.turn(0, [.stop])
+        scene.run(to: 420)
+        let sent = scene.notifications.map { "\(Int($0.at)) \($0.notification.names)" }
+        #expect(sent == ["80 +A", "380 +A+B", "395 +A+B+C"])
+    }
+
     /// The new node has the log and no alerts, so it keeps the group of the resolved alert for the resend window.
     @Test(arguments: [false, true], ["B", "C"])
     func `a group with only resolved alerts does not delay a new one`(sendResolved: Bool, name: String) {
