@@ -160,6 +160,27 @@ struct AllowanceTests {
         #expect(feature.faults(in: site).contains { $0.contains("notified twice") } == isFault)
     }
 
+    /// The node is paused between the arrival of its first notification and the response.
+    @Test(arguments: [(pause: 2.0, isExcused: false), (600, true)])
+    func `a pause excuses a repetition only if it outlasts the flush`(pause: Double, isExcused: Bool) throws {
+        let plan = Self.plan()
+        let settings = PlainFeature(plan, random: SeededRandom(seed: 1)).settings(generation: 0)
+        let workload = Workload(settings, stories: [Self.timeline(1...1_000)])
+        var world = World(Plan(seconds: plan.end, cluster: plan.cluster, workload: workload))
+        world.keepsNotifications = true
+        for second in stride(from: 0, to: 60, by: 0.001) where world.notifications.isEmpty {
+            world.run(until: second)
+        }
+        let arrival = try #require(world.notifications.first).second
+        world.pause(0)
+        // When it resumes, it handles its timer before the response.
+        world.turn(0, [.wake])
+        world.run(until: arrival + pause)
+        world.resume(0)
+        world.run(until: arrival + pause + 1)
+        #expect(plan.wasInFlight(world.notifications[0]) == isExcused)
+    }
+
     /// A heartbeat is missing for 10 seconds, and the second node waits 15. Times count from the missed deadline.
     @Test(arguments: [
         (flush: 5.0, arrival: 20.0, isPagedByPeer: false, isFault: false), (5, 23, false, true),
@@ -214,6 +235,33 @@ struct AllowanceTests {
     func `only a gap during the wait prolongs it`(second: Double, until: Double) {
         let plan = Self.plan(Self.stop, Trouble(kind: .restart, machine: 0, span: second..<second + 10))
         #expect(plan.unconfirmedUntil(after: Self.stop) == until)
+    }
+
+    @Test(arguments: [
+        (lastPost: 400.0, downtime: 400.0, second: 2_600.0, isOver: true), (400, 400, 2_599, false),
+        (801, 400, 2_700, false), (400, 901, 2_700, false),
+    ])
+    func `the wait for a sender ends 30 minutes after the first startup`(
+        lastPost: Double, downtime: Double, second: Double, isOver: Bool
+    ) {
+        let plan = Self.plan(Self.stop, Trouble(kind: .stop, machine: 0, span: 1_500..<1_500 + downtime))
+        #expect(plan.hasGivenUp(onPosts: [lastPost, 2_800], at: second) == isOver)
+    }
+
+    /// Node 1 flushes at 200, and pages at 215.
+    @Test(arguments: [
+        (end: 210.0, sender: 0, closesGroup: true, isExcused: true), (216, 0, true, false),
+        (210, 1, true, false), (210, 0, false, false),
+    ])
+    func `a peer may close a group without an alert that resolved before its page`(
+        end: Double, sender: Int, closesGroup: Bool, isExcused: Bool
+    ) {
+        var (page, next) = (Self.message(at: 200, by: 1), Self.message(at: 220, by: sender))
+        page.second = 215
+        if closesGroup { next.notification.reason = .allAlertsResolved }
+        let plan = Self.plan(nodes: 2)
+        #expect(
+            plan.wasClosedByPeer(page, about: Self.timeline(100...end), among: [page, next]) == isExcused)
     }
 
     @Test(arguments: [(505.0, true), (512, false)])

@@ -20,6 +20,10 @@ struct JobChecks {
             if messages.isEmpty { faults.append("never notified: \(sender.labels)") }
             for message in messages
             where !message.notification.alerts.contains(where: { $0.labels == sender.labels && $0.isFree }) {
+                let posts = feature.restartingPosts
+                if sender == .restarting, plan.hasGivenUp(onPosts: posts, at: message.flushSecond) {
+                    continue
+                }
                 faults.append("not listed as firing at \(message.second.shown): \(sender.labels)")
             }
             // After a crash or another trouble, the long-firing alert may be unconfirmed (expired, but not

@@ -34,6 +34,8 @@ final class JobsFeature: Feature {
     /// When the lasting alerts fire.
     let span: Range<Double>
     private(set) var timelines: [Workload.AlertTimeline] = []
+    /// When the sender `restarting` posts its lasting alert.
+    private(set) var restartingPosts: [Double] = []
     private(set) var route = Route(receiver: JobsFeature.receiver)
 
     init(_ plan: TroublePlan, random: SeededRandom) {
@@ -71,6 +73,7 @@ final class JobsFeature: Feature {
                     continue
                 }
                 post(sender, at: at, from: start, until: sender.times.life.map { at + $0 }, in: site)
+                if sender == .restarting { restartingPosts.append(at) }
                 at += sender.times.interval
             }
             post(

@@ -9,6 +9,8 @@ extension TroublePlan {
     /// The time after a trouble in which senders repeat their firing alerts, and alerts that nobody repeats
     /// time out.
     static let recovery = 330.0
+    /// Three times `resolve_timeout`.
+    private static let senderWait = 900.0
 
     /// Whether each node gets the alerts of the others.
     var sharesAlerts: Bool { cluster.nodes > 1 && cluster.sharesAlerts && original == nil }
@@ -94,9 +96,18 @@ extension TroublePlan {
     /// sender and does not count it as resolved yet. The wait is three times `resolve_timeout`, and starts
     /// again after each further downtime or pause of the node.
     func unconfirmedUntil(after trouble: Trouble) -> Double {
-        let (back, wait) = (trouble.span.upperBound, 900.0)
+        let (back, wait) = (trouble.span.upperBound, Self.senderWait)
         return troubles.filter { $0.machine == trouble.machine && ($0.endsProcess || $0.kind == .standstill) }
             .reduce(back + wait) { (back..<$0).contains($1.span.lowerBound) ? $1.span.upperBound + wait : $0 }
+    }
+
+    /// Whether the wait for an unconfirmed alert has reached its limit, which is twice the normal wait after
+    /// the first startup. That happens if each stop comes while the sender's rule is still pending.
+    func hasGivenUp(onPosts posts: [Double], at second: Double) -> Bool {
+        let lastPost = posts.last { $0 < second } ?? 0
+        let stops = troubles.filter { $0.kind == .stop }.map(\.span).filter { $0.overlaps(lastPost..<second) }
+        return stops.allSatisfy { $0.upperBound - $0.lowerBound < Self.senderWait }
+            && stops.contains { $0.upperBound + 2 * Self.senderWait <= second }
     }
 
     /// Returns `others` plus the times at which a node has missed an update of these alerts and got none from
@@ -250,6 +261,18 @@ extension TroublePlan {
         wasInFlight(message)
             || stateLossTimes.touches(
                 from: message.second, to: incident(of: message, among: timelines).upperBound)
+    }
+
+    /// Whether an alert resolved while its page waited for the node's position, and another node then reported
+    /// the whole group as resolved. That node may have dropped the alert before anybody was paged for it.
+    func wasClosedByPeer(
+        _ page: ReceivedNotification, about alert: Workload.AlertTimeline, among all: [ReceivedNotification]
+    ) -> Bool {
+        let next = all.first {
+            page.second < $0.second && $0.notification.groupKey == page.notification.groupKey
+        }
+        return next?.notification.reason == .allAlertsResolved && next?.machine != page.machine
+            && alert.firing.contains { page.flushSecond < $0.upperBound && $0.upperBound < page.second }
     }
 
     /// Whether two nodes may have sent at the same time, because their usual order of sending was disturbed:

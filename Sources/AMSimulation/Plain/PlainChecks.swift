@@ -64,7 +64,8 @@ struct PlainChecks {
             due = max(due, outage.span.upperBound + TroublePlan.recovery)
         }
         guard !truth.muted.touches(from: last.flushSecond, to: due),
-            !isDroppedByAbsentNode(truth, after: last)
+            !isDroppedByAbsentNode(truth, after: last),
+            !plan.wasClosedByPeer(last, about: truth.timeline, among: messages)
         else { return }
         faults.append("the end was never sent: \(truth.timeline.labels), last sent at \(last.second.shown)")
     }

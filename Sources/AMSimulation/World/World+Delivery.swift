@@ -100,7 +100,7 @@ extension World {
             notifications.append(
                 ReceivedNotification(
                     second: second, machine: process.machine, notification: notification,
-                    isAnswered: getsResponse && !isCancelled))
+                    isAnswered: getsResponse && !isCancelled, process: process))
         }
         if isStrict, !checkers.isOnCallRun { checkTruth(notification, from: process.machine) }
         // Count the response as lost in two more cases. First, the node is paused: it cannot inform its

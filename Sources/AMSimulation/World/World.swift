@@ -262,9 +262,9 @@ package struct World {
         case .deliver(let notification): deliver(notification, process)
         case .cancel(let id):
             cancelled[process, default: []].insert(id)
-            let recent = notifications.indices.reversed().prefix { second - notifications[$0].second < 1 }
-            for i in recent
-            where notifications[i].machine == process.machine && notifications[i].notification.id == id {
+            // A paused node cancels an attempt long after it has arrived.
+            for i in notifications.indices
+            where notifications[i].process == process && notifications[i].notification.id == id {
                 notifications[i].isAnswered = false
             }
         case .gossip(let action): perform(action, process)
@@ -321,6 +321,8 @@ package struct ReceivedNotification: Sendable {
     package var notification: Notification
     /// Whether its node was still waiting when the response came.
     var isAnswered = true
+    /// Each process numbers its notifications from 1.
+    var process: ProcessID?
 
     /// One notification for each group that this one bundles.
     var parts: [ReceivedNotification] {
