@@ -74,6 +74,15 @@ import Testing
         }
     }
 
+    @Test func `a filter finds each of many values of a label`() throws {
+        var server = try Self.server(alerts: 600)
+        for n in 0...600 {
+            let answer = server.answer(HTTPRequest("GET", "/api/v2/alerts?filter=n%3D\(n)"))
+            let found = try JSONValue(parsing: bytes(answer)).array?.compactMap { $0["labels"]?["n"]?.string }
+            #expect(found == (n < 600 ? ["\(n)"] : []))
+        }
+    }
+
     @Test func `a large response comes in pieces and is complete`() throws {
         var server = try Self.server(alerts: 5000)
         let answer = server.answer(HTTPRequest("GET", "/api/v2/alerts"))

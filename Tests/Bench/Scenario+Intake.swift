@@ -42,7 +42,7 @@ extension Scenario {
             guard found == count else { throw BenchError("\(found) alerts of \(count) are listed") }
             figures["read_all_s"] = Double(all.duration) / 1e9
             let label = Request.escaped("instance=\"\(writer.instance(count / 2))\"")
-            let one = try session.reading("/api/v2/alerts?filter=\(label)", times: 3, count: 1)
+            let one = try session.reading("/api/v2/alerts?filter=\(label)", times: 101, count: 1)
             figures["read_one_ms"] = one.seconds * 1000
             let groups = try session.reading("/api/v2/alerts/groups", times: 5, count: count)
             figures["read_groups_ms"] = groups.seconds * 1000

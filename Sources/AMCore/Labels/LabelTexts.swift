@@ -126,11 +126,24 @@ package struct LabelTexts: Sendable {
         value.withBytes { wanted in
             let hash = UInt16(truncatingIfNeeded: LabelTable.hash(name, wanted))
             let entry = names[Int(name)]
-            for i in entry.hashes.indices where entry.hashes[i] == hash {
-                if withValue(entry.labels[i], { $0.sameBytes(as: wanted) }) { return entry.labels[i] }
+            let (hashes, blockSize) = (entry.hashes, 256)
+            for start in stride(from: 0, to: hashes.count, by: blockSize) {
+                let block = start..<min(start + blockSize, hashes.count)
+                guard Self.contains(hash, in: hashes.span.extracting(block)) else { continue }
+                for i in block where hashes[i] == hash {
+                    if withValue(entry.labels[i], { $0.sameBytes(as: wanted) }) { return entry.labels[i] }
+                }
             }
             return nil
         }
+    }
+
+    /// The loop has no early exit, so that it is vectorized: `instance` may have 100,000 values.
+    @inline(never)
+    private static func contains(_ hash: UInt16, in hashes: Span<UInt16>) -> Bool {
+        var found: UInt16 = 0
+        for i in hashes.indices { found |= hashes[i] == hash ? 1 : 0 }
+        return found != 0
     }
 
     /// The order of the values of two labels: negative, zero or positive.

@@ -65,7 +65,7 @@ struct AlertWriter {
     ) {
         var (texts, values, first) = (texts, values, 0)
         let allLabels = alerts.labels
-        var json = ByteBuilder(capacity: 2 * Self.flushSize)
+        var json = ByteBuilder(capacity: min(1024 * alerts.heads.count, 2 * Self.flushSize))
         defer { json.read { $0.append(to: &out) } }
         // The alerts of a group mostly share their generator URL, which always has a `&` to escape.
         var lastURL = ByteBuilder()

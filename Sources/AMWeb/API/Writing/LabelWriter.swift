@@ -13,11 +13,9 @@ struct LabelWriter {
     private(set) var known: [LabelID]
     /// `"name":"value"` for each of `known`.
     private var texts: [Text]
-    /// `"name":` for recent names, indexed by their IDs modulo the count.
-    private var names: [(id: UInt32, text: Text)] = Array(repeating: (.max, Text()), count: nameCount)
+    /// `"name":` for recent names, indexed by the low bits of their IDs.
+    private var names: [(id: UInt32, text: Text)]
     private let table: LabelTexts
-
-    private static var nameCount: Int { 64 }
 
     /// Allocates a cache for at most 4,096 labels, which use 340 kB.
     init(_ table: LabelTexts, alertCount: Int) {
@@ -25,6 +23,7 @@ struct LabelWriter {
         let count = 1 << min(12, Int.bitWidth - alertCount.leadingZeroBitCount)
         known = Array(repeating: .max, count: count)
         texts = Array(repeating: Text(), count: count)
+        names = Array(repeating: (.max, Text()), count: min(64, count))
     }
 
     /// Appends labels as an object. `values` supplies the values of labels that are not cached.
@@ -57,7 +56,7 @@ struct LabelWriter {
 
     @inline(always)
     private mutating func append(name id: UInt32, to out: inout ByteBuilder) {
-        let position = Int(id) % Self.nameCount
+        let position = Int(id) & (names.count - 1)
         if names[position].id == id { return names[position].text.append(to: &out) }
         let start = out.count
         out.append(json: table.names[Int(id)].name)
