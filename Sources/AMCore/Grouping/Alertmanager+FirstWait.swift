@@ -60,19 +60,18 @@ extension Alertmanager {
         return now.steady < firstWaitEnd ? min(interval, firstWaitEnd - now.steady) : interval
     }
 
-    /// Whether the first wait of a restarted timer has ended while an earlier flush is still running. The
-    /// caller then replaces that flush. It may be retrying a broken integration, and must not delay a new
-    /// alert for the other integrations.
-    func flushOutlastsFirstWait(of group: GroupIndex) -> Bool {
-        guard let flush = tables.flush(of: group), !flush.awaitsCluster else { return false }
+    /// If the first wait of a restarted timer has ended while an earlier flush is still running, returns the
+    /// time after which the caller replaces that flush. It may be retrying a broken integration, and must not
+    /// delay a new alert for the other integrations.
+    func replacementTime(ofFlushIn group: GroupIndex) -> SteadyTime? {
+        let end = tables.groups[group].firstWaitEnd
+        guard let flush = tables.flush(of: group), !flush.awaitsCluster,
+            flush.startedAt.steady < end, end <= now.steady
+        else { return nil }
         // Do not replace a flush that still waits for the nodes with a lower cluster position. The new alert
         // would skip that wait. The flush keeps its wait if one of those nodes leaves.
         // Scene: `an alert that ends the first wait still waits for the nodes before this one`
-        guard flush.startedAt.steady + max(flush.positionWait, positionWait) < now.steady else {
-            return false
-        }
-        let end = tables.groups[group].firstWaitEnd
-        return flush.startedAt.steady < end && end <= now.steady
+        return flush.startedAt.steady + max(flush.positionWait, positionWait)
     }
 
     /// Flushes the group after `wait`. A flush that is due sooner still happens too.

@@ -61,10 +61,12 @@ extension Alertmanager {
     /// an on-call event makes it urgent, or if it may replace the running one.
     mutating func groupIsDue(_ index: GroupIndex, _ timer: TimerQueue.Item, hasWaited: Bool) {
         let group = tables.groups[index]
+        let replaceAt = replacementTime(ofFlushIn: index)
         if tables.flush(of: index)?.isReplaceable == false, !onCall.isUrgent(group: index),
-            !flushOutlastsFirstWait(of: index)
+            replaceAt.map({ now.steady <= $0 }) ?? true
         {
             tables.groups[index].isOverdue = true
+            if let replaceAt { schedule(index, in: (replaceAt - now.steady) + options.limits.reviewDelay) }
         } else if group.flush != nil, cluster?.isDelayingNotifications == true {
             schedule(index, in: options.limits.reviewDelay)
         } else if hasWaited {

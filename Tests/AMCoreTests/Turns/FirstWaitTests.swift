@@ -83,9 +83,15 @@ import Testing
             ])
     }
 
-    /// The third node's stored flush waits from 350 to 380. It is the second when its first wait ends at 370.
-    @Test(.long) func `such an alert also waits if a node has left meanwhile`() {
-        var scene = ClusterScene(Self.settings, count: 3)
+    /// The third node's stored flush waits from 350 to 380. Its first wait ends at 370.
+    @Test(.long, arguments: [(true, false, 395), (true, true, 396), (false, true, 411)])
+    func `such an alert waits although a node leaves, but not for another integration that fails`(
+        nodeLeaves: Bool, mailFails: Bool, sentAt: Int
+    ) {
+        var scene = ClusterScene(Self.settings.withMail, count: 3)
+        scene.answer = { _, sent, second in
+            mailFails && second > 300 && sent.integration.kind == "email" ? .outage : .delivered(keep: nil)
+        }
         scene.run(to: 20)
         scene.post(["alertname": "A"], until: 9000, to: [2])
         scene.run(to: 100)
@@ -94,10 +100,11 @@ import Testing
             scene.run(to: second)
             scene.post(["alertname": name], until: 9000, to: [2])
         }
-        scene.turn(0, [.stop])
+        if nodeLeaves { scene.turn(0, [.stop]) }
         scene.run(to: 420)
-        let sent = scene.notifications.map { "\(Int($0.at)) \($0.notification.names)" }
-        #expect(sent == ["80 +A", "380 +A+B", "395 +A+B+C"])
+        let webhooks = scene.notifications.filter { $0.notification.integration.kind == "webhook" }
+        let sent = webhooks.map { "\(Int($0.at)) \($0.notification.names)" }
+        #expect(sent == ["80 +A", "380 +A+B", "\(sentAt) +A+B+C"])
     }
 
     /// The new node has the log and no alerts, so it keeps the group of the resolved alert for the resend window.
