@@ -22,11 +22,15 @@ extension Alertmanager {
             (flush.deliveries[i].currentSnapshot, needsUpdate) = (nil, false)
         case .nothing:
             needsUpdate = false
-            if cluster != nil, let previous,
-                tables.groups[flush.group].updateLastSuccess(from: previous, of: flush.deliveries[i]),
-                hasPeers
+            // A failure without a retry, such as a rejected key, is counted already, but is a takeover too.
+            if let position = cluster?.position, let previous,
+                let failedAt = tables.groups[flush.group].updateLastSuccess(
+                    from: previous, of: flush.deliveries[i]),
+                hasPeers, !flush.deliveries[i].awaitsRetry
             {
-                localFailures.peerDelivered(to: flush.deliveries[i].id)
+                localFailures.addTakeover(
+                    of: flush.deliveries[i].id, triedAt: failedAt, deliveredAt: previous.timestamp,
+                    position: position)
             }
         }
         return .drop

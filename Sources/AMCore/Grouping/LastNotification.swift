@@ -58,15 +58,17 @@ extension Group {
     }
 
     /// Records the notification of a log entry if it is newer than the last known one: a peer sent it.
-    /// - Returns: Whether it supersedes a failure of this node.
-    mutating func updateLastSuccess(from entry: LogEntry, of delivery: Delivery) -> Bool {
-        guard let success = LastNotification.Success(entry, of: delivery.integration) else { return false }
-        var hadFailed = false
+    /// - Returns: The time of this node's failure that it supersedes, or nil if there is none.
+    mutating func updateLastSuccess(from entry: LogEntry, of delivery: Delivery) -> Timestamp? {
+        guard let success = LastNotification.Success(entry, of: delivery.integration) else { return nil }
+        var failedAt: Timestamp?
         change(delivery.id) { last in
             if last.success?.at ?? .zero < success.at { last.success = success }
-            if let failure = last.failure, failure.at < success.at { (last.failure, hadFailed) = (nil, true) }
+            if let failure = last.failure, failure.at < success.at {
+                (last.failure, failedAt) = (nil, failure.at)
+            }
         }
-        return hadFailed
+        return failedAt
     }
 
     mutating func setLastFailure(
@@ -129,7 +131,7 @@ extension NotificationLog {
 
 extension LastNotification.Success {
     /// Returns nil if the entry only records resolutions that the integration does not report.
-    fileprivate init?(_ entry: LogEntry, of integration: IntegrationRef) {
+    init?(_ entry: LogEntry, of integration: IntegrationRef) {
         let resolved = integration.sendResolved ? entry.resolved.count : 0
         guard entry.firing.count + resolved > 0 else { return nil }
         self.init(at: entry.timestamp, reason: entry.reason, firing: entry.firing.count, resolved: resolved)

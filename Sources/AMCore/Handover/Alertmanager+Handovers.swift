@@ -16,7 +16,7 @@ extension Alertmanager {
         case .cancel(let outcome):
             cancelAttempt(outcome.id)
             settleAttemptOfNotice(outcome)
-        case .dropRetry(let owed): localFailures.countDropped(owed.delivery, in: &counters)
+        case .dropRetry(let owed): countTakeover(of: owed.delivery, deliveredAt: now.wall)
         case .giveUp(let owed):
             counters[owed.delivery.id].failed[owed.delivery.lastReason, default: 0] += 1
             log(owed.logLine(.error, "Notify for alerts failed", failure: owed.delivery.lastFailure))

@@ -79,7 +79,7 @@ extension Alertmanager {
         return attempt
     }
 
-    /// Call when a delivery that has failed is dropped instead of retried. It counts as failed if the log
+    /// Call when a delivery that has failed is dropped instead of retried. That is a takeover if the log
     /// shows that a peer has notified since its last attempt began.
     mutating func retryDropped(_ delivery: Delivery, of group: GroupIndex) {
         guard hasPeers, let entry = tables.notificationLog[LogKey(tables.key(of: group), delivery.id)],
@@ -87,7 +87,19 @@ extension Alertmanager {
         else { return }
         // A slow attempt fails after the peer's delivery, which therefore does not supersede its failure.
         tables.groups[group].clearLastFailure(of: delivery.id)
-        localFailures.countDropped(delivery, in: &counters)
+        if let success = LastNotification.Success(entry, of: delivery.integration) {
+            countTakeover(of: delivery, deliveredAt: success.at)
+        }
+    }
+
+    /// Call when a peer's delivery makes a retry needless. It counts as failed if this node is cut off.
+    mutating func countTakeover(of delivery: Delivery, deliveredAt: Timestamp) {
+        guard delivery.lastFault?.isMalfunction == true, let position = cluster?.position,
+            localFailures.addTakeover(
+                of: delivery.id, triedAt: now.wall + (delivery.startedAt - now.steady),
+                deliveredAt: deliveredAt, position: position)
+        else { return }
+        counters[delivery.id].failed[delivery.lastReason, default: 0] += 1
     }
 
     private mutating func event(of outcome: DeliveryOutcome, startedAt: SteadyTime, inQueue index: Int)

@@ -1,13 +1,21 @@
 internal import AMText
 
-/// The integrations whose last attempt on this node has failed. A group forgets a failure when a peer
-/// delivers its notification, so without this record a node that cannot send would look healthy.
+/// Finds the integrations that this node cannot send to although its peers can. A group forgets a failure when
+/// a peer delivers its notification (a *takeover*), so without this record such a node would look healthy.
+///
+/// A takeover also happens when an outage of the service ends between this node's attempt and the peer's.
+/// So a node is *cut off* from an integration only if two outages cannot explain its takeovers: it was the
+/// first node in three that do not overlap in time, and has had no success since. Later nodes are not
+/// judged, because they send only during outages, and would collect takeovers without ever succeeding.
 struct LocalFailures: Sendable {
     private struct Record: Sendable {
         var failure: LastNotification.Failure
-        var isDeliveredByPeer = false
+        /// Each lasts from this node's last attempt to the peer's delivery. No two overlap.
+        var takeovers: [ClosedRange<Timestamp>]
 
-        /// A node that is not first in the cluster may make no further attempt, so a failure expires.
+        var isCutOff: Bool { takeovers.count >= 3 }
+
+        /// The node may make no further attempt, so a failure is shown for a limited time.
         func isRecent(at now: Timestamp) -> Bool { now - failure.at < .hours(1) }
     }
 
@@ -25,20 +33,22 @@ struct LocalFailures: Sendable {
         let cause = text.isEmpty ? DeliveryOutcome.deadlineExceeded : text
         let failure = LastNotification.Failure(
             at: now, text: String(cause.prefix(Group.failureLength)), since: earlier?.failure.since ?? now)
-        records[id] = Record(failure: failure, isDeliveredByPeer: earlier?.isDeliveredByPeer ?? false)
+        records[id] = Record(failure: failure, takeovers: records[id]?.takeovers ?? [])
     }
 
-    /// Records that a peer has delivered a notification that failed here.
-    mutating func peerDelivered(to id: IntegrationID) { records[id]?.isDeliveredByPeer = true }
-
-    /// Counts a notification as failed whose retry is dropped because a peer has delivered it.
-    ///
-    /// It does not count if the integration has worked on this node since. Otherwise a short outage of the
-    /// service, after which the nodes take turns with their retries, would count as a failure on all of them.
-    mutating func countDropped(_ delivery: Delivery, in counters: inout Counters) {
-        guard delivery.lastFault?.isMalfunction == true, records[delivery.id] != nil else { return }
-        peerDelivered(to: delivery.id)
-        counters[delivery.id].failed[delivery.lastReason, default: 0] += 1
+    /// Records that a peer has delivered a notification that failed on this node, which has `position`.
+    /// - Returns: Whether this node is cut off from the integration.
+    @discardableResult
+    mutating func addTakeover(of id: IntegrationID, triedAt: Timestamp, deliveredAt: Timestamp, position: Int)
+        -> Bool
+    {
+        guard position == 0, var record = records[id] else { return false }
+        let takeover = triedAt...max(triedAt, deliveredAt)
+        if !record.isCutOff, !record.takeovers.contains(where: { $0.overlaps(takeover) }) {
+            record.takeovers.append(takeover)
+            records[id] = record
+        }
+        return record.isCutOff
     }
 
     /// Forgets the integrations that are no longer configured.
@@ -49,12 +59,12 @@ struct LocalFailures: Sendable {
         records = records.filter { ids.contains($0.key) }  // any order, it stays a dictionary
     }
 
-    /// The recent failures of the integrations to which a peer has delivered instead.
+    /// The recent failures of the integrations from which this node is cut off.
     func deliveredByPeers(at now: Timestamp) -> [IntegrationID: LastNotification.Failure] {
-        records.compactMapValues { $0.isDeliveredByPeer && $0.isRecent(at: now) ? $0.failure : nil }
+        records.compactMapValues { $0.isCutOff && $0.isRecent(at: now) ? $0.failure : nil }
     }
 }
 
 extension DeliveryFault {
-    fileprivate var isMalfunction: Bool { self != .tooFast }
+    var isMalfunction: Bool { self != .tooFast }
 }

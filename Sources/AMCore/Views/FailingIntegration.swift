@@ -1,7 +1,7 @@
 internal import AMText
 
-/// An integration whose last attempt for at least one group has failed, or to which a peer has delivered
-/// in this node's place. A phone call that nobody answered does not count as a failure.
+/// An integration whose last attempt for at least one group has failed, or from which this node is cut off
+/// (`LocalFailures`). A phone call that nobody answered does not count as a failure.
 package struct FailingIntegration: Sendable {
     package var id: IntegrationID
     /// The latest failure among the groups. Its `since` is the earliest of all their failures.
