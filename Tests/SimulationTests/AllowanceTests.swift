@@ -107,7 +107,7 @@ struct AllowanceTests {
         #expect(found == isFault)
     }
 
-    @Test(arguments: [(1_699.0, false), (1_701, true)])
+    @Test(arguments: [(1_999.0, false), (2_001, true)])
     func `an owed page for a missed end is excused while the alert is unconfirmed`(
         second: Double, isFault: Bool
     ) {
@@ -231,21 +231,21 @@ struct AllowanceTests {
         #expect(!split.mayForget(Self.message(at: 110), among: [Self.timeline(100...300)]))
     }
 
-    @Test(arguments: [(900.0, 1_810.0), (1_701, 1_700)])
+    @Test(arguments: [(900.0, 2_110.0), (2_001, 2_000)])
     func `only a gap during the wait prolongs it`(second: Double, until: Double) {
         let plan = Self.plan(Self.stop, Trouble(kind: .restart, machine: 0, span: second..<second + 10))
         #expect(plan.unconfirmedUntil(after: Self.stop) == until)
     }
 
     @Test(arguments: [
-        (lastPost: 400.0, downtime: 400.0, second: 2_600.0, isOver: true), (400, 400, 2_599, false),
-        (801, 400, 2_700, false), (400, 901, 2_700, false),
+        (lastPost: 400.0, downtime: 400.0, second: 3_200.0, isOver: true), (400, 400, 3_199, false),
+        (801, 400, 3_300, false), (400, 1_201, 3_300, false),
     ])
-    func `the wait for a sender ends 30 minutes after the first startup`(
+    func `the wait for a sender ends 40 minutes after the first startup`(
         lastPost: Double, downtime: Double, second: Double, isOver: Bool
     ) {
         let plan = Self.plan(Self.stop, Trouble(kind: .stop, machine: 0, span: 1_500..<1_500 + downtime))
-        #expect(plan.hasGivenUp(onPosts: [lastPost, 2_800], at: second) == isOver)
+        #expect(plan.hasGivenUp(onPosts: [lastPost, 3_400], at: second) == isOver)
     }
 
     /// Node 1 flushes at 200, and pages at 215.

@@ -37,10 +37,10 @@ extension GapTracker {
         // Otherwise each replacement of a node would renew the resolve grace.
         // Scene: `a rollout keeps the deadline, and the next incident pages`
         if gaps[gap].begin.isZero, hasResolveGrace(times) { return graceEnd }
-        // Wait for three times `resolve_timeout`, 15 minutes by default. If Prometheus has restarted too, it
-        // sends no alert until the rule's `for` duration has passed.
+        // Wait for four times `resolve_timeout`, 20 minutes by default. If Prometheus has restarted too, it
+        // sends no alert until the rule's `for` duration has passed, which is often 15 minutes.
         // Scene: `a restart of sender and server together sends nothing`
-        let usual = min(gaps[gap].resolveTimeout, maxUnconfirmedTime) * 3
+        let usual = min(gaps[gap].resolveTimeout, maxUnconfirmedTime) * 4
         // Wait longer for a slow sender: one that sets `endsAt` 40 minutes ahead may post only every half
         // hour.
         // Scene: `a sender with a long interval gets its own time, up to an hour`

@@ -9,8 +9,8 @@ extension TroublePlan {
     /// The time after a trouble in which senders repeat their firing alerts, and alerts that nobody repeats
     /// time out.
     static let recovery = 330.0
-    /// Three times `resolve_timeout`.
-    private static let senderWait = 900.0
+    /// Four times `resolve_timeout`.
+    private static let senderWait = 1_200.0
 
     /// Whether each node gets the alerts of the others.
     var sharesAlerts: Bool { cluster.nodes > 1 && cluster.sharesAlerts && original == nil }
@@ -93,7 +93,7 @@ extension TroublePlan {
     }
 
     /// Returns until when an alert that expired during a trouble stays *unconfirmed*: the node waits for its
-    /// sender and does not count it as resolved yet. The wait is three times `resolve_timeout`, and starts
+    /// sender and does not count it as resolved yet. The wait is four times `resolve_timeout`, and starts
     /// again after each further downtime or pause of the node.
     func unconfirmedUntil(after trouble: Trouble) -> Double {
         let (back, wait) = (trouble.span.upperBound, Self.senderWait)

@@ -25,7 +25,7 @@ import Testing
         var scene = posted()
         scene.stop(during: 60...300)
         scene.stop(during: 400...9000)
-        #expect([9899, 9900].map { scene.lifeOfFirst(at: $0) } == [.unconfirmed, .resolved])
+        #expect([10_199, 10_200].map { scene.lifeOfFirst(at: $0) } == [.unconfirmed, .resolved])
     }
 
     @Test func `a post after the clock was set back is not taken for one from before the start`() {
@@ -68,7 +68,7 @@ import Testing
         var scene = posted(.onCall(integration: { $0.notifyMissed = true }))
         scene.answer = { $0.alerts[0].isResolved ? .delivered(keep: nil) : .refused }
         scene.stop(during: 60...5000)
-        #expect(scene.pages(until: 7000) == ["5905 team -A all alerts resolved"])
+        #expect(scene.pages(until: 7000) == ["6205 team -A all alerts resolved"])
     }
 
     @Test(arguments: ["B", "C"])

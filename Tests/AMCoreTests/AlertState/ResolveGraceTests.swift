@@ -88,14 +88,14 @@ struct ResolveGraceTests {
         #expect(scene.lifeOfFirst(at: 3_700) == .resolved)
     }
 
-    /// The server restarts before or after the expiry. Its own wait is 900 seconds.
+    /// The server restarts before or after the expiry. Its own wait is 1,200 seconds.
     @Test(arguments: [100.0, 400], [300, 2_000] as [Int64])
     func `after a restart the wait is the longer of the usual one and the grace`(stop: Double, grace: Int64) {
         var scene = Self.paged(grace: grace)
         scene.advance(to: stop)
         scene.now.wall = scene.now.wall + .seconds(500)
         scene.restart(Self.options(grace: grace))
-        let end = stop + Double(max(grace, 900))
+        let end = stop + Double(max(grace, 1_200))
         #expect([end - 1, end].map { scene.lifeOfFirst(at: $0) } == [.unconfirmed, .resolved])
     }
 

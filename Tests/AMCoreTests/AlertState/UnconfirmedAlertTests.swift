@@ -32,11 +32,11 @@ import Testing
         var scene = Self.paged("A")
         scene.restart(after: 1000)
         scene.answer = { _ in .refused }
-        while scene.notifications.count < 2, scene.seconds < 2000 { scene.advance(to: scene.seconds + 1) }
+        while scene.notifications.count < 2, scene.seconds < 2300 { scene.advance(to: scene.seconds + 1) }
         scene.advance(to: scene.seconds + late)
         scene.answer = { _ in .delivered(keep: nil) }
         scene.restart(after: 10)
-        #expect(Set(scene.pages(until: 3000).map(\.withoutTime)) == ["team -A all alerts resolved"])
+        #expect(Set(scene.pages(until: 3600).map(\.withoutTime)) == ["team -A all alerts resolved"])
     }
 
     /// The log is changed as a peer would have: only the first integration has got the end of B.
@@ -69,7 +69,7 @@ import Testing
         scene.post(["alertname": "A"], until: 8)
         scene.advance(to: 3)
         scene.restart(after: 97)
-        #expect(scene.pages(until: 300) == ["124 team -A all alerts resolved"])
+        #expect(scene.pages(until: 300) == ["132 team -A all alerts resolved"])
     }
 
     @Test func `what was due is sent as soon as a sender confirms the alert`() {
@@ -120,7 +120,7 @@ import Testing
         scene.advance(to: 5)
         scene.restart(after: away)
         let expected = ["team +A first notification", "team -A all alerts resolved"]
-        #expect(scene.pages(until: away + 1000).map(\.withoutTime) == (isTold ? expected : []))
+        #expect(scene.pages(until: away + 1300).map(\.withoutTime) == (isTold ? expected : []))
     }
 
     /// The node cannot tell such a backup from a crash before the first notification.
@@ -133,7 +133,7 @@ import Testing
         scene.disk = backup
         scene.restart()
         let incident = ["team +A first notification", "team -A all alerts resolved"]
-        #expect(scene.pages(until: 2_100, after: 0).map(\.withoutTime) == incident + incident)
+        #expect(scene.pages(until: 2_400, after: 0).map(\.withoutTime) == incident + incident)
     }
 
     @Test func `an alert that was silenced at the stop is not notified when the silence is over`() {
@@ -230,7 +230,7 @@ import Testing
         #expect(scene.notifications.map { $0.notification.alerts[0].isResolved } == [false, true, false])
     }
 
-    /// The rule is pending for five minutes, and then fires with a later start.
+    /// The rule is pending for 15 minutes, and fires two evaluations later, with a later start.
     @Test(arguments: [60.0, 600], [false, true])
     func `a restart of sender and server together sends nothing`(away: Double, isAcknowledged: Bool) {
         var scene = EngineScene(.onCall(steps: isAcknowledged ? [.to("backup", after: 400)] : []))
@@ -238,9 +238,9 @@ import Testing
         scene.advance(to: 60)
         if isAcknowledged { scene.acknowledge("A", 60...10_000) }
         scene.restart(after: away)
-        for second in stride(from: away + 400, to: 3000, by: 120) {
+        for second in stride(from: away + 1080, to: 3000, by: 120) {
             scene.advance(to: second)
-            scene.post(["alertname": "A"], from: away + 400, until: second + 240)
+            scene.post(["alertname": "A"], from: away + 1080, until: second + 240)
         }
         #expect(scene.pages(until: 3000) == [])
     }

@@ -41,7 +41,7 @@ import Testing
     @Test(arguments: [false, true])
     mutating func `the target pages when the sender of the source has had its time`(standsStill: Bool) {
         missRepeatOfSource(standsStill: standsStill)
-        #expect(sentOfTarget(until: 1200) == ["1130.0 +A - first notification"])
+        #expect(sentOfTarget(until: 1500) == ["1430.0 +A - first notification"])
     }
 
     @Test(arguments: [false, true])

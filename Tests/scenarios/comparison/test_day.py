@@ -2,7 +2,7 @@
 
     make conform ARGS=day                             four fast days side by side, judged together
     make conform ARGS="day --speed 1 --nodes 3"       the same with default timers, on three nodes
-    make conform ARGS="day --calm 35"                 longer days, in which each grace runs out
+    make conform ARGS="day --calm 40"                 longer days, in which each grace runs out
     make conform ARGS="day --judge DIRECTORY..."      judges days that --keep has kept, as one
 
 The test serves the metric that the rules watch, so it knows when each incident was firing, and scores each
@@ -51,7 +51,7 @@ def days(amserver, alertmanager, prometheus, pytestconfig, tmp_path_factory, exi
         alertmanager=Path(alertmanager),
         also=Path(option("also")).absolute() if option("also") else None,
         nodes=option("nodes"),
-        minutes=option("minutes", 35),
+        minutes=option("minutes", 45),
         calm=option("calm"),
         speed=option("speed"),
         operations=option("operations", list(OPERATIONS)),

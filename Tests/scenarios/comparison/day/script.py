@@ -23,8 +23,8 @@ RULES = {  # The `for` of each rule.
 FLAPPING_RULES = {("LatencyHigh", "critical"): 0, ("Throttled", "warning"): 0}
 # Its `for` outlasts RESTART_WAIT and leaves no time to fire in a day, so its incidents begin before the day.
 LONG_RULE = ("BackupOverdue", "critical")
-ALL_RULES = RULES | FLAPPING_RULES | {LONG_RULE: 1200}
-RESTART_WAIT = 900  # How long AMServer waits after a start for a stored alert, without a grace.
+ALL_RULES = RULES | FLAPPING_RULES | {LONG_RULE: 1500}
+RESTART_WAIT = 1200  # How long AMServer waits after a start for a stored alert, without a grace.
 RESOLVE_GRACE = max(ALL_RULES.values()) + 300  # As the manual recommends.
 OPERATIONS = {  # How long each takes at most.
     "reload": 30,

@@ -88,8 +88,8 @@ class TestFalseResolved:
             pytest.param("prometheus", 600, 900, LONE_RESTART, id="lone-restart"),
             pytest.param("prometheus", 2100, 900, OTHER_CAUSE, id="lone-restart-still-posted"),
             pytest.param("joint", 600, 900, OTHER_CAUSE, id="joint-restart-within-the-wait"),
-            pytest.param("joint", 600, 1600, LONG_FOR, id="joint-restart-after-the-wait"),
-            pytest.param("joint", 2100, 1600, OTHER_CAUSE, id="joint-restart-still-posted"),
+            pytest.param("joint", 600, 1900, LONG_FOR, id="joint-restart-after-the-wait"),
+            pytest.param("joint", 2100, 1900, OTHER_CAUSE, id="joint-restart-still-posted"),
         ],
     )
     def test_each_is_counted_under_one_cause(self, restart, posted_until, at, cause):
@@ -127,7 +127,7 @@ class TestLostEnds:
         assert self.score([], length=2400, grace=1500)["(lost ends: still waiting)"] == 1
 
     def test_an_open_alert_is_a_fault_once_the_wait_is_over(self):
-        assert self.score([], length=2400)["lost ends: never resolved"] == 1
+        assert self.score([], length=2700)["lost ends: never resolved"] == 1
         assert self.score([], length=3000, grace=1500)["lost ends: never resolved"] == 1
 
     def test_the_grace_does_not_excuse_an_end_that_was_posted(self):
@@ -162,10 +162,10 @@ class TestVerdict:
 class TestScript:
     def test_the_wait_after_a_joint_restart_without_volumes_ends_before_the_day_and_the_long_for(self):
         for seed in range(20):
-            operations = draw_operations(random.Random(seed), list(OPERATIONS), 3, 2100, "joint")
+            operations = draw_operations(random.Random(seed), list(OPERATIONS), 3, 2700, "joint")
             last = [one for one in operations if one.name in SERVER_RESTARTS][-1]
             assert last.empties_prometheus
-            assert last.at + OPERATIONS["joint"] + RESTART_WAIT < 2100
+            assert last.at + OPERATIONS["joint"] + RESTART_WAIT < 2700
         assert ALL_RULES[LONG_RULE] > RESTART_WAIT
 
     def test_no_server_restarts_until_the_expiries_of_a_lone_restart_without_volumes_are_flushed(self):

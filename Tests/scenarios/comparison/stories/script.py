@@ -10,7 +10,7 @@ BATCH_SIZE = 10
 # As with Prometheus, an alert lasts for four of the intervals at which it is repeated.
 RESEND_INTERVAL, LIFETIME = 2.0, 8.0
 # For how long the rules of a restarted Prometheus are pending, and an alert that ran out is unconfirmed.
-PENDING, UNCONFIRMED = LIFETIME + 1, 3 * LIFETIME
+PENDING, UNCONFIRMED = LIFETIME + 1, 4 * LIFETIME
 DOWNTIMES = [0, 1, 5, 7, 10, 14]
 # The `group_interval` of every third story. A page that waits for it in place of `group_wait` stands out.
 LONG_INTERVAL = 10
