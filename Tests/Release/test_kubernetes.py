@@ -68,7 +68,7 @@ class Charts(Case):
         self.assertIn(name, spec["secrets"])
         folder = f"/etc/alertmanager/secrets/{name}"
         flags = {flag["name"]: flag["value"] for flag in spec["additionalArgs"]}
-        self.assertEqual(flags, {"config.dir": folder, "web.cors.origin": "none"})
+        self.assertEqual(flags, {"alerts.resolve-grace": "20m", "config.dir": folder, "web.cors.origin": "none"})
         self.assertEqual(list(secret["data"]), ["on-call.yml"])
 
     def test_the_objects_fit_the_definitions_in_kube_prometheus_stack(self) -> None:

@@ -1,5 +1,5 @@
 # Turns on the access file in the Secret amserver-access. Prometheus must send its token by now.
-# Helm replaces lists, so add the secrets and flags that you have already, such as those of values-on-call.yaml.
+# Helm replaces lists, so add the secrets and flags that you have already, such as alerts.resolve-grace.
 alertmanager:
   alertmanagerSpec:
     secrets: [amserver-access]

@@ -71,6 +71,7 @@ def the_chart_alertmanager_gets_the_access_file(site: Site) -> None:
 
 def the_chart_alertmanager_goes_back(site: Site) -> None:
     del site.values["alertmanager"], site.values["alertmanager-access"]
+    del site.values["alertmanager-cluster"]["extraArgs"]["alerts.resolve-grace"]
     site.roll_out()
     site.check("Go back", targets=3)
     assert not site.runs_amserver()

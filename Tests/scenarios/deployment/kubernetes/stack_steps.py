@@ -191,6 +191,7 @@ def the_stack_goes_back(site: Site) -> None:
     del site.values["web"]["alertmanager"]["alertmanagerSpec"]["image"]
     for name in (STACK, "on-call", f"{STACK}-access"):
         del site.values[name]
+    del site.values[f"{STACK}-cluster"]["alertmanager"]["alertmanagerSpec"]["additionalArgs"]
     site.roll_out()
     site.check("Go back", targets=3)
     assert not site.runs_amserver()
