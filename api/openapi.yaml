@@ -1949,8 +1949,8 @@ components:
         deliveredByPeer:
           type: boolean
           description: >-
-            A peer has delivered a notification that failed on this node. The integration is then listed until it
-            works on this node, or for an hour after its last failure.
+            Three times in a row, a peer has delivered a notification that failed on this node. The integration is then
+            listed until it works on this node, or for an hour after its last failure.
 
     # On-call
 
@@ -2606,6 +2606,16 @@ components:
           required: [failedPeers, clusterWarnings]
           properties:
             failedPeers: {$ref: "#/components/schemas/Count", description: The addresses of former peers that are still tried.}
+            lostPeers:
+              description: Peers that vanished without leaving and were not replaced, and configured addresses that have never answered.
+              type: array
+              items:
+                type: object
+                additionalProperties: false
+                required: [address, since]
+                properties:
+                  address: {type: string}
+                  since: {$ref: "#/components/schemas/Time"}
             clusterWarnings: {type: array, items: {type: string}}
             storageFailure: {type: string, description: Why the journal cannot write.}
         confinedTo:

@@ -63,14 +63,15 @@ groups:
             {{ $labels.instance }} counts {{ $value }} nodes, so notifications may repeat and silences may
             be missing. Check the cluster port for TCP and UDP.
 
+      # The second metric also counts replaced nodes. It is for Alertmanager and for AMServer before 0.8.0.
       - alert: AlertmanagerClusterFailedPeers
-        expr: alertmanager_cluster_failed_peers > 0
+        expr: (amserver_cluster_lost_peers or alertmanager_cluster_failed_peers) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: A peer cannot be reached
           description: >-
-            {{ $labels.instance }} has lost {{ $value }} of its peers.
+            {{ $labels.instance }} has lost {{ $value }} of its peers. Its status page lists them.
 
       # This rule and the next must not count sidecars. If a job has containers named "alertmanager", those are the
       # nodes. Otherwise a sidecar is a target that has responded without alertmanager_build_info while others had it.
@@ -121,6 +122,27 @@ groups:
 
   - name: amserver
     rules:
+      # To its peers, a stopped node looks like a scale-down. Sidecars are left out as in AlertmanagerClusterDown.
+      - alert: AMServerNodeDown
+        expr: |
+          (
+            up{job=~".*alertmanager.*", container="alertmanager"}
+            or on (namespace, job) (
+              up{job=~".*alertmanager.*"}
+              unless (
+                max_over_time(up{job=~".*alertmanager.*"}[1d]) == 1
+                and on (namespace, job) last_over_time(alertmanager_build_info[1d])
+                unless on (namespace, job, instance) last_over_time(alertmanager_build_info[1d])
+              )
+            )
+          ) == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A node is down
+          description: >-
+            {{ $labels.instance }} does not answer Prometheus. Start it, or remove it from the targets.
+
       - alert: AMServerJournalUnwritable
         expr: amserver_journal_healthy == 0
         for: 2m

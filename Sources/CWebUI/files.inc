@@ -195,9 +195,6 @@ static const unsigned char ui_js_data_schedule_query_js[] = {
 static const unsigned char ui_js_data_shared_stream_js[] = {
 #embed "ui/js/data/shared-stream.js"
 };
-static const unsigned char ui_js_data_status_js[] = {
-#embed "ui/js/data/status.js"
-};
 static const unsigned char ui_js_data_store_js[] = {
 #embed "ui/js/data/store.js"
 };
@@ -308,9 +305,6 @@ static const unsigned char ui_js_model_page_labels_js[] = {
 };
 static const unsigned char ui_js_model_paging_js[] = {
 #embed "ui/js/model/paging.js"
-};
-static const unsigned char ui_js_model_peers_js[] = {
-#embed "ui/js/model/peers.js"
 };
 static const unsigned char ui_js_model_permission_js[] = {
 #embed "ui/js/model/permission.js"
@@ -589,7 +583,6 @@ static const am_webui_file files[] = {
     {"js/data/resolved.js", "text/javascript; charset=utf-8", ui_js_data_resolved_js, sizeof ui_js_data_resolved_js},
     {"js/data/schedule-query.js", "text/javascript; charset=utf-8", ui_js_data_schedule_query_js, sizeof ui_js_data_schedule_query_js},
     {"js/data/shared-stream.js", "text/javascript; charset=utf-8", ui_js_data_shared_stream_js, sizeof ui_js_data_shared_stream_js},
-    {"js/data/status.js", "text/javascript; charset=utf-8", ui_js_data_status_js, sizeof ui_js_data_status_js},
     {"js/data/store.js", "text/javascript; charset=utf-8", ui_js_data_store_js, sizeof ui_js_data_store_js},
     {"js/data/stream.js", "text/javascript; charset=utf-8", ui_js_data_stream_js, sizeof ui_js_data_stream_js},
     {"js/dom/h.js", "text/javascript; charset=utf-8", ui_js_dom_h_js, sizeof ui_js_dom_h_js},
@@ -627,7 +620,6 @@ static const am_webui_file files[] = {
     {"js/model/own-shifts.js", "text/javascript; charset=utf-8", ui_js_model_own_shifts_js, sizeof ui_js_model_own_shifts_js},
     {"js/model/page-labels.js", "text/javascript; charset=utf-8", ui_js_model_page_labels_js, sizeof ui_js_model_page_labels_js},
     {"js/model/paging.js", "text/javascript; charset=utf-8", ui_js_model_paging_js, sizeof ui_js_model_paging_js},
-    {"js/model/peers.js", "text/javascript; charset=utf-8", ui_js_model_peers_js, sizeof ui_js_model_peers_js},
     {"js/model/permission.js", "text/javascript; charset=utf-8", ui_js_model_permission_js, sizeof ui_js_model_permission_js},
     {"js/model/pins.js", "text/javascript; charset=utf-8", ui_js_model_pins_js, sizeof ui_js_model_pins_js},
     {"js/model/records.js", "text/javascript; charset=utf-8", ui_js_model_records_js, sizeof ui_js_model_records_js},

@@ -77,6 +77,7 @@ import Testing
         let page = text(server.answer(HTTPRequest("GET", "/metrics"))).split(separator: "\n").map(String.init)
         let wanted = [
             "alertmanager_cluster_enabled 1", "alertmanager_cluster_members 2",
+            "amserver_cluster_lost_peers 0",
             "alertmanager_cluster_failed_peers 0", "alertmanager_cluster_health_score 0",
             "alertmanager_peer_position 1", "alertmanager_cluster_peer_info{peer=\"bravo\"} 1",
             "alertmanager_cluster_peers_joined_total 2", "alertmanager_cluster_peers_left_total 0",

@@ -34,7 +34,9 @@ HEALTHY = {
     "alertmanager_config_last_reload_successful": "1x30",
     "alertmanager_config_hash": "7x30",
     "alertmanager_cluster_members": "3x30",
-    "alertmanager_cluster_failed_peers": "0x30",
+    # The address of a replaced node.
+    "alertmanager_cluster_failed_peers": "1x30",
+    "amserver_cluster_lost_peers": "0x30",
     "alertmanager_alerts_invalid_total": "5x30",
     "alertmanager_alerts_limited_total": "5x30",
     'amserver_alert_posts_refused_total{code="401"}': "5x30",
@@ -75,15 +77,18 @@ HEALTHY = {
 
 # A series, its values, on how many of three members, and all alerts that must fire then.
 FAULTS = [
-    ("up", "0x30", 1, ""),
-    ("up", "0x30", 2, "AlertmanagerClusterDown"),
+    ("up", "1x20 0x9", 1, ""),
+    ("up", "0x30", 1, "AMServerNodeDown"),
+    ("up", "0x30", 2, "AlertmanagerClusterDown AMServerNodeDown"),
     ("process_start_time_seconds", "0+60x30", 1, ""),
     ("process_start_time_seconds", "0+60x30", 2, "AlertmanagerClusterCrashlooping"),
     ("process_open_fds", "95x30", 1, "AMServerOpenFilesExhausted"),
     ("alertmanager_config_last_reload_successful", "0x30", 1, "AlertmanagerFailedReload"),
     ("alertmanager_config_hash", "8x30", 1, "AlertmanagerConfigInconsistent"),
     ("alertmanager_cluster_members", "1x30", 1, "AlertmanagerMembersInconsistent"),
-    ("alertmanager_cluster_failed_peers", "1x30", 1, "AlertmanagerClusterFailedPeers"),
+    # The node does not have the metric, as in 0.7.0.
+    ("amserver_cluster_lost_peers", "_x30", 1, "AlertmanagerClusterFailedPeers"),
+    ("amserver_cluster_lost_peers", "1x30", 1, "AlertmanagerClusterFailedPeers"),
     ("alertmanager_alerts_invalid_total", "0+1x30", 1, "AMServerInvalidAlerts"),
     ('amserver_alert_posts_refused_total{code="401"}', "0+1x30", 1, "AMServerSenderRefused"),
     (INBOUND, "0x25 1x4", 1, "AMServerInboundBodyRefused"),

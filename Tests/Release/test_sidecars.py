@@ -17,12 +17,12 @@ STATES = {
 }
 # The state of the servers and of the sidecars in the faulty pods, the number of those, and the alert.
 CASES = [
-    ("dead", "healthy", 2, "AlertmanagerClusterDown"),
-    ("dead", "dead", 2, "AlertmanagerClusterDown"),
-    ("never started", "healthy", 2, "AlertmanagerClusterDown"),
+    ("dead", "healthy", 2, "AlertmanagerClusterDown AMServerNodeDown"),
+    ("dead", "dead", 2, "AlertmanagerClusterDown AMServerNodeDown"),
+    ("never started", "healthy", 2, "AlertmanagerClusterDown AMServerNodeDown"),
     ("restarting", "healthy", 2, "AlertmanagerClusterCrashlooping"),
     ("out of files", "healthy", 1, "AMServerOpenFilesExhausted"),
-    ("dead", "dead", 1, ""),
+    ("dead", "dead", 1, "AMServerNodeDown"),
     ("restarting", "restarting", 1, ""),
     ("healthy", "dead", 3, ""),
     ("healthy", "restarting", 3, ""),

@@ -2,7 +2,7 @@ import AMBytes
 internal import AMGossip
 internal import AMText
 
-/// Finds the configured peers, waits until the cluster has settled, and reconnects to lost peers.
+/// Finds the configured peers, waits until the cluster has settled, and reconnects to failed peers.
 extension Cluster {
     mutating func start(isEmpty: Bool) {
         firstJoin.isEmpty = isEmpty
@@ -32,6 +32,7 @@ extension Cluster {
         }
         isLookingUp = false
         let endpoints = found.endpoints.filter { $0 != settings.gossip.advertised }
+        lost.setConfigured(endpoints)
         var known = Set(peers.map(\.endpoint))
         switch found.purpose {
         case .join:

@@ -20,6 +20,7 @@ extension Cluster {
     }
 
     private mutating func updateMembers(_ notice: GossipNotice) {
+        lost.update(with: notice, at: now)
         switch notice {
         case .joined(let member):
             if failed.remove(member.endpoint) { log(.debug, "peer rejoined", Self.fields(member)) }
@@ -104,7 +105,7 @@ extension Cluster {
             name: membership.settings.name.description, isReady: settling.isReady, peers: peers,
             position: membership.position, healthScore: membership.healthScore, failedPeers: failed.count,
             queuedUpdates: membership.queuedUpdates, gossip: membership.counts, counters: counters,
-            warnings: (recent + packetLoss.warnings + others).sorted())
+            warnings: (recent + packetLoss.warnings + others).sorted(), lostPeers: lost.all(at: now.steady))
     }
 
     /// Descriptions of all broken invariants, for tests.

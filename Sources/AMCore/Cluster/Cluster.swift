@@ -36,6 +36,7 @@ struct Cluster: Sendable {
     /// How many states of other nodes are being decoded.
     var statesBeingDecoded = 0
     var failed = FailedPeers()
+    var lost: LostPeers
     var joins: [Endpoint: JoinPurpose] = [:]
     var firstJoin = FirstJoin()
     /// Whether the names of peers are being resolved.
@@ -120,6 +121,7 @@ struct Cluster: Sendable {
         self.isShadow = isShadow
         self.limits = limits
         self.now = now
+        lost = LostPeers(settings, maxCount: limits.failedPeers)
         readiness = Readiness(settings, at: now.steady)
         var gossip = settings.gossip
         var peerMetadata = PeerMetadata(

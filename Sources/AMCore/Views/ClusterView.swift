@@ -1,5 +1,6 @@
 package import AMBytes
 package import AMGossip
+package import AMText
 
 /// The cluster as readers see it.
 package struct ClusterView: Sendable {
@@ -9,6 +10,12 @@ package struct ClusterView: Sendable {
         package var endpoint: Endpoint
         /// Whether it is an AMServer node.
         package var isAMServer: Bool
+    }
+    /// A node that the cluster lacks, as `LostPeers` defines it.
+    package struct LostPeer: Sendable, Hashable {
+        package var endpoint: Endpoint
+        /// When it last answered, or else when it first failed to.
+        package var since: Timestamp
     }
     /// The name of this node.
     package var name: String
@@ -32,6 +39,8 @@ package struct ClusterView: Sendable {
     /// Warnings for operators.
     /// Whole sentences, sorted.
     package var warnings: [String]
+    /// The oldest first.
+    package var lostPeers: [LostPeer] = []
 }
 
 /// Counters of the cluster, except those of the memberlist protocol (`GossipCounts`).

@@ -321,10 +321,10 @@ extension ServerOptions {
                 "The maximum time that a node waits for its peers at startup, without sending notifications."),
             duration(
                 "cluster.reconnect-interval", \.cluster.reconnectInterval, "10s",
-                "How often to try to reconnect to a lost peer."),
+                "How often to try to reconnect to a failed peer."),
             duration(
                 "cluster.reconnect-timeout", \.cluster.reconnectTimeout, "6h0m0s",
-                "How long to keep trying to reconnect to a lost peer."),
+                "How long to keep trying to reconnect to a failed peer."),
             .string(
                 "cluster.tls-config", \.cluster.tlsConfig, default: "",
                 help: "A file with the settings for mutual TLS between nodes."),

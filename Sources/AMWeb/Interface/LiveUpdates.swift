@@ -135,6 +135,7 @@ package final class LiveUpdates: Sendable {
             digest.add(cluster.isReady ? 1 : 0)
             digest.add(cluster.peers.map(\.name))
             digest.add(cluster.failedPeers)
+            digest.add(cluster.lostPeers.map(\.endpoint.description))
             digest.add(cluster.warnings)
         }
         return digest

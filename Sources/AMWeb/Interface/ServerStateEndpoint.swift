@@ -80,8 +80,16 @@ enum ServerStateEndpoint {
     private static func health(_ view: AlertmanagerView) -> JSONObject {
         var out = JSONObject()
         out.integer("failedPeers", view.cluster?.failedPeers ?? 0)
+        out.objects("lostPeers", (view.cluster?.lostPeers ?? []).map(json(lost:)))
         out.texts("clusterWarnings", view.cluster?.warnings ?? [])
         out.textIfAny("storageFailure", view.journalFailure ?? "")
+        return out
+    }
+
+    private static func json(lost peer: ClusterView.LostPeer) -> JSONObject {
+        var out = JSONObject()
+        out.text("address", peer.endpoint.description)
+        out.time("since", peer.since)
         return out
     }
 

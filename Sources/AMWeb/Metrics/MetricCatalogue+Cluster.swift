@@ -74,6 +74,8 @@ extension MetricCatalogue {
         "Packets and streams that could not be written over TLS.")
 
     // Metrics that Alertmanager does not have.
+    static let lostPeers = gauge(
+        "amserver_cluster_lost_peers", "Peers that vanished and were not replaced, or have never answered.")
     static let clusterWarnings = gauge(
         "amserver_cluster_warnings", "Warnings about the cluster, which the status lists.")
     static let sharedMessages = counter(

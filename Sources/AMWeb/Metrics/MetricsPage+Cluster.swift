@@ -11,6 +11,7 @@ extension MetricsPage {
         page.add(MetricCatalogue.clusterHealth, Double(cluster.healthScore))
         page.add(MetricCatalogue.peerPosition, Double(cluster.position))
         page.add(MetricCatalogue.peerInfo, 1.0, ("peer", cluster.name))
+        page.add(MetricCatalogue.lostPeers, Double(cluster.lostPeers.count))
         page.add(MetricCatalogue.clusterWarnings, Double(cluster.warnings.count))
         let counters = cluster.counters
         page.add(MetricCatalogue.reconnections, counters.reconnections)

@@ -67,7 +67,7 @@ interface ApiBootstrap {
   answerablePages?: { matchers: ApiMatcher[] }[];
   confinedTo?: Partial<Record<"silence" | "override", { matchers: ApiMatcher[] }[]>>;
   silencePolicy?: ApiSilencePolicy;
-  health?: { failedPeers: number; clusterWarnings: string[]; storageFailure?: string };
+  health?: { lostPeers?: ApiLostPeer[]; clusterWarnings: string[]; storageFailure?: string };
 }
 
 interface ApiSilencePolicy {
@@ -216,6 +216,11 @@ interface ApiStatus {
   warnings?: string[];
 }
 
+interface ApiLostPeer {
+  address: string;
+  since: string;
+}
+
 interface ApiServerStatus {
   version: string;
   /** Since the start. */
@@ -226,7 +231,6 @@ interface ApiServerStatus {
   history?: { failure?: string; oldest: Record<string, string> };
   /** Only in a cluster. */
   startedAt: string;
-  failedPeers?: number;
   flags: Record<string, string>;
 }
 

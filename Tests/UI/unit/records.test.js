@@ -2,7 +2,6 @@
 
 import { deepEqual } from "node:assert/strict";
 import { test } from "node:test";
-import { lostPeers } from "../../../Sources/CWebUI/ui/js/model/peers.js";
 import { describeRecord, foldFailures } from "../../../Sources/CWebUI/ui/js/model/records.js";
 import { buildReport } from "../../../Sources/CWebUI/ui/js/model/report.js";
 import { byLatestMessage, isUnsent, sentGroups } from "../../../Sources/CWebUI/ui/js/model/sent.js";
@@ -189,26 +188,6 @@ test("what a step got of an earlier incident was not sent of this one", () => {
     isUnsent({ key: "", labels: {}, alerts: [alert], stories: [], state, sentAt }, "backup");
   deepEqual([0, alert.startsAt - DAY, alert.startsAt + MINUTE].map(unsent), [true, true, false]);
 });
-
-for (const [changes, failed, count, addresses] of /** @type {const} */ ([
-  ["+a +b -a", 1, 1, "a"],
-  ["+a -a +a", 0, 0, ""],
-  ["+a -a +c", 1, 0, ""],
-  ["+a +b -a -b +c", 2, 1, "b"],
-  ["", 1, 1, ""],
-])) {
-  test(`of ${failed} failed peers ${count} are lost after "${changes}"`, () => {
-    /** @type {ServerRecord[]} */
-    const records = (changes.match(/\S+/g) ?? []).map(([sign, address]) => ({
-      kind: "member",
-      time,
-      action: sign === "+" ? "joined" : "left",
-      address,
-    }));
-    const lost = lostPeers(failed, records.toReversed());
-    deepEqual([lost.count, lost.known.map(({ address }) => address).join()], [count, addresses]);
-  });
-}
 
 test("a reload names who has asked for it", () => {
   deepEqual(

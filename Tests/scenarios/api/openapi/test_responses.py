@@ -70,6 +70,8 @@ def play(program, contract, stack):
             *cluster,
             "--cluster.listen-address=" + address,
             "--cluster.peer-name=a",
+            # Nothing listens there, so it is a lost peer.
+            f"--cluster.peer=127.0.0.1:{free_port()}",
             "--web.user-header=X-User",
         ),
         f"--web.ui-defaults={ROOT}/examples/ui-defaults.yml",

@@ -5,19 +5,15 @@ import { now } from "../data/clock.js";
 import { connection } from "../data/connection.js";
 import { address } from "../data/navigation.js";
 import { calendar, settings } from "../data/preferences.js";
-import { Query } from "../data/query.js";
-import { fetchOwnStatus } from "../data/status.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
 import { escapeRegex } from "../filter/regex.js";
 import { withQuery } from "../model/address.js";
-import { formatDuration, SECOND } from "../text/duration.js";
+import { formatDuration } from "../text/duration.js";
 import { capitalize, plural } from "../text/words.js";
 import { sessionBanner } from "./session.js";
 
 const MOST_FAILURES = 2;
-
-const ownStatus = new Query((/** @type {number} */ _failedPeers) => fetchOwnStatus(), 15 * SECOND);
 
 /** @param {boolean} onlyOutage */
 export function banners(onlyOutage) {
@@ -93,15 +89,13 @@ function failureBanners() {
 /** The status page lists these problems itself. */
 function nodeBanners() {
   if (!store.server.health || address.page === "status") return [];
-  const { failedPeers, clusterWarnings: warnings, storageFailure } = store.server.health;
-  const lost =
-    failedPeers && (ownStatus.read(failedPeers)?.lost.count ?? (ownStatus.error ? failedPeers : 0));
+  const { lostPeers = [], clusterWarnings: warnings, storageFailure } = store.server.health;
   return [
     storageFailure &&
       statusBanner("The disk cannot be written", `A restart would lose recent changes: ${storageFailure}`),
-    lost > 0 &&
+    lostPeers.length > 0 &&
       statusBanner(
-        `${plural(lost, "peer is", "peers are")} lost`,
+        `${plural(lostPeers.length, "peer is", "peers are")} lost`,
         "Silences and notifications are not shared with a lost peer.",
       ),
     warnings.length > 0 &&

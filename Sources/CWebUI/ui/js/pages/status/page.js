@@ -3,18 +3,15 @@
 import { pageHead, pairs, timeText } from "../../components/content.js";
 import { now } from "../../data/clock.js";
 import { connection } from "../../data/connection.js";
-import { API_V2, getJson } from "../../data/http.js";
+import { API_OWN, API_V2, getJson } from "../../data/http.js";
 import { calendar } from "../../data/preferences.js";
 import { Query } from "../../data/query.js";
-import { fetchOwnStatus } from "../../data/status.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { countBy, unique } from "../../model/collections.js";
 import { formatDuration, SECOND } from "../../text/duration.js";
 import { formatNumber, joinPresent, listWords, plural } from "../../text/words.js";
 import { configurationView } from "./configuration.js";
-
-/** @typedef {ReturnType<typeof import("../../model/peers.js").lostPeers>} LostPeers */
 
 /** @type {Record<string, string>} */
 const CLUSTER_STATES = {
@@ -31,7 +28,8 @@ export class StatusPage {
   view() {
     const answer = this.#query.read(null);
     if (!answer) return pageHead("Status", this.#query.error || "Loading…");
-    const { status, own, lost } = answer;
+    const { status, own } = answer;
+    const lost = store.server.health?.lostPeers ?? [];
     const problems = [...describeLost(lost), ...problemsOf(status, own)];
     const verdict = problems.length
       ? `The server has ${plural(problems.length, "problem")}`
@@ -73,15 +71,17 @@ export class StatusPage {
 async function fetchStatus() {
   /** @type {Promise<ApiStatus>} */
   const common = getJson(`${API_V2}/status`);
-  const [status, { own, lost }] = await Promise.all([common, fetchOwnStatus()]);
-  return { status, own, lost };
+  /** @type {Promise<ApiServerStatus> | undefined} */
+  const details = store.has("status") ? getJson(`${API_OWN}/status`) : undefined;
+  const [status, own] = await Promise.all([common, details]);
+  return { status, own };
 }
 
-/** @param {LostPeers} lost */
-function describeLost({ count, known }) {
-  if (count === 0) return [];
-  const which = listWords(known.map(({ address, time }) => `${address} since ${calendar.moment(time)}`));
-  const loss = `${plural(count, "peer is", "peers are")} lost${which && `: ${which}`}.`;
+/** @param {ApiLostPeer[]} lost */
+function describeLost(lost) {
+  if (lost.length === 0) return [];
+  const which = listWords(lost.map(({ address, since }) => `${address} since ${calendar.moment(since)}`));
+  const loss = `${plural(lost.length, "peer is", "peers are")} lost: ${which}.`;
   return [`${loss} Silences and notifications are not shared with a lost peer.`];
 }
 
@@ -136,7 +136,7 @@ function serverFacts({ versionInfo, uptime }, own) {
 
 /**
  * @param {ApiStatus["cluster"]} cluster
- * @param {LostPeers} lost
+ * @param {ApiLostPeer[]} lost
  */
 function clusterFacts({ name, status, peers }, lost) {
   const isAlone = status === "ready" && peers?.length === 1;
@@ -147,9 +147,9 @@ function clusterFacts({ name, status, peers }, lost) {
     pairs([
       [
         "State",
-        lost.count && !isAlone ? `Incomplete: ${plural(lost.count, "peer is", "peers are")} lost.` : state,
+        lost.length && !isAlone ? `Incomplete: ${plural(lost.length, "peer is", "peers are")} lost.` : state,
       ],
-      ...lost.known.map(({ address, time }) => [address, h("span.bad", "lost since ", timeText(time))]),
+      ...lost.map(({ address, since }) => [address, h("span.bad", "lost since ", timeText(since))]),
       ...(peers ?? []).map((peer) => [
         peer.address,
         [h("code", peer.name), peer.name === name && " (this server)"],

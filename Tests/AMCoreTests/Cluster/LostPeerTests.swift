@@ -1,0 +1,99 @@
+import AMBytes
+import AMCore
+import AMGossip
+import AMTesting
+import AMText
+import Testing
+
+struct LostPeerTests {
+    /// The names of the nodes that the first node has lost.
+    private static func lost(_ scene: ClusterScene) -> String {
+        (scene.nodes[0].value.view().cluster?.lostPeers ?? [])
+            .map { ClusterScene.name(Int($0.endpoint.address.bytes.last ?? 1) - 1) }.joined()
+    }
+
+    /// Plays steps on the nodes a, b and c. Nodes that are added are d, e and so on.
+    private static func play(_ steps: String, timeout: GoDuration = .hours(6)) -> ClusterScene {
+        var scene = ClusterScene(.simple(), count: 3) { $1.cluster?.reconnectTimeout = timeout }
+        scene.run(to: 6)
+        for step in steps.split(separator: ", ") {
+            let node = Int(step.utf8.last ?? 0) - Int(UInt8(ascii: "a"))
+            switch step.prefix(while: { $0 != " " }) {
+            case "kill": scene.kill(node)
+            case "stop":
+                scene.turn(node, [.stop])
+                scene.run(to: scene.seconds + 2)
+                scene.kill(node)
+            case "start": scene.restart(node)
+            case "add": scene.add(peers: [0])
+            case "shadow":
+                scene.add(peers: [0]) {
+                    $0.shadow = ShadowOptions(warmUp: .zero)
+                    $0.cluster?.gossip = GossipSettings(
+                        name: NodeName(ShadowOptions.namePrefix + "d"),
+                        advertised: ClusterScene.endpoint(node))
+                }
+            case "cut": scene.move(node, to: 1)
+            case "mend": scene.move(node, to: 0)
+            case "wait": scene.run(to: scene.seconds + 20)
+            default: Issue.record("unknown step \(step)")
+            }
+            scene.run(to: scene.seconds + 0.5)
+        }
+        scene.run(to: scene.seconds + 30)
+        return scene
+    }
+
+    @Test(
+        .long,
+        arguments: [
+            "stop c", "add d, wait, stop c", "stop c, add d, stop b, add e", "kill c, wait, start c",
+            "kill c, wait, add d", "kill c, add d", "kill b, kill c, add d, wait, add e",
+            "stop b, wait, kill c, wait, add d", "cut c, wait, mend c", "shadow d, wait, kill d",
+        ])
+    func `a node that leaves, returns or is replaced is not lost`(steps: String) {
+        #expect(Self.lost(Self.play(steps)) == "")
+    }
+
+    @Test(
+        .long,
+        arguments: [
+            "kill c", "cut c", "add d, wait, kill c", "kill c, wait, stop b, add d",
+            "stop b, wait, kill c, wait, start b", "kill c, wait, kill b, add d", "kill c, wait, shadow d",
+        ])
+    func `a node that vanishes is lost, whatever the others do`(steps: String) {
+        #expect(Self.lost(Self.play(steps)) == "c")
+    }
+
+    @Test func `a peer is lost until the reconnect timeout`() {
+        var scene = Self.play("kill c", timeout: .minutes(1))
+        #expect(Self.lost(scene) == "c")
+        scene.run(to: 70)
+        #expect(Self.lost(scene) == "")
+    }
+
+    @Test func `a node that has left still counts as failed, as in Alertmanager`() {
+        #expect(Self.play("stop c").nodes[0].value.view().cluster?.failedPeers == 1)
+    }
+
+    @Test(arguments: [true, false])
+    func `a configured address is lost until it answers or leaves DNS`(answers: Bool) {
+        var scene = ClusterScene(.simple())
+        scene.addresses["b:9094"] = ClusterScene.endpoint(1)
+        scene.add(peers: [1])
+        #expect(Self.lost(scene) == "")
+        scene.run(to: 20)
+        #expect(Self.lost(scene) == "b")
+        if answers { scene.add(peers: []) } else { scene.addresses["b:9094"] = nil }
+        scene.run(to: 40)
+        #expect(Self.lost(scene) == "")
+    }
+
+    @Test(arguments: [[127, 0, 1, 1], [0xFD] + Array(repeating: 2, count: 15)] as [[UInt8]])
+    func `an address on which a live node does not listen is not lost`(bytes: [UInt8]) throws {
+        var scene = ClusterScene(.simple(), count: 2) { $1.cluster?.peers.append("alias:9094") }
+        scene.addresses["alias:9094"] = Endpoint(try #require(IPAddress(bytes)), 9094)
+        scene.run(to: 35)
+        #expect(Self.lost(scene) == "")
+    }
+}
