@@ -35,21 +35,14 @@ class Files(Case):
             self.assertRegex(lines[0], rf"^{program}, version 0\.\d+\.\d+ .*revision: {commit}")
             self.assertRegex(lines[1], f"AMServer: +{VERSION},")
 
-    def test_the_archive_has_no_symbolic_link_and_alertmanager_can_be_extracted_alone(self) -> None:
+    def test_the_archive_has_no_link_and_each_program_can_be_extracted_alone(self) -> None:
         with tarfile.open(artifact("*.tar.gz")) as archive:
-            self.assertEqual([entry.name for entry in archive if entry.issym()], [])
-        work = self.folder()
-        run(
-            "tar",
-            "-C",
-            work,
-            "-xf",
-            artifact("*.tar.gz"),
-            "--strip-components=1",
-            "--wildcards",
-            "*/alertmanager",
-        )
-        self.assertIn("AMServer", run(work / "alertmanager", "--version"))
+            self.assertEqual([entry.name for entry in archive if entry.issym() or entry.islnk()], [])
+        for name in ("alertmanager", "amserver", "amtool"):
+            work = self.folder()
+            options = ["--strip-components=1", "--wildcards", f"*/{name}"]
+            run("tar", "-C", work, "-xf", artifact("*.tar.gz"), *options)
+            self.assertIn("AMServer", run(work / name, "--version"))
 
     def test_an_abstract_socket_is_notified_and_an_unusable_one_is_logged(self) -> None:
         server = [

@@ -7,7 +7,7 @@ from hashlib import sha256
 
 import debian_package
 from contents import Contents, unit
-from files import ROOT, File, Link, Tree, as_tar, below, compressed, read, write
+from files import ROOT, File, Tree, as_tar, below, compressed, read, write
 from image import image, layers
 
 
@@ -15,9 +15,8 @@ def archive_files(contents: Contents) -> Tree:
     # The page moves out of docs/guides/, and its relative links with it.
     install_page = re.sub(rb"\]\((?!#|https?:)", b"](docs/guides/", read("docs/guides/install.md").content)
     return {
-        # Installers move this file or extract only it, and Puppet would empty a symbolic link.
-        "alertmanager": contents.programs["amserver"],
-        **{name: Link("alertmanager", is_hard=True) for name in contents.programs},
+        # Copies, because scripts extract a single program, which fails for a link.
+        **dict.fromkeys(("alertmanager", *contents.programs), contents.programs["amserver"]),
         "alertmanager.yml": read("packaging/alertmanager.yml"),
         "amserver.service": unit("archive"),
         "INSTALL.md": File(install_page),
