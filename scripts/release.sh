@@ -7,7 +7,11 @@ unsupported() {
     echo "release: needs $1. Use Debian 12 or the Dockerfile, or build for this system alone with: make programs" >&2
     exit 1
 }
-[ -e .git ] || unsupported "a git checkout"
+if [ ! -e .git ]; then
+    echo "release: needs a git clone, for the commit and the list of files. Run git clone, or give docker build" \
+        "the repository's URL and --build-arg BUILDKIT_CONTEXT_KEEP_GIT_DIR=1" >&2
+    exit 1
+fi
 command -v dpkg-deb >/dev/null || unsupported "dpkg-deb"
 scripts/setup.sh binutils busybox
 scripts/static-libraries.sh >/dev/null || unsupported "static libraries that link without further ones"

@@ -27,7 +27,7 @@ install_checkers() {
         echo "$0: micromamba is needed to install Node.js, TypeScript and Biome from conda-forge" >&2
         exit 1
     fi
-    env -u CONDA_PREFIX micromamba create --quiet --yes --prefix "$CONDA_PREFIX" --channel conda-forge \
+    env -u CONDA_PREFIX micromamba create --yes --prefix "$CONDA_PREFIX" --channel conda-forge \
         nodejs=26 typescript=5.9 biome=2.4 >&2
 }
 

@@ -53,7 +53,7 @@ use_conda_programs() {
             return 1
         fi
         rm -rf "$folder"
-        micromamba create --quiet --yes --prefix "$folder" --override-channels --channel conda-forge "$@" >&2
+        micromamba create --yes --prefix "$folder" --override-channels --channel conda-forge "$@" >&2
         echo "$*" >"$folder/packages.txt"
     fi
     PATH=$folder/bin:$PATH

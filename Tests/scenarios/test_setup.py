@@ -71,3 +71,18 @@ def test_an_unusable_archive_means_shared_libraries_and_no_release(tmp_path, is_
     release = run(tmp_path / "scripts/release.sh", path=path)
     assert (release.returncode, release.stdout) == (1, "")
     assert "libre2.a" in release.stderr and "needs static libraries" in release.stderr
+
+
+def test_a_release_outside_a_clone_advises_cloning(tmp_path):
+    (tmp_path / "scripts").mkdir()
+    result = run(shutil.copy(ROOT / "scripts/release.sh", tmp_path / "scripts"), path=os.environ["PATH"])
+    assert result.returncode == 1
+    assert "Run git clone" in result.stderr and "Dockerfile" not in result.stderr
+
+
+def test_git_for_windows_changes_no_file():
+    def exported(autocrlf):
+        command = ["git", "-c", f"core.autocrlf={autocrlf}", "archive", "HEAD"]
+        return hash(subprocess.check_output(command, cwd=ROOT))
+
+    assert exported("true") == exported("false")
