@@ -55,8 +55,13 @@ import Testing
         let first = try ServerUnderTest(ServerUnderTest.echo)
         let taken = "127.0.0.1:\(first.port)"
         let text = "listen tcp \(taken): bind: address already in use"
-        let outcome = Self.start([.address("127.0.0.1:0"), .address(taken)])
-        #expect(outcome == .failure(HTTPServerError(.bind, text)))
+        let free = "127.0.0.2:\(first.port)"
+        let server = HTTPServer(
+            configuration: HTTPServerConfiguration(listen: [.address(free), .address(taken)]),
+            handler: ServerUnderTest.echo)
+        defer { server.stop(deadlineMilliseconds: 0) }
+        #expect(throws: HTTPServerError(.bind, text)) { try server.start() }
+        #expect(Self.start([.address(free)]) == .success([free]))
     }
 
     @Test func `all addresses are served, the one for every address over IPv4 too`() throws {
