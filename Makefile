@@ -85,7 +85,7 @@ sim: setup
 	@.build-release/release/amsim $(SEED) $(HOURS) $(COUNT)
 
 run:
-	@[ -x $(SERVER) ] || echo "The first build takes about a quarter of an hour on two cores."
+	@[ -x $(SERVER) ] || echo "The first build can take half an hour on two cores."
 	@$(MAKE) --no-print-directory $(SERVER)
 	@mkdir -p data
 	$(SERVER) $(EXAMPLE_FLAGS)

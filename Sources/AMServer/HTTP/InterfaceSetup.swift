@@ -32,7 +32,7 @@ extension ServerOptions {
             ).placeholder("FILE"),
             .value(
                 "web.max-streams", \.interface.maxStreams, default: "100",
-                help: "The maximum number of browser tabs with live updates; others poll. 0: no limit."
+                help: "The maximum number of browsers with live updates; others poll. 0: no limit."
                     + FlagHelp.own
             ) { text in
                 guard let count = Int(text), count >= 0 else {
