@@ -134,6 +134,10 @@ paths:
       tags: [Silences]
       x-right: read
       parameters:
+        - name: AMServer-Overrides
+          in: header
+          description: Lists overrides despite `--silences.hide-overrides`, and marks those that are ignored.
+          schema: {type: string, enum: [include]}
         - $ref: "#/components/parameters/silenceFilter"
         - $ref: "#/components/parameters/activeSilences"
         - $ref: "#/components/parameters/pendingSilences"
@@ -1797,11 +1801,14 @@ components:
     Silence:
       allOf: [{$ref: "#/components/schemas/SilenceMembers"}, {type: object}]
       unevaluatedProperties: false
+      properties:
+        ignored: {type: string, description: "Why an override has no effect. Only in a list with `AMServer-Overrides`."}
     CheckedSilence:
       allOf: [{$ref: "#/components/schemas/SilenceMembers"}, {type: object}]
       unevaluatedProperties: false
       properties:
         warning: {type: string, description: Only if no alert can ever match.}
+        ignored: {type: string, description: Why an override has no effect.}
     SilencePreview:
       type: object
       additionalProperties: false
@@ -2114,6 +2121,7 @@ components:
           description: Its participants who may take over a shift, in the order of the file.
           type: array
           items: {type: string}
+        conflicts: {$ref: "#/components/schemas/AbsenceConflicts"}
         standIns:
           description: Only for a caller whose right `silence` is confined, to whom they may give its shifts.
           type: array
@@ -2151,6 +2159,17 @@ components:
               endsAt: {$ref: "#/components/schemas/Time", description: Missing if no handover is in sight.}
               current: {type: boolean}
         calendarURL: {type: string, description: "Only with `--web.ack-key-file`."}
+        conflicts: {$ref: "#/components/schemas/AbsenceConflicts"}
+    AbsenceConflicts:
+      description: >-
+        When people are on call during their own absence, within 90 days from `start` or from now, whichever is
+        later. Missing if there is no such time.
+      type: array
+      items:
+        $ref: "#/components/schemas/SwappedShift"
+        required: [absenceID]
+        properties:
+          absenceID: {type: string, description: The override that says that the person is away.}
     SwappedShift:
       type: object
       required: [receiver, member, startsAt, endsAt]

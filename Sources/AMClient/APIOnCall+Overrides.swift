@@ -1,6 +1,24 @@
 import AMText
 
 extension APIOnCall {
+    /// A time in which a person is on call during their own absence. AMServer 0.8.0 and later report it.
+    public struct Conflict: Sendable, Hashable {
+        public var shift: APISwap.Shift
+        /// The ID of the override that says that the person is away.
+        public var absenceID: String
+
+        init(_ members: ResponseMembers) throws(ClientError) {
+            shift = try APISwap.Shift(members)
+            absenceID = try members.text("absenceID")
+        }
+
+        var json: JSONObject {
+            var out = shift.json
+            out.text("absenceID", absenceID)
+            return out
+        }
+    }
+
     /// A silence that assigns a shift to someone other than the configured participant.
     public struct Override: Sendable, Hashable {
         /// The ID of the silence. Expiring the silence ends the override.

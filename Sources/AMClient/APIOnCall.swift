@@ -26,6 +26,8 @@ public struct APIOnCall: Sendable, Hashable {
     public var shifts: [Shift]
     /// The participants who may take over a shift, in configuration order.
     public var members: [String]
+    /// The conflicts in the 90 days from the start of the range, or from now if that is later.
+    public var conflicts: [Conflict] = []
 
     package init(receiver: String, shifts: [Shift], members: [String]) {
         self.receiver = receiver
@@ -36,6 +38,7 @@ public struct APIOnCall: Sendable, Hashable {
     init(_ members: ResponseMembers) throws(ClientError) {
         receiver = try members.text("receiver")
         self.members = try members.texts("members")
+        conflicts = try members.objects("conflicts").map(Conflict.init)
         shifts = try members.objects("shifts").map { (shift) throws(ClientError) in
             var read = Shift(
                 member: try shift.text("member"),
@@ -62,6 +65,7 @@ public struct APIOnCall: Sendable, Hashable {
                 return out
             })
         out.texts("members", members)
+        if !conflicts.isEmpty { out.objects("conflicts", conflicts.map(\.json)) }
         return out
     }
 }

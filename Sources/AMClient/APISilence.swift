@@ -29,6 +29,8 @@ public struct APISilence: Sendable, Hashable {
     public var updatedAt: APITime
     /// The matchers, times, author, comment and annotations.
     public var content: PostableSilence
+    /// In a list: why the server ignores this override. Otherwise empty.
+    public var ignoredReason = ""
 }
 
 /// Selects silences.
@@ -90,7 +92,8 @@ extension APISilence {
         let content = try PostableSilence(members)
         self.init(
             id: content.id, state: try members.object("status").text("state"),
-            updatedAt: try members.time("updatedAt"), content: content)
+            updatedAt: try members.time("updatedAt"), content: content,
+            ignoredReason: try members.text("ignored"))
     }
 
     /// The silence in the server's JSON format.
@@ -102,6 +105,7 @@ extension APISilence {
         out.object("status", status)
         out.text("updatedAt", updatedAt.description)
         content.add(to: &out)
+        out.textIfAny("ignored", ignoredReason)
         return out
     }
 }

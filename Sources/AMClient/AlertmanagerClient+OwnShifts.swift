@@ -27,6 +27,8 @@ public struct APIOwnShifts: Sendable, Hashable {
     public var shifts: [Shift]
     /// The signed URL of a calendar with these shifts, or empty without `--web.ack-key-file`.
     public var calendarURL: String
+    /// When the caller is on call during their own absence, within the next 90 days.
+    public var conflicts: [APIOnCall.Conflict] = []
 
     package init(user: String, member: String, shifts: [Shift], calendarURL: String) {
         (self.user, self.member, self.shifts, self.calendarURL) = (user, member, shifts, calendarURL)
@@ -47,6 +49,7 @@ public struct APIOwnShifts: Sendable, Hashable {
                 out.bool("current", shift.isCurrent)
                 return out
             })
+        if !conflicts.isEmpty { out.objects("conflicts", conflicts.map(\.json)) }
         out.textIfAny("calendarURL", calendarURL)
         return out
     }
@@ -65,7 +68,13 @@ public struct APISwap: Sendable, Hashable {
             (self.receiver, self.member, self.startsAt, self.endsAt) = (receiver, member, startsAt, endsAt)
         }
 
-        fileprivate var json: JSONObject {
+        init(_ members: ResponseMembers) throws(ClientError) {
+            self.init(
+                receiver: try members.text("receiver"), member: try members.text("member"),
+                startsAt: try members.time("startsAt"), endsAt: try members.time("endsAt"))
+        }
+
+        var json: JSONObject {
             JSONObject(sorting: [
                 ("receiver", receiver), ("member", member), ("startsAt", startsAt.description),
                 ("endsAt", endsAt.description),
@@ -113,9 +122,11 @@ extension AlertmanagerClient {
                 endsAt: shift.has("endsAt") ? try shift.time("endsAt") : nil,
                 isCurrent: try shift.bool("current", absent: false))
         }
-        return APIOwnShifts(
+        var own = APIOwnShifts(
             user: try response.text("user"), member: try response.text("member"), shifts: shifts,
             calendarURL: try response.text("calendarURL"))
+        own.conflicts = try response.objects("conflicts").map(APIOnCall.Conflict.init)
+        return own
     }
 
     /// Lets two members exchange all shifts that they have in the given times. The server responds with 409 if
@@ -133,11 +144,7 @@ extension AlertmanagerClient {
         request.text("comment", comment)
         request.bool("dryRun", isDryRun)
         let response = try ResponseMembers(try await sendJSON(.swap, body: request.body()), place: "")
-        let shifts = try response.objects("shifts").map { (shift) throws(ClientError) in
-            APISwap.Shift(
-                receiver: try shift.text("receiver"), member: try shift.text("member"),
-                startsAt: try shift.time("startsAt"), endsAt: try shift.time("endsAt"))
-        }
+        let shifts = try response.objects("shifts").map(APISwap.Shift.init)
         return APISwap(id: try response.text("id"), shifts: shifts, warnings: try response.texts("warnings"))
     }
 }

@@ -86,6 +86,7 @@ public struct AlertmanagerClient: Sendable {
         if !parameters.isEmpty { url += "?" + URLQuery.encode(parameters) }
         var headers = HTTPFields()
         headers.add("Accept", "application/json")
+        for (name, value) in operation.headers { headers.add(name, value) }
         if body != nil { headers.add("Content-Type", "application/json") }
         let left = timeout()
         let request = OutgoingRequest(

@@ -13,6 +13,7 @@ struct Operation {
     var statusesWithoutMessage: [Int] = []
     /// Whether only AMServer has the operation. Its path is then relative to the server's root.
     var isOwn = false
+    var headers: [(name: String, value: String)] = []
 
     static let status = Operation(method: "GET", path: "/status", name: "getStatus", documented: [])
     static let receivers = Operation(
@@ -24,7 +25,8 @@ struct Operation {
     static let groups = Operation(
         method: "GET", path: "/alerts/groups", name: "getAlertGroups", documented: [400, 500])
     static let silences = Operation(
-        method: "GET", path: "/silences", name: "getSilences", documented: [400, 500])
+        method: "GET", path: "/silences", name: "getSilences", documented: [400, 500],
+        headers: [("AMServer-Overrides", "include")])
     static let postSilence = Operation(
         method: "POST", path: "/silences", name: "postSilences", documented: [400, 404])
     static let silence = Operation(

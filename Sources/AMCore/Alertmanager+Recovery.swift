@@ -41,6 +41,7 @@ extension Alertmanager {
         collectExpiredSilenceIDs()
         tables.silences.markEnded(before: now.wall)
         overridesDidChange()
+        logIgnoredOverrides()
     }
 
     /// Call after all alerts are restored. Resumes on-call and the queues, and drops the groups without

@@ -24,6 +24,7 @@ extension Alertmanager {
         self.generation = generation
         tables.settings = new
         if !new.schedules.isEmpty { tables.settings.apply(tables.silences.overrides) }
+        logIgnoredOverrides()
         sharing?.configuration = new.contentHash
         tables.routes = RouteTable(tables.settings)
         counters.forgetReceivers(except: tables.routes.receiverNames)

@@ -48,6 +48,8 @@ package struct WebOptions: Sendable {
     package var namesGroups = false
     /// Whether `--web.ack-key-file` is given.
     package var hasAckLinks = false
+    /// `--silences.hide-overrides`.
+    package var hidesOverrides = false
     /// `--web.external-url`, without a slash at its end.
     package var externalURL = ""
     /// The base of signed links, without a slash at its end: `--web.ack-url`, or else the external URL.

@@ -96,7 +96,7 @@ struct OverrideAPITests {
 
     @Test mutating func `the author is told if a shift goes on to somebody else, or stays where it is`() {
         post("db-2", "member=db-1")
-        #expect(post("db-1", "member=db-2").headers["Warning"]?.contains("stays on call for") == true)
+        #expect(post("db-1", "member=db-2").headers["Warning"]?.contains("is away, but on call for") == true)
         #expect(post("chat", "on_call=web", "member=web-1").headers["Warning"]?.contains("on call") != true)
         #expect(
             post("web-1", "on_call=web", from: "12:00").headers["Warning"]?.contains("is on call instead")

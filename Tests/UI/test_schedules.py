@@ -1,6 +1,7 @@
 """The list of schedules, changes with their previews, and when calendars are fetched."""
 
 from contextlib import ExitStack
+from pathlib import Path
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -81,3 +82,24 @@ def test_calendars_are_fetched_only_when_they_can_have_changed(page: Page, serve
 
     with page.expect_request("**/oncall?start=*"):
         server.server.request("POST", "/-/reload")
+
+
+def test_a_lost_holiday_is_marked_as_soon_as_the_file_is_reloaded(page: Page, server: Deployment) -> None:
+    for absent, stand_in in (("db-1", "web-2"), ("ops-2", "ops-1")):
+        holiday = silence(f"amserver_member={absent}") | {"annotations": {"amserver_override": stand_in}}
+        server.api("silences", holiday)
+    visit(page, server.url, "on-call")
+    db = open_schedule(page, "db")
+    expect(db.locator(".schedule-row")).to_contain_text("web-2 for db-1")
+    expect(page.locator(".on-call-schedule .bad")).to_have_count(0)
+
+    file = Path(server.server.configuration)
+    file.write_text(file.read_text().replace("-2,", "-3,").replace("-2]", "-3]"))
+    server.server.request("POST", "/-/reload")
+    expect(db.locator(".schedule-row .bad")).to_contain_text(["db-1 is away, but on call", "1 override is"])
+    expect(db.locator(".overrides")).to_contain_text('ignored: "web-2" is not a receiver')
+    orphans = page.locator("section", has_text="Ignored overrides")
+    expect(orphans.locator("li")).to_contain_text(["ops-1 for ops-2"])
+    click(orphans, "End")
+    click(page.locator("dialog[open]"), "End")
+    expect(orphans).to_have_count(0)

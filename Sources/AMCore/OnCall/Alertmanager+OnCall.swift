@@ -83,6 +83,13 @@ extension Alertmanager {
         sendToOnCall(.overridesChanged(changed))
     }
 
+    /// Call at startup, and with a new configuration.
+    mutating func logIgnoredOverrides() {
+        for line in IgnoredOverrides(tables.silences.slots, tables.settings, at: now.wall).logLines {
+            log(line)
+        }
+    }
+
     var nodeCondition: NodeCondition {
         NodeCondition(
             mayChangeSilences: journalFailure == nil && cluster?.isDelayingNotifications != true

@@ -22,10 +22,14 @@ package struct Schedule: Sendable {
     /// The overrides that concern this schedule, including past ones. The engine fills them in from its
     /// silences. If two match, the later one wins.
     package internal(set) var overrides: [Override] = []
+    /// The absences that move no shift because the configuration does not allow them. Their people are still away.
+    package var ignoredAbsences: [Override] = []
     /// The receivers that are notified of each handover.
     package var announce: [String] = []
     /// How long before a shift its participant is reminded, or nil for no reminder.
     package var remindBefore: GoDuration?
+    /// Whether people are notified when a request changes their shifts.
+    package var notifiesChanges = false
 
     package init(name: String, rotations: [Rotation]) {
         self.name = name
@@ -146,6 +150,11 @@ extension Route {
 
 extension Settings {
     package func schedule(named name: String) -> Schedule? { schedules.first { $0.name.sameBytes(as: name) } }
+
+    /// Whether a person has a shift in any schedule.
+    package func isOnCall(_ person: String, at moment: Timestamp) -> Bool {
+        schedules.contains { $0.participant(at: moment).sameBytes(as: person) }
+    }
 
     /// Returns any receiver as a schedule. An ordinary receiver becomes a schedule with itself as the only
     /// participant.

@@ -15,6 +15,7 @@ struct ServerOptions {
     var maintenanceInterval = GoDuration.zero
     var maxSilences = 0
     var maxSilenceBytes = 0
+    var hidesOverrides = false
     var logsSilences = false
     var alertGCInterval = GoDuration.zero
     var resolveGrace = GoDuration.zero
@@ -164,6 +165,11 @@ extension ServerOptions {
                 "The maximum size of one silence; 0: no limit."),
             int("silences.max-per-silence-bytes", \.maxSilenceBytes, "0", "The same under another name.")
                 .hidden(),
+            .toggle(
+                "silences.hide-overrides", \.hidesOverrides,
+                help:
+                    "Omit on-call overrides from GET /api/v2/silences, so that expiring all silences keeps them."
+                    + FlagHelp.own),
             .toggle("log.silences", \.logsSilences, help: "Log changes of silences."),
             duration(
                 "alerts.gc-interval", \.alertGCInterval, "30m",

@@ -16,6 +16,7 @@ extension WebOptions {
             version: Version.info, startedAt: services.started.wall)
         dialect = features.dialect
         hasAckLinks = !options.ackKeyFile.isEmpty
+        hidesOverrides = options.hidesOverrides
         externalURL = services.externalURL
         ackBaseURL = services.ackBaseURL
         localZone = services.zones.local

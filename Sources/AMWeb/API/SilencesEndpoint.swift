@@ -4,23 +4,35 @@ internal import AMText
 
 /// The operations on silences.
 enum SilencesEndpoint {
-    /// GET /silences.
+    /// How a list treats overrides. `marked` adds the field `ignored` to those that have no effect.
+    private enum Overrides { case hidden, plain, marked }
+
+    /// GET /silences. A client that can tell overrides from silences says so in a header.
     static func list(_ call: inout EndpointCall) throws(APIError) -> WebAction {
-        list(try call.reader.silences(), call.revalidation, warns: false)
+        let isAsked = call.request.headers["AMServer-Overrides"] == "include"
+        let overrides: Overrides = isAsked ? .marked : call.options.hidesOverrides ? .hidden : .plain
+        return list(try call.reader.silences(), overrides, call.revalidation, warns: false)
     }
 
     /// GET /api/amserver/v1/silences. Silences that can never match get a `warning` field. At most 1,000
     /// candidates are checked.
     static func listWithWarnings(_ call: inout EndpointCall) throws(APIError) -> WebAction {
-        list(try call.reader.silences(), call.revalidation, warns: true)
+        list(try call.reader.silences(), .marked, call.revalidation, warns: true)
     }
 
-    private static func list(_ query: SilenceQuery, _ revalidation: Revalidation, warns: Bool) -> WebAction {
+    private static func list(
+        _ query: SilenceQuery, _ overrides: Overrides, _ revalidation: Revalidation, warns: Bool
+    ) -> WebAction {
         .read { context in
-            let found = context.view.silences(query, at: context.now.wall)
+            var found = context.view.silences(query, at: context.now.wall)
+            if overrides == .hidden { found.removeAll(where: \.isOverride) }
             if let odd = found.first(where: { $0.matcherSets.count > 1 }) { return tooManySets(odd) }
             return revalidation.respond(context, digest: context.view.silencesDigest(at: context.now.wall)) {
-                StreamedBody.answer(SilenceList(found, at: context.now.wall, warns: warns))
+                let ignored =
+                    overrides == .marked
+                    ? IgnoredOverrides(in: context.view, at: context.now.wall).causes : [:]
+                return StreamedBody.answer(
+                    SilenceList(found, ignored: ignored, at: context.now.wall, warns: warns))
             }
         }
     }
@@ -90,8 +102,9 @@ enum SilencesEndpoint {
         // `decode` provides lacks them, so use `inspect` to get a complete view.
         return .inspect { context in
             // If the preview fails, the engine reports why.
-            let warning = (try? OverridePreview(draft, in: context.view, at: context.now.wall))?.warnings
-                .first
+            let warnings =
+                (try? OverridePreview(draft, in: context.view, at: context.now.wall))?.warnings ?? []
+            let warning = warnings.isEmpty ? nil : warnings.joined(separator: " ")
             return .input({ .setSilence(draft, $0) }) { answer($0, warning: warning) }
         }
     }
@@ -132,14 +145,17 @@ enum SilencesEndpoint {
 /// Writes the list of silences, one at a time.
 private struct SilenceList: ResponseWriter {
     private let silences: [Silence]
+    /// `IgnoredOverrides.causes`.
+    private let ignored: [String: String]
     private let now: Timestamp
     private var next = 0
     /// How many more silences may be checked for matchers that exclude each other, which can be slow. At 0,
     /// no more warnings are added.
     private var remainingChecks: Int
 
-    init(_ silences: [Silence], at now: Timestamp, warns: Bool) {
+    init(_ silences: [Silence], ignored: [String: String], at now: Timestamp, warns: Bool) {
         self.silences = silences
+        self.ignored = ignored
         self.now = now
         remainingChecks = warns ? 1_000 : 0
     }
@@ -158,7 +174,8 @@ private struct SilenceList: ResponseWriter {
             return false
         }
         out.append(UInt8(ascii: next == 0 ? "[" : ","))
-        silences[next].append(to: &out, at: now, warning: warning(about: silences[next]))
+        silences[next].append(
+            to: &out, at: now, warning: warning(about: silences[next]), ignored: ignored[silences[next].id])
         next += 1
         return true
     }
@@ -166,7 +183,9 @@ private struct SilenceList: ResponseWriter {
 
 extension Silence {
     /// Appends the silence as JSON of the API; it must have one matcher set.
-    fileprivate func append(to out: inout [UInt8], at now: Timestamp, warning: String? = nil) {
+    fileprivate func append(
+        to out: inout [UInt8], at now: Timestamp, warning: String? = nil, ignored: String? = nil
+    ) {
         out.append(UInt8(ascii: "{"))
         JSONText.append("id", id, isFirst: true, to: &out)
         out.append(contentsOf: ",\"status\":{".utf8)
@@ -194,6 +213,7 @@ extension Silence {
         out.append(contentsOf: "],\"startsAt\":\"".utf8)
         startsAt.appendAPI(to: &out)
         out.append(UInt8(ascii: "\""))
+        if let ignored { JSONText.append("ignored", ignored, to: &out) }
         if let warning { JSONText.append("warning", warning, to: &out) }
         out.append(UInt8(ascii: "}"))
     }

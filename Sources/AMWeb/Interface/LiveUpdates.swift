@@ -48,9 +48,12 @@ package final class LiveUpdates: Sendable {
             announced.withLock { $0 = (revision, prepared) }
         }
         let attempts = context.view.counters.notifications.values.reduce(0) { $0 + $1.requests }
+        var silences = context.view.silencesDigest(at: context.now.wall)
+        // A reload can change which overrides the list marks as ignored.
+        silences.add(context.view.generation)
         let events: [EventStreams.Event] = [
             .init(name: "alerts", revision: text(revision)),
-            .init(name: "silences", revision: text(context.view.silencesDigest(at: context.now.wall).value)),
+            .init(name: "silences", revision: text(silences.value)),
             .init(name: "status", revision: text(Self.statusDigest(context).value)),
             .init(name: "notifications", revision: text(attempts)),
         ]

@@ -225,7 +225,9 @@ struct MetricsPage {
         let configuration = context.configuration
         page.add(MetricCatalogue.configHash, configuration.hash)
         page.add(MetricCatalogue.reloadSuccessful, configuration.isCurrent ? 1.0 : 0.0)
-        page.add(MetricCatalogue.configProblems, Double(configuration.warnings.count))
+        let ignored = IgnoredOverrides(in: context.view, at: context.now.wall)
+        page.add(
+            MetricCatalogue.configProblems, Double(configuration.warnings.count + ignored.problems.count))
         let loaded = configuration.loadedAt
         page.add(MetricCatalogue.reloadTime, Double(loaded.seconds) + Double(loaded.nanoseconds) / 1e9)
         let version = options.version

@@ -54,6 +54,10 @@ enum OnCallEndpoint {
             out.objects("shifts", rows.filter { filter.includes(participant: $0.participant) }.map(object))
             out.texts("members", schedule == nil ? [] : participants[i])
             if let standIns, schedule != nil { out.texts("standIns", standIns[i]) }
+            if let schedule, context.now.wall <= range.upperBound {
+                let conflicts = schedule.absenceConflicts(from: max(range.lowerBound, context.now.wall))
+                out.conflicts(conflicts.filter { filter.includes(participant: $0.shift.participant) })
+            }
             out.append(to: &body)
         }
         let response = Responses.json(200, body + "]\n".utf8)
@@ -75,6 +79,26 @@ enum OnCallEndpoint {
 }
 
 extension JSONObject {
+    /// Adds the key `conflicts`, unless there are none.
+    mutating func conflicts(_ all: [AbsenceConflict]) {
+        guard !all.isEmpty else { return }
+        objects(
+            "conflicts",
+            all.map { conflict in
+                var out = JSONObject(conflict.shift)
+                out.text("absenceID", conflict.absenceID)
+                return out
+            })
+    }
+
+    init(_ shift: ShiftSwap.Shift) {
+        self.init()
+        text("receiver", shift.schedule)
+        text("member", shift.participant)
+        time("startsAt", shift.startsAt)
+        time("endsAt", shift.endsAt)
+    }
+
     init(_ cover: ShiftRecord.Cover) {
         self.init()
         text("id", cover.id)

@@ -18,6 +18,9 @@ enum OwnShiftsEndpoint {
                 (member.map { settings.shifts(of: $0, at: now) } ?? []).map {
                     object($0.period, of: $0.schedule, at: now)
                 })
+            let own = settings.schedules.filter { $0.participantsAndStandIns.contains(member ?? "") }
+            out.conflicts(
+                own.flatMap { $0.absenceConflicts(from: now) }.filter { $0.shift.participant == member })
             let filter = ShiftFilter(receiver: "", participant: member ?? "")
             if member != nil, let keys = settings.ackKeys, filter.unknownName(in: settings) == nil {
                 out.text("calendarURL", CalendarEndpoint.url(of: filter, base: base, keys))

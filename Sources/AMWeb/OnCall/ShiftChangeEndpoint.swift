@@ -83,11 +83,7 @@ enum ShiftChangeEndpoint {
     }
 
     private static func object(_ shift: ShiftSwap.Shift, previous: String? = nil) -> JSONObject {
-        var out = JSONObject()
-        out.text("receiver", shift.schedule)
-        out.text("member", shift.participant)
-        out.time("startsAt", shift.startsAt)
-        out.time("endsAt", shift.endsAt)
+        var out = JSONObject(shift)
         if let previous { out.text("replaces", previous) }
         return out
     }

@@ -48,6 +48,8 @@ interface PostableSilence {
 }
 
 interface ApiSilence extends PostableSilence {
+  /** Why an override has no effect. */
+  ignored?: string;
   id: string;
   updatedAt: string;
   status: { state: "active" | "pending" | "expired" };
@@ -239,6 +241,8 @@ interface ApiOnCall {
   members: string[];
   /** Only for a confined user: those to whom they may give its shifts. */
   standIns?: string[];
+  /** When people are on call during their own absence. */
+  conflicts?: { member: string; startsAt: string; endsAt: string }[];
   shifts: {
     /** Empty if the time is past and has no record. */
     member: string;

@@ -124,6 +124,7 @@ extension Tool {
             }
         }
         write(formats.text(all), isPainted: true)
+        warnOfConflicts(all.flatMap(\.conflicts))
         if readsFile, first < system.now() {
             warn("Warning: past shifts are computed from this file. Only a server knows who was on call.")
         }

@@ -39,6 +39,29 @@ extension Tool {
         write(
             options.isQuiet ? sorted.map { $0.id + "\n" }.joined() : formats.text(overrides: sorted),
             isPainted: true)
+        warnOfIgnoredOverrides(among: sorted)
+    }
+
+    func warnOfIgnoredOverrides(among silences: [APISilence]) {
+        for silence in silences where !silence.ignoredReason.isEmpty {
+            warn(
+                VisibleText.line("Warning: the override \(silence.id) is ignored: \(silence.ignoredReason)."))
+        }
+    }
+
+    /// Prints one line for each absence and schedule.
+    func warnOfConflicts(_ conflicts: [APIOnCall.Conflict]) {
+        var remaining = Dictionary(grouping: conflicts) { [$0.absenceID, $0.shift.receiver] }
+        for conflict in conflicts {
+            let shift = conflict.shift
+            guard let count = remaining.removeValue(forKey: [conflict.absenceID, shift.receiver])?.count
+            else { continue }
+            let times = "from \(formats.date(shift.startsAt)) until \(formats.date(shift.endsAt))"
+            let more = count > 1 ? " (the first of \(count) shifts)" : ""
+            warn(
+                VisibleText.line(
+                    "Warning: \(shift.member) is away, but on call for \(shift.receiver) \(times)\(more)."))
+        }
     }
 
     func showCalendarURL() async throws(ToolError) {
@@ -79,11 +102,14 @@ extension OutputFormats {
             }
             let times = [date(content.startsAt), date(content.endsAt)]
             return [silence.id, content.standIn ?? ""] + shifts + times + [
-                content.createdBy, content.comment,
+                content.createdBy, content.comment, silence.ignoredReason.isEmpty ? "" : "ignored",
             ]
         }
-        let header = ["ID", "On Call", "Receiver", "For", "Starts At", "Ends At", "Created By", "Comment"]
-        return table(([header] + rows).map { $0.map { FittedTable.Cell($0) } })
+        let header = [
+            "ID", "On Call", "Receiver", "For", "Starts At", "Ends At", "Created By", "Comment", "Problem",
+        ]
+        let hasProblems = overrides.contains { !$0.ignoredReason.isEmpty }
+        return table(([header] + rows).map { $0.dropLast(hasProblems ? 0 : 1).map { FittedTable.Cell($0) } })
     }
 }
 

@@ -16,6 +16,7 @@ extension Tool {
                 hasBlankLine: false)
         }
         write(formats.text(own), isPainted: true)
+        warnOfConflicts(own.conflicts)
     }
 
     private func ownShifts(in settings: Settings) -> APIOwnShifts {

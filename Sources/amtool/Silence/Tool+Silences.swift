@@ -13,6 +13,7 @@ extension Tool {
         } else {
             write(try originalFormats.text(shown), isPainted: true)
         }
+        warnOfIgnoredOverrides(among: shown)
     }
 
     /// Returns the silences that the matchers select. Only servers of version `firstWithStates` or later

@@ -1,5 +1,6 @@
 """The previous release computes the same calendar from the overrides that this one plans."""
 
+import json
 import random
 from datetime import UTC, datetime, timedelta
 
@@ -38,8 +39,10 @@ def test_a_peer_and_a_rollback_have_the_same_calendar(
         machine.start(name, port, program, *own, *flags)
         return amtool, f"--alertmanager.url=http://{address}"
 
-    def calendar(node: tuple[str, str]) -> str:
-        return machine.run(*node, "oncall", f"--start={day(2)}", f"--end={day(40)}", "--output=json")
+    def calendar(node: tuple[str, str]) -> object:
+        text = machine.run(*node, "oncall", f"--start={day(2)}", f"--end={day(40)}", "--output=json")
+        # Releases before 0.8.0 do not report conflicts.
+        return [schedule | {"conflicts": None} for schedule in json.loads(text)]
 
     peer = f"127.0.0.1:{free_port()}"
     new = start("new", amserver, f"--cluster.listen-address={peer}")

@@ -2,12 +2,6 @@ package import AMText
 
 /// What a change of the schedules would do. It runs the engine's planner on a view.
 package struct OverridePreview: Sendable {
-    /// A time in which somebody else is on call because of the change.
-    package struct Transfer: Sendable {
-        package var shift: ShiftSwap.Shift
-        package var previous: String
-    }
-
     /// The overrides of the request, in its order.
     let posted: [Override]
     let after: Settings
@@ -38,46 +32,46 @@ package struct OverridePreview: Sendable {
         }
     }
 
-    /// The earliest warning for each stand-in, as whole sentences.
+    /// Whole sentences: who would be on call while away, and then the earliest warning for each stand-in.
     package var warnings: [String] {
         var warned = Set<String>()
-        return posted.sorted { $0.startsAt < $1.startsAt }.compactMap { part in
-            guard !warned.contains(part.standIn), let text = after.warning(about: part, in: range(of: part))
-            else { return nil }
-            warned.insert(part.standIn)
-            return text
+        return conflicts.map(\.warning)
+            + posted.sorted { $0.startsAt < $1.startsAt }.compactMap { part in
+                guard !warned.contains(part.standIn),
+                    let text = after.warning(about: part, in: range(of: part))
+                else { return nil }
+                warned.insert(part.standIn)
+                return text
+            }
+    }
+
+    /// Each person's first conflict. One that existed before counts only for the stand-in.
+    private var conflicts: [AbsenceConflict] {
+        var found: [AbsenceConflict] = []
+        for (old, new) in zip(before.schedules, after.schedules) {
+            for part in posted where part.concerns(new) {
+                let span = range(of: part)
+                let known = old.absenceConflicts(from: span.lowerBound, to: span.upperBound)
+                found += new.absenceConflicts(from: span.lowerBound, to: span.upperBound).filter { conflict in
+                    conflict.shift.participant.sameBytes(as: part.standIn)
+                        || !known.contains { $0.contains(conflict) }
+                }
+            }
+        }
+        var warned = Set<String>()
+        return found.sorted { $0.shift.startsAt < $1.shift.startsAt }.filter {
+            warned.insert($0.shift.participant).inserted
         }
     }
 
     /// The shifts that change hands, by their start.
-    package var transfers: [Transfer] {
-        var all: [Transfer] = []
-        for (old, new) in zip(before.schedules, after.schedules) {
-            for span in posted.filter({ $0.concerns(new) }).flatMap({
-                Schedule.divide(range(of: $0), by: [old, new])
-            }) {
-                let (previous, next) = (
-                    old.participant(at: span.lowerBound), new.participant(at: span.lowerBound)
-                )
-                if previous.sameBytes(as: next) { continue }
-                if let last = all.last, last.shift.endsAt == span.lowerBound,
-                    (last.shift.schedule, last.shift.participant, last.previous) == (new.name, next, previous)
-                {
-                    all[all.count - 1].shift.endsAt = span.upperBound
-                } else {
-                    let shift = ShiftSwap.Shift(
-                        schedule: new.name, participant: next, startsAt: span.lowerBound,
-                        endsAt: span.upperBound)
-                    all.append(Transfer(shift: shift, previous: previous))
-                }
-            }
-        }
-        return all.sorted { $0.shift.startsAt < $1.shift.startsAt }
+    package var transfers: [ShiftTransfer] {
+        zip(before.schedules, after.schedules).flatMap { old, new in
+            ShiftTransfer.all(from: old, to: new, in: posted.filter { $0.concerns(new) }.map(range(of:)))
+        }.sorted { $0.shift.startsAt < $1.shift.startsAt }
     }
 
-    /// The part of an override that is examined: the first 90 days that are still to come.
     private func range(of part: Override) -> Range<Timestamp> {
-        let start = max(part.startsAt, now)
-        return start..<max(start, min(part.endsAt, start + Schedule.horizon))
+        ShiftTransfer.examinedRange(from: part.startsAt, to: part.endsAt, at: now)
     }
 }

@@ -2,52 +2,40 @@ package import AMText
 
 extension AlertmanagerView {
     /// Returns a warning for each silence that looks like an override but has no effect, unless it has ended.
-    /// The warnings are whole sentences, in the order in which the silences were created.
+    /// The warnings are whole sentences.
     package func overrideWarnings(at now: Timestamp) -> [String] {
-        let meant = silences.indices.compactMap { number in
-            silences[number].flatMap { $0.hasMatchersOfOverride && now < $0.endsAt ? $0 : nil }
+        let incomplete = silences.indices.compactMap { number -> String? in
+            guard let silence = silences[number], silence.hasMatchersOfOverride, now < silence.endsAt,
+                !silence.isOverride
+            else { return nil }
+            return "The silence \(silence.id) has the matchers of an override, but hands over no shift: "
+                + "that needs the annotation \(SilenceAnnotation.override), and no other of the server."
         }
-        guard !meant.isEmpty else { return [] }
-        let eligible = settings.possibleStandIns
-        let warnings = meant.compactMap { silence -> String? in
-            guard let stored = Override(silence) else {
-                return "The silence \(silence.id) has the matchers of an override, but hands over no shift: "
-                    + "that needs the annotation \(SilenceAnnotation.override), and no other of the server."
-            }
-            return settings.fault(of: stored, among: eligible).map {
-                "The override \(silence.id) is ignored, and the file decides who is on call: \($0)."
-            }
-        }
-        let rest = warnings.count - Override.maxWarnings
-        return warnings.prefix(Override.maxWarnings)
-            + (rest > 0 ? ["\(rest) more overrides are ignored."] : [])
+        return Override.limited(warnings: IgnoredOverrides(in: self, at: now).problems + incomplete)
     }
 }
 
 extension Override {
-    /// The maximum number of overrides that the status warns about individually.
-    fileprivate static let maxWarnings = 20
+    /// The maximum number of overrides that the status and the log warn about individually.
+    private static let maxWarnings = 20
+
+    static func limited(warnings: [String]) -> [String] {
+        let rest = warnings.count - maxWarnings
+        return warnings.prefix(maxWarnings) + (rest > 0 ? ["\(rest) more overrides are ignored."] : [])
+    }
 }
 
 extension Schedule {
-    /// Returns a warning if another override changes the effect of `posted` at one of `moments`. The other
-    /// override may pass the shift on to a third person, or keep the replaced person on call.
+    /// Returns a warning if another override passes a shift of `posted` on to a third person at one of `moments`.
     fileprivate func redirectionWarning(of posted: Override, at moments: [Timestamp]) -> String? {
         for moment in moments {
             let chain = chain(at: moment)
-            guard let last = chain.last, last.originalID != posted.id,
-                !last.standIn.sameBytes(as: posted.standIn)
+            guard let last = chain.last, !last.standIn.sameBytes(as: posted.standIn),
+                chain.contains(where: { $0.originalID == posted.id })
             else { continue }
-            let start = "From \(moment.rfc3339(fractionDigits: 0)), \(Quote.quote(last.standIn)) "
-            if chain.contains(where: { $0.originalID == posted.id }) {
-                return start
-                    + "is on call instead, because the override \(last.originalID) takes the shifts of "
-                    + "\(Quote.quote(last.replaced ?? "")). End it if that is not meant."
-            }
-            if posted.replaced?.sameBytes(as: last.standIn) == true {
-                return start + "stays on call for \(Quote.quote(name)) by the override \(last.originalID). "
-                    + "End it unless the two are meant as a swap."
-            }
+            return "From \(moment.rfc3339(fractionDigits: 0)), \(Quote.quote(last.standIn)) "
+                + "is on call instead, because the override \(last.originalID) takes the shifts of "
+                + "\(Quote.quote(last.replaced ?? "")). End it if that is not meant."
         }
         return nil
     }
@@ -64,10 +52,13 @@ extension Settings {
         if let text = concerned.lazy.compactMap({ $0.redirectionWarning(of: posted, at: moments) }).first {
             return text
         }
-        let takesShift = moments.contains { moment in
-            concerned.contains { $0.chain(at: moment).contains { $0.originalID == posted.id } }
+        let hasShift = moments.contains { moment in
+            concerned.contains { schedule in
+                schedule.participant(at: moment) == posted.replaced
+                    || schedule.chain(at: moment).contains { $0.originalID == posted.id }
+            }
         }
-        if !takesShift, let replaced = posted.replaced, range.upperBound == posted.endsAt {
+        if !hasShift, let replaced = posted.replaced, range.upperBound == posted.endsAt {
             return "\(Quote.quote(replaced)) has no shift in this time, so the override changes nothing."
         }
         var seen = Set<[String]>()

@@ -52,7 +52,18 @@ extension Settings {
     /// Gives each on-call receiver the overrides that apply to it and that the configuration allows.
     mutating func apply(_ overrides: [Override]) {
         let eligible = overrides.isEmpty ? [] : possibleStandIns
-        let valid = overrides.filter { $0.startsAt < $0.endsAt && fault(of: $0, among: eligible) == nil }
-        for i in schedules.indices { schedules[i].choose(from: valid) }
+        var (valid, ignoredAbsences) = ([Override](), [Override]())
+        for one in overrides where one.startsAt < one.endsAt {
+            if fault(of: one, among: eligible) == nil {
+                valid.append(one)
+            } else if one.replaced != nil {
+                ignoredAbsences.append(one)
+            }
+        }
+        for i in schedules.indices {
+            schedules[i].choose(from: valid)
+            let schedule = schedules[i]
+            schedules[i].ignoredAbsences = ignoredAbsences.filter { $0.concerns(schedule) }
+        }
     }
 }

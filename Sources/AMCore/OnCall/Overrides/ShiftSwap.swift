@@ -22,7 +22,7 @@ package struct ShiftSwap: Sendable {
                 && schedule.handover(after: startsAt, until: endsAt) ?? endsAt == endsAt
         }
 
-        fileprivate var text: String {
+        var text: String {
             "\(Quote.quote(schedule)) from \(startsAt.rfc3339(fractionDigits: 0)) to \(endsAt.rfc3339(fractionDigits: 0))"
         }
     }

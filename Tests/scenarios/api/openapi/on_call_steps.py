@@ -1,5 +1,6 @@
 """Requests for escalations, acknowledgements, shifts and pages."""
 
+from pathlib import Path
 from urllib.parse import urlsplit
 
 from scenarios.api.openapi.client import ESCALATE, OWN, V2, Client
@@ -92,3 +93,14 @@ def page(node: Client) -> None:
         node.send("POST", pages, status, body | {"requestID": "2", "receiver": name})
     for number in range(2, 22):
         node.send("POST", pages, 200 if number <= 20 else 429, body | {"requestID": str(number)})
+
+
+def lose_holiday(node: Client) -> None:
+    matchers = [{"name": "amserver_member", "value": "phone-1", "isRegex": False}]
+    node.post(V2 + "silences", silence(matchers=matchers, annotations={"amserver_override": "phone-2"}))
+    file = Path(node.server.configuration)
+    file.write_text(file.read_text().replace("phone-2", "phone-9"))
+    node.send("POST", "/-/reload")
+    node.send("GET", V2 + "silences", 200, AMServer_Overrides="include")
+    for path in ("silences", "oncall", "oncall/me?createdBy=phone-1"):
+        node.get(OWN + path)

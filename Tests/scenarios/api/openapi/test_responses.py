@@ -100,6 +100,7 @@ def play(program, contract, stack):
     alone.send("POST", link, 409)
     on_call_steps.swap(alone)
     on_call_steps.page(alone)
+    on_call_steps.lose_holiday(alone)
     restricted = start(
         {"Authorization": "Basic " + base64.b64encode(b"reader:U*U").decode()},
         *("--cluster.listen-address=", "--web.config.file=web.yml", "--web.read-only"),

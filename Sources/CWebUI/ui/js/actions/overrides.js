@@ -165,7 +165,7 @@ export function endOverride({ raw, state, standIn }) {
     content: () =>
       h(
         "p.text",
-        isActive
+        isActive && !raw.ignored
           ? "Whoever gets the shift back is notified at once of what is neither acknowledged nor muted."
           : "The shift stays with the participant who has it without this override.",
       ),

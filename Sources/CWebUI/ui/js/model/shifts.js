@@ -147,19 +147,26 @@ export function overridesOf({ receiver, members }, overrides) {
 }
 
 /**
- * The overrides of a schedule as users entered them: without the server's copies, and with all parts of a swap
- * together, also those in other schedules.
- * @param {ApiOnCall} schedule
+ * The overrides as users entered them: without the server's copies, and with all parts of a swap together.
  * @param {Silence[]} overrides
  */
-export function changesOf(schedule, overrides) {
+export function allChanges(overrides) {
   const ids = new Set(overrides.map(({ id }) => id));
   const originals = overrides
     .filter(({ raw }) => !ids.has(raw.annotations?.override_copy_of ?? ""))
     .sort((a, b) => a.startsAt - b.startsAt);
-  const own = new Set(overridesOf(schedule, originals));
-  const changes = Map.groupBy(originals, ({ id, raw }) => raw.annotations?.override_swap ?? id);
-  return [...changes.values()].filter((parts) => parts.some((part) => own.has(part)));
+  return [...Map.groupBy(originals, ({ id, raw }) => raw.annotations?.override_swap ?? id).values()];
+}
+
+/**
+ * The changes that have a part in this schedule.
+ * @param {ApiOnCall} schedule
+ * @param {Silence[]} overrides
+ */
+export function changesOf(schedule, overrides) {
+  const changes = allChanges(overrides);
+  const own = new Set(overridesOf(schedule, changes.flat()));
+  return changes.filter((parts) => parts.some((part) => own.has(part)));
 }
 
 /**

@@ -25,7 +25,7 @@ import { chosenSheet } from "./calendar.js";
 import { chainList } from "./chains.js";
 import { heartbeatList } from "./heartbeats.js";
 import { identityNote, ownPagesView, ownShiftsView } from "./own.js";
-import { scheduleView } from "./schedule.js";
+import { orphanedOverridesView, scheduleView } from "./schedule.js";
 
 /** @implements {Page} */
 export class OnCallPage {
@@ -75,6 +75,7 @@ export class OnCallPage {
     const parts = [
       ...(text ? [] : ownPagesView(pages)),
       ...this.#scheduleList(ownFirst(schedules, own?.member ?? ""), current, chains.routes),
+      !text && orphanedOverridesView(current),
       !text && ownShiftsView(own, current),
       chainList(chains, current, isFound),
       heartbeatList(heartbeats.filter(({ name }) => isFound([name]))),

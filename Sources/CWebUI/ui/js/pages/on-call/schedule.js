@@ -12,6 +12,7 @@ import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { withQuery } from "../../model/address.js";
 import {
+  allChanges,
   changesOf,
   joinShifts,
   peopleOf,
@@ -19,7 +20,7 @@ import {
   standInsFor,
   timesWithoutBackup,
 } from "../../model/shifts.js";
-import { joinPresent } from "../../text/words.js";
+import { joinPresent, plural } from "../../text/words.js";
 import { calendarView } from "./calendar.js";
 
 /**
@@ -36,6 +37,10 @@ export function scheduleView(schedule, { current, calendars, routes }, isOpen, t
   const nameOf = ({ member }) => (member === own ? `${member} (you)` : member);
   /** @param {Period} period */
   const until = ({ to }) => Number.isFinite(to) && [" until ", dateTimeText(to)];
+  /** @param {Period} period */
+  const when = (period) => (period.from > now() ? [" from ", dateTimeText(period.from)] : until(period));
+  const conflict = shiftsOf({ ...schedule, shifts: schedule.conflicts ?? [] }).find(({ to }) => to > now());
+  const ignored = changesOf(schedule, store.overrides).filter(isIgnored);
   const gap = timesWithoutBackup(receiver, current, routes).find(({ to }) => to > now());
   return h(
     "section.on-call-schedule",
@@ -53,8 +58,12 @@ export function scheduleView(schedule, { current, calendars, routes }, isOpen, t
       ),
       h("p", h("b", nameOf(first)), h("span.soft", first.replaces && ` for ${first.replaces}`, until(first))),
       h("p.soft", next && `then ${nameOf(next)}`),
-      gap &&
-        h("p.no-backup", "No backup", gap.from > now() ? [" from ", dateTimeText(gap.from)] : until(gap)),
+      h(
+        "div",
+        conflict && h("p.bad", `${conflict.member} is away, but on call`, when(conflict)),
+        ignored.length > 0 && h("p.bad", `${plural(ignored.length, "override is", "overrides are")} ignored`),
+        gap && h("p.no-backup", "No backup", when(gap)),
+      ),
       store.canPage && button("Page", () => pageSchedule(receiver)),
     ),
     isOpen &&
@@ -91,6 +100,31 @@ function scheduleChanges(schedule, all, own) {
   );
 }
 
+/** @param {Silence[]} parts */
+const isIgnored = (parts) => parts.some(({ raw }) => raw.ignored);
+
+/**
+ * The ignored overrides that no schedule lists, because their schedule or person was removed.
+ * @param {ApiOnCall[]} schedules
+ */
+export function orphanedOverridesView(schedules) {
+  const ignored = allChanges(store.overrides).filter(isIgnored);
+  if (ignored.length === 0) return null;
+  const listed = new Set(schedules.flatMap((schedule) => changesOf(schedule, store.overrides).flat()));
+  const lines = ignored
+    .filter(([first]) => !listed.has(first))
+    .map((parts) => changeLine(parts, "", store.canWrite));
+  return (
+    lines.length > 0 &&
+    h(
+      "section.rule",
+      { key: "ignored overrides" },
+      h("h2.faint", "Ignored overrides"),
+      h("ul.overrides", lines),
+    )
+  );
+}
+
 /**
  * @param {Silence[]} parts one override, or those of a swap
  * @param {string} receiver
@@ -108,6 +142,7 @@ function changeLine(parts, receiver, mayChange) {
       schedule !== receiver && ` in ${schedule}`,
       shifts.length > 1 && `, ${shifts.length} shifts`,
       `, ${span}`,
+      shifts[0].raw.ignored && h("span.bad", ` (ignored: ${shifts[0].raw.ignored})`),
     );
   });
   return h(

@@ -24,9 +24,10 @@ export function withSilence(view) {
   const search = h("a", { href: "#/silences" }, "Search the silences");
   if (!UUID.test(id)) return pageHead("Not a silence ID", search);
   const silence = store.silencesById.get(id) ?? fetched.read(id);
+  const ignored = store.overrides.find((one) => one.id === id)?.raw.ignored;
   if (silence?.standIn)
     return pageHead(
-      `This override gives shifts to ${silence.standIn}`,
+      ignored ? `This override is ignored: ${ignored}` : `This override gives shifts to ${silence.standIn}`,
       h("a", { href: "#/on-call" }, "Show who is on call"),
     );
   if (silence) return view(silence);
