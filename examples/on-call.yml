@@ -1,6 +1,7 @@
 # On-call for a team of five, without a paging service (docs/guides/on-call.md).
 # on-call_test.yml tests it. The server needs --web.ack-key-file for the buttons, and Twilio must reach
-# --web.ack-url to report the key that is pressed during a call.
+# --web.ack-url to report the key that is pressed during a call. Start it with --silences.hide-overrides, so that
+# a script that expires all silences cancels no holiday.
 #
 # A page is a push message to whoever is on call, and a call five minutes later. The backup follows after
 # 15 minutes, and everyone after 30. Each of them can acknowledge with one button, and so can the chat.
@@ -46,6 +47,7 @@ receivers:
     start: 2026-01-05 09:00
     location: Europe/Berlin
   announce: [chat]
+  notify_changes: true              # tells people of overrides and swaps; AMServer 0.7.0 rejects this key
   escalate:
   - {after: 15m, receiver: backup}
   - {after: 30m, receiver: everyone}
@@ -57,6 +59,7 @@ receivers:
   - receivers: [engineer-2, engineer-3, engineer-4, engineer-5, engineer-1]
     start: 2026-01-05 09:00
     location: Europe/Berlin
+  notify_changes: true
 
 - name: engineer-1
   pushover_configs:

@@ -45,6 +45,9 @@ tests:
     ignore: [chat]
     expect:
       - {at: Wed 18:00, receiver: engineer-3, reason: handover, contains: until Thu 8 Jan 09:00 CET}
+      # A test enters an override at its start.
+      - {at: Wed 18:00, receiver: engineer-1, firing: [OnCallChange], contains: engineer-3 takes on-call from engineer-1}
+      - {at: Wed 18:00, receiver: engineer-3, firing: [OnCallChange]}
       - {at: 'Thu 02:00:30', receiver: engineer-3, firing: [CheckoutDown]}
       - {at: 'Thu 02:03:30', receiver: engineer-3, resolved: [CheckoutDown]}
       - {at: Thu 09:00, receiver: engineer-1, reason: handover}

@@ -161,6 +161,8 @@ package struct Limits: Sendable {
     package var quickReminderAttempts = 10
     /// The notice of a handover is sent, or retried, only within this time after the handover.
     package var handoverNotice: GoDuration = .hours(1)
+    /// The maximum number of undelivered notices of changed shifts. Above it, the oldest are dropped.
+    package var changeNotices = 1_000
     /// The timeout of one attempt to send a handover notice.
     package var handoverAttempt: GoDuration = .minutes(1)
     /// The retry delay after a service has rejected a handover notice. A group would try again at its next

@@ -29,7 +29,8 @@ struct OnCallKeysTests {
         #expect(
             Set(loaded.ownKeys.map(\.name)) == [
                 "ack_button", "after", "announce", "escalate", "heartbeats", "notify_acknowledged",
-                "notify_handover", "notify_when_unmuted", "on_call", "slack_socket_token_file",
+                "notify_changes", "notify_handover", "notify_when_unmuted", "on_call",
+                "slack_socket_token_file",
                 "twilio_account_sid", "twilio_auth_token_file", "twilio_configs", "twilio_from",
             ])
         #expect(try Self.findings(text) == [])

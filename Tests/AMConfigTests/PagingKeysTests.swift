@@ -63,6 +63,7 @@ struct PagingKeysTests {
             "user \"x\" is named twice: by receiver \"c\" and by receiver \"a\""
         ),
         ("name: a, user: x, on_call: [{receivers: [b]}]", "a receiver with on_call cannot have user"),
+        ("name: a, notify_changes: true", "notify_changes needs a receiver with on_call"),
         ("name: a, announce: [a]", "announce needs a receiver with on_call"),
         ("name: a, on_call: [{receivers: [b]}], announce: [x]", "undefined receiver \"x\" used in announce"),
         ("name: a, on_call: [{receivers: [b]}], announce: [a]", "on-call receiver \"a\" used in announce"),
@@ -93,6 +94,11 @@ struct PagingKeysTests {
             file(["name: a, on_call: [{receivers: [b]}], announce: [c]", "name: b, \(told)", "name: c"]),
             ["announce-tells-nobody"]
         ),
+        (
+            file(["name: a, on_call: [{receivers: [b]}], notify_changes: true", "name: b"]),
+            ["change-tells-nobody"]
+        ),
+        (file(["name: a, on_call: [{receivers: [b]}], notify_changes: true", "name: b, \(told)"]), []),
         (file(["name: a, \(told)"]), ["handover-never-sent"]),
         (
             file([
@@ -112,7 +118,9 @@ struct PagingKeysTests {
     ) throws {
         let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
         let found = try Loading.load(text).review(ReviewOptions(looksForFiles: false), files: files)
-        let ours = ["announce-tells-nobody", "handover-never-sent", "after-behind-step"]
+        let ours = [
+            "change-tells-nobody", "announce-tells-nobody", "handover-never-sent", "after-behind-step",
+        ]
         #expect(found.map(\.code).filter(ours.contains) == codes)
     }
 }

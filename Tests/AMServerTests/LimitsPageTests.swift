@@ -51,6 +51,7 @@ import Testing
             ("time for a header section", [seconds(server.headMilliseconds)]),
             ("requests of one connection", [count(server.pipelined)]),
             ("HTTP/2: open requests", [count(server.streams)]),
+            ("undelivered change notices", [count(engine.changeNotices)]),
             ("the text of a page", [count(ManualPage.maxSummaryLength)]),
             ("the link of a page", [count(ManualPage.maxLinkLength)]),
             (

@@ -33,6 +33,7 @@ heartbeats:
 receivers:
   - name: on-call
     on_call: [{receivers: [engineer-1, engineer-2], start: 2026-01-05 09:00, location: Europe/Berlin}]
+    notify_changes: true   # tells people of overrides and swaps; AMServer 0.7.0 rejects this key
     escalate:
       - {after: 15m, receiver: mailbox}
       - {after: 1m, if: failed, receiver: mailbox}
@@ -43,8 +44,10 @@ receivers:
         server_url: https://ntfy.example.org
         topic: engineer-1
         http_config: {authorization: {credentials_file: /etc/amserver/ntfy-token}}
-        priority: '{{ if eq .Status "firing" }}5{{ else }}2{{ end }}'   # 5 can get through "do not disturb"
+        # 5 can get through "do not disturb", which a notice about shifts should not.
+        priority: '{{ if eq (print .NotificationReason) "handover" }}3{{ else if eq .Status "firing" }}5{{ else }}2{{ end }}'
         ack_button: true
+        notify_handover: true
     twilio_configs: [{to: '+12125550101', call: true, after: 5m, ack_button: true}]
   - name: engineer-2
     user: engineer-2@example.org

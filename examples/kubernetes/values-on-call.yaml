@@ -12,6 +12,7 @@ alertmanager:
       - {name: alerts.resolve-grace, value: 20m}
       - {name: config.dir, value: /etc/alertmanager/secrets/on-call}
       - {name: web.cors.origin, value: none}
+      - {name: silences.hide-overrides}
 
   # The main file. The operator reads it as Alertmanager does, so it has no setting of AMServer.
   config:

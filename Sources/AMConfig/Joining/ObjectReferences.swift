@@ -94,6 +94,7 @@ struct ObjectReferences {
         guard let last = kept.last else {
             clear("on_call", in: receiver)
             clear("remind_before", in: receiver)
+            clear("notify_changes", in: receiver)
             return clear("announce", in: receiver)
         }
         // The last rotation was removed. Make the new last one always active, because somebody must be on

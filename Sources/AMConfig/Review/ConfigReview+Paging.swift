@@ -25,19 +25,25 @@ extension ConfigReview {
         }
     }
 
-    /// Finds `announce`, `remind_before` and `notify_handover` that cause no notice.
+    /// Finds `announce`, `remind_before`, `notify_changes` and `notify_handover` that cause no notice.
     mutating func reviewNotices() {
         for (place, receiver) in settings.receivers.enumerated() {
-            if let schedule = settings.schedule(named: receiver.name), schedule.remindBefore != nil,
+            if let schedule = settings.schedule(named: receiver.name),
+                schedule.remindBefore != nil || schedule.notifiesChanges,
                 !settings.receivers.contains(where: {
                     schedule.hasParticipant($0.name) && !$0.handoverIntegrations.isEmpty
                 })
             {
-                add(
-                    .warning, "reminder-tells-nobody",
-                    at: ConfigPath().key("receivers").index(place).key("remind_before"),
-                    "no participant of \(Quote.quote(receiver.name)) is reminded: none has an integration with notify_handover",
-                    suggestion: "Set notify_handover: true on one integration of each participant.")
+                let notices = [
+                    (schedule.remindBefore != nil, "remind_before", "reminder-tells-nobody", "is reminded"),
+                    (schedule.notifiesChanges, "notify_changes", "change-tells-nobody", "learns of changes"),
+                ]
+                for (isSet, key, code, effect) in notices where isSet {
+                    add(
+                        .warning, code, at: ConfigPath().key("receivers").index(place).key(key),
+                        "no participant of \(Quote.quote(receiver.name)) \(effect): none has an integration with notify_handover",
+                        suggestion: "Set notify_handover: true on one integration of each participant.")
+                }
             }
             for (index, name) in (settings.schedule(named: receiver.name)?.announce ?? []).enumerated()
             where settings.receivers.first(where: { $0.name.sameBytes(as: name) })?.handoverIntegrations == []

@@ -136,6 +136,11 @@ extension DocumentSettings {
             try Self.within(ConfigPath().key("receivers").index(place).key("remind_before")) {
                 () throws(ConfigError) in try receiver.checkReminder()
             }
+            if receiver.notifiesChanges, receiver.rotations == nil {
+                throw ConfigError(
+                    "notify_changes needs a receiver with on_call",
+                    at: ConfigPath().key("receivers").index(place).key("notify_changes"))
+            }
             guard let rotations = receiver.rotations else { continue }
             let path = ConfigPath().key("receivers").index(place).key("on_call")
             if receiver.entries.contains(where: { !$0.isEmpty }) {
@@ -161,6 +166,7 @@ extension DocumentSettings {
             var schedule = Schedule(name: receiver.name, rotations: rotations.map { $0.rotation(intervals) })
             schedule.announce = receiver.announce
             schedule.remindBefore = receiver.remindBefore
+            schedule.notifiesChanges = receiver.notifiesChanges
             return schedule
         }
     }

@@ -16,6 +16,8 @@ struct ReceiverSettings: Sendable {
     var announce: [String] = []
     /// `remind_before`: how long before a shift its participant is reminded of it.
     var remindBefore: GoDuration?
+    /// `notify_changes`: whether people are notified when an override or a swap changes their shifts.
+    var notifiesChanges = false
     /// `escalate`: the steps for routes that use this receiver and have no steps of their own.
     var escalation: [EscalationStep] = []
 
@@ -44,6 +46,7 @@ struct ReceiverSettings: Sendable {
                 Field("on_call", \.rotations, .deferred(.nullableList(RotationSettings.section.type))).own(),
                 Field("announce", \.announce, .list(.string)).own(),
                 Field("remind_before", \.remindBefore, .optional(.duration)).own(),
+                Field("notify_changes", \.notifiesChanges, .bool).own(),
                 Field("escalate", \.escalation, .deferred(.list(EscalationStep.section.type))).own(),
             ]
                 + fields

@@ -17,6 +17,13 @@ extension Alertmanager {
             cancelAttempt(outcome.id)
             settleAttemptOfNotice(outcome)
         case .dropRetry(let owed): countTakeover(of: owed.delivery, deliveredAt: now.wall)
+        case .discard(let owed):
+            counters[owed.delivery.id].notifications += 1
+            counters[owed.delivery.id].failed[.other, default: 0] += 1
+            log(
+                owed.logLine(
+                    .error, "Notify for alerts failed",
+                    failure: "dropped while waiting behind other notifications"))
         case .giveUp(let owed):
             counters[owed.delivery.id].failed[owed.delivery.lastReason, default: 0] += 1
             log(owed.logLine(.error, "Notify for alerts failed", failure: owed.delivery.lastFailure))
@@ -36,12 +43,11 @@ extension Alertmanager {
         }
         let (notice, delivery) = (owed.notice, owed.delivery)
         counters.count(delivery)
-        let summary = HandoverSummary(notice, of: schedule, tables, at: now.wall)
         var notification = Notification(
             id: attempts.nextID(), generation: generation, receiver: delivery.receiver.name,
             receiverLabels: delivery.receiver.labels, integration: delivery.integration,
             groupKey: notice.groupKey, groupLabels: notice.groupLabels, routeLabels: LabelSet(),
-            alerts: [notice.alert(annotations: ["summary": summary.text], until: summary.end)],
+            alerts: [notice.summarizedAlert(of: schedule, tables, at: now.wall)],
             reason: .handover, flushedAt: now.wall, deadline: now.steady + options.limits.handoverAttempt,
             attempt: delivery.attempts + 1, repeatInterval: options.limits.handoverNotice, receiverValues: [])
         notification.firstFlushedAt = notice.since

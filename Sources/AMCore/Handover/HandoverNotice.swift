@@ -1,23 +1,44 @@
 internal import AMText
 
-/// A notice that a participant has taken over an on-call receiver, or a reminder that they will.
+/// A notice to the integrations with `notify_handover`.
 struct HandoverNotice: Sendable, Equatable {
+    enum Kind: Sendable, Equatable {
+        /// The participant has taken over an on-call receiver.
+        case handover
+        /// The participant will take over.
+        case reminder
+        /// A request has changed the participant's shifts. The notification log does not keep the summary.
+        case change(summary: String)
+    }
+
     var onCall: String
     var participant: String
+    /// Empty for a change.
     var previous: String
-    /// When the shift begins.
+    /// When the shift begins, or when the change was made.
     var since: Timestamp
-    var isReminder = false
+    var kind: Kind
 
-    /// Reminders for several upcoming shifts may be pending at once, so each has its own key.
+    var isReminder: Bool { kind == .reminder }
+    var isChange: Bool { if case .change = kind { true } else { false } }
+
+    /// Several reminders and changes may be pending at once, so each has its own key.
     var groupKey: String {
-        LogKey.groupKey(ofHandover: onCall) + (isReminder ? "/" + since.rfc3339Nano() : "")
+        switch kind {
+        case .handover: LogKey.groupKey(ofHandover: onCall)
+        case .reminder: LogKey.groupKey(ofHandover: onCall) + "/" + since.rfc3339Nano()
+        case .change: LogKey.groupKey(ofChange: onCall, at: since)
+        }
     }
     var groupLabels: LabelSet {
-        ["alertname": isReminder ? "OnCallReminder" : "OnCallHandover", "on_call": onCall]
+        [
+            "alertname": isChange ? "OnCallChange" : isReminder ? "OnCallReminder" : "OnCallHandover",
+            "on_call": onCall,
+        ]
     }
     private var labels: LabelSet {
-        LabelSet(groupLabels.labels + [Label("member", participant), Label("previous", previous)])
+        let people = [Label("member", participant), Label("previous", previous)]
+        return LabelSet(groupLabels.labels + people.filter { !$0.value.isEmpty })
     }
 
     /// The notice's only alert, which spans the shift.

@@ -2,6 +2,8 @@ internal import AMText
 
 /// The summary in a handover notice: who takes over until when, and how many alerts are firing.
 struct HandoverSummary {
+    static let timeLayout = "Mon 2 Jan 15:04 MST"
+
     /// The end of the shift, or nil if no handover follows within `Schedule.horizon`.
     let end: Timestamp?
     private let notice: HandoverNotice
@@ -12,14 +14,14 @@ struct HandoverSummary {
     init(_ notice: HandoverNotice, of schedule: Schedule, _ tables: Tables, at now: Timestamp) {
         self.notice = notice
         end = schedule.handover(after: notice.since, until: notice.since + Schedule.horizon)
-        zone = schedule.rotations[schedule.rotation(at: notice.since)].zone
+        zone = schedule.zone(at: notice.since)
         counts = notice.isReminder ? (0, 0) : Self.countAlerts(for: notice.onCall, tables, at: now)
     }
 
     /// For example:
     /// `two takes over rota from one until Mon 19 Jan 09:00 CET. 2 alerts fire, 1 is acknowledged.`
     var text: String {
-        let layout = GoTimeLayout("Mon 2 Jan 15:04 MST")
+        let layout = GoTimeLayout(Self.timeLayout)
         let until = end.map { " until " + layout.format($0, in: zone) } ?? ""
         let shift = "\(notice.onCall) from \(notice.previous)"
         return notice.isReminder
@@ -60,5 +62,19 @@ struct HandoverSummary {
             if muting.acknowledgedBy != nil { counts.acknowledged += 1 }
         }
         return counts
+    }
+}
+
+extension Schedule {
+    /// The time zone of the rotation that is in effect.
+    func zone(at moment: Timestamp) -> Zone { rotations[rotation(at: moment)].zone }
+}
+
+extension HandoverNotice {
+    /// The alert as it is sent, with its summary.
+    func summarizedAlert(of schedule: Schedule, _ tables: Tables, at now: Timestamp) -> NotifiedAlert {
+        if case .change(let summary) = kind { return alert(annotations: ["summary": summary]) }
+        let summary = HandoverSummary(self, of: schedule, tables, at: now)
+        return alert(annotations: ["summary": summary.text], until: summary.end)
     }
 }

@@ -29,15 +29,18 @@ enum HandoverAction {
     case giveUp(OwedNotice)
     /// All attempts of this node have failed, and a peer has delivered the notice.
     case dropRetry(OwedNotice)
+    /// The notice of a change has exceeded a limit before its first attempt.
+    case discard(OwedNotice)
 }
 
 /// Tracks the handover notices and reminders that must still be sent. They are derived from the schedules and
 /// the notification log, so only their delivery state is kept, in memory. Without `notify_handover` it sets
-/// no timer.
+/// no timer. It also delivers `ChangeNotices`.
 struct Handovers: Sendable {
     private let limits: Limits
     /// The undelivered notices, in the order of the configuration. Their IDs are unique.
     private var owed: [OwedNotice] = []
+    private var changes = ChangeNotices()
     /// When to call `review`, or nil if no review is needed until `reviewSoon` is called.
     private(set) var wakeAt: SteadyTime?
 
@@ -53,19 +56,32 @@ struct Handovers: Sendable {
     /// Schedules an immediate review. Call when the configuration or an override has changed.
     mutating func reviewSoon(at now: Now) { wakeAt = now.steady }
 
+    /// Call when this node has stored the change of a request.
+    mutating func announce(_ change: ShiftChange, _ settings: Settings, at now: Now) {
+        changes.add(change, settings, limits, at: now)
+        reviewSoon(at: now)
+    }
+
     /// Updates the pending notices and returns the actions that are due.
     /// - Parameter positionWait: How long this node waits for the nodes before it, or nil if it must not
     ///   notify yet.
     mutating func review(_ tables: Tables, at now: Now, positionWait: GoDuration?) -> [HandoverAction] {
         let noticeReceivers = tables.settings.receivers.filter { !$0.handoverIntegrations.isEmpty }
         let schedules = noticeReceivers.isEmpty ? [] : tables.settings.schedules
+        // `replaceOwed` reports those that were attempted.
+        let discarded = changes.prune(tables, limits, at: now).filter {
+            self[$0.id].map { $0.delivery.lastFault == nil && !$0.delivery.isDelivering } ?? true
+        }
         var actions = replaceOwed(
-            by: schedules.flatMap { notices(of: $0, to: noticeReceivers, tables, now) }, tables)
+            by: schedules.flatMap { notices(of: $0, to: noticeReceivers, tables, now) } + changes.next, tables
+        )
+        actions += discarded.map(HandoverAction.discard)
         var times = schedules.map { schedule in
             let moments = [now.wall, now.wall + (schedule.remindBefore ?? .zero)]
             return now.steady
                 + moments.map { schedule.boundary(after: $0) - $0 }.reduce(limits.maxReviewInterval, min)
         }
+        if let deadline = changes.nextDeadline { times.append(deadline) }
         for i in owed.indices where owed[i].delivery.state != .queued {
             if case .delivering(let id) = owed[i].delivery.state {
                 let deadline = owed[i].delivery.startedAt + limits.handoverAttempt
@@ -73,7 +89,9 @@ struct Handovers: Sendable {
                 times.append(deadline)
                 continue
             }
-            owed[i].dueAt = positionWait.map { owed[i].dueAt ?? now.steady + $0 }
+            // No other node sends the notice of a change, so there is none to wait for.
+            let wait = owed[i].notice.isChange ? positionWait.map { _ in GoDuration.zero } : positionWait
+            owed[i].dueAt = wait.map { owed[i].dueAt ?? now.steady + $0 }
             let due = owed[i].dueAt ?? now.steady + limits.reviewDelay
             if due <= now.steady { actions.append(.send(owed[i].id)) } else { times.append(due) }
         }
@@ -107,7 +125,7 @@ struct Handovers: Sendable {
             let notice = HandoverNotice(
                 onCall: schedule.name, participant: schedule.participant(at: since),
                 previous: schedule.participant(at: since - GoDuration(nanoseconds: 1)), since: since,
-                isReminder: since > now.wall)
+                kind: since > now.wall ? .reminder : .handover)
             let names = Set(
                 ([notice.participant] + (notice.isReminder ? [] : schedule.announce)).map(ByteKey.init))
             return noticeReceivers.filter { names.contains(ByteKey($0.name)) }.flatMap { receiver in

@@ -34,6 +34,8 @@ enum LogRecord: Sendable, Equatable {
 private enum Name {
     static let heartbeat = "heartbeat/"
     static let handover = "oncall/"
+    /// Stands between the schedule and the time in the key of a change's notice.
+    static let change = "/change/"
     static let bundle = Bundle.keyPrefix
     static let fetching = "presses/"
     static let inbound = "inbound/"
@@ -64,6 +66,9 @@ extension LogKey {
 
     static func groupKey(ofHeartbeat name: String) -> String { Name.heartbeat + name }
     static func groupKey(ofHandover onCall: String) -> String { Name.handover + onCall }
+    static func groupKey(ofChange onCall: String, at time: Timestamp) -> String {
+        groupKey(ofHandover: onCall) + Name.change + time.rfc3339Nano()
+    }
 
     static func beat(of name: String) -> LogKey {
         LogKey(groupKey: groupKey(ofHeartbeat: name), receiver: "heartbeat", integration: "beat", index: 0)
@@ -165,11 +170,15 @@ extension LogRecord {
             self = .status(status, groupKey: key.groupKey, id)
         } else if let name = key.rest(after: Name.handover) {
             let texts = Value.handover.compactMap { entry[text: $0] }
+            if texts.isEmpty, let notice = HandoverNotice(change: name, to: key.receiver) {
+                self = .handover(notice, to: key.integrationID)
+                return
+            }
             guard texts.count == 3, let since = Timestamp(rfc3339: texts[2]) else { return nil }
             let reminded = entry[text: Value.reminder]
             let notice = HandoverNotice(
                 onCall: reminded ?? name, participant: texts[0], previous: texts[1], since: since,
-                isReminder: reminded != nil)
+                kind: reminded == nil ? .handover : .reminder)
             self = .handover(notice, to: key.integrationID)
         } else if key.rest(after: Name.bundle) != nil, let text = entry[text: Value.groups] {
             self = .bundle(Bundle(text: text))
@@ -199,6 +208,8 @@ extension LogRecord {
             // The values that the integration returned, such as a message ID, are not stored, so that no
             // later notice edits this message.
             (entry.firing, entry.reason) = ([notice.alertHash], .handover)
+            // With the values below, AMServer 0.7.0 would record a change as a handover.
+            if notice.isChange { return }
             for (key, text) in zip(
                 Value.handover, [notice.participant, notice.previous, notice.since.rfc3339Nano()])
             {
@@ -222,6 +233,19 @@ extension LogRecord {
             entry[text: Value.firing] = state.firing.map(\.description).joined(separator: " ")
             for label in state.identity.labels { entry[text: Value.labelPrefix + label.name] = label.value }
         }
+    }
+}
+
+extension HandoverNotice {
+    /// - Parameter key: `SCHEDULE/change/TIME`.
+    fileprivate init?(change key: String, to person: String) {
+        guard let time = key.split(separator: "/").last.map(String.init),
+            let since = Timestamp(rfc3339: time),
+            key.hasSuffix(Name.change + time)
+        else { return nil }
+        self.init(
+            onCall: String(key.dropLast(Name.change.count + time.count)), participant: person, previous: "",
+            since: since, kind: .change(summary: ""))
     }
 }
 

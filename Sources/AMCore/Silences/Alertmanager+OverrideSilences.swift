@@ -3,8 +3,11 @@ internal import AMText
 /// Stores what `OverridePlanner` decides.
 extension Alertmanager {
     /// Stores all silences of a change, or none.
+    /// - Parameter known: The silence that the request names, if any.
     /// - Returns: The silence of the first decision.
-    mutating func storeOverrides(_ decisions: [SilenceUpdate.Decision], by actor: SilenceEvent.Actor)
+    mutating func storeOverrides(
+        _ decisions: [SilenceUpdate.Decision], replacing known: Silence?, by user: String?
+    )
         throws(SilenceError) -> Silence?
     {
         var planner = makePlanner()
@@ -15,14 +18,17 @@ extension Alertmanager {
             try SilenceUpdate.checkCount(tables.silences.count + i, silenceRules)
             try SilenceUpdate.checkSize(silence, silenceRules)
         }
-        store(writes, by: actor)
+        let edited = known.flatMap { $0.isOverride && now.wall < $0.endsAt ? $0 : nil }
+        // Clients send the stored author back with an edit, so that name does not say who made it.
+        let author = planned.first.flatMap { $0.createdBy == edited?.createdBy ? nil : $0.createdBy }
+        store(writes, as: edited == nil ? .created : .edited, by: user, author: author)
         return planned.first
     }
 
     /// Ends all overrides of the change to which `silence` belongs.
     /// - Returns: The response if the request is rejected.
     mutating func expireOverrides(
-        with silence: Silence, by actor: SilenceEvent.Actor, _ permission: SilencePermission
+        with silence: Silence, by user: String?, _ permission: SilencePermission
     )
         -> Reply?
     {
@@ -38,7 +44,7 @@ extension Alertmanager {
         } catch {
             return .refused(error.text)
         }
-        store(planner.writes, by: actor)
+        store(planner.writes, as: .ended, by: user)
         return nil
     }
 
@@ -47,7 +53,12 @@ extension Alertmanager {
         return OverridePlanner(tables.silences.slots, tables.settings, silenceRules, seed: seed, at: now.wall)
     }
 
-    private mutating func store(_ writes: [Silence], by actor: SilenceEvent.Actor) {
+    /// - Parameter author: The name that the client gives, which counts if no user is signed in.
+    private mutating func store(
+        _ writes: [Silence], as kind: ShiftChange.Action, by user: String?, author: String? = nil
+    ) {
+        let actor = SilenceEvent.Actor(user: user)
+        let change = ShiftChange(kind, by: user ?? author, writes: writes, tables, at: now.wall)
         for var silence in writes {
             let isNew = tables.silences[silence.id] == nil
             ensureUpdatedAtIncreases(&silence)
@@ -58,5 +69,6 @@ extension Alertmanager {
                 silence, action, by: silence.annotations[SilenceAnnotation.copyOf] == nil ? actor : .server)
         }
         overridesDidChange()
+        handovers.announce(change, tables.settings, at: now)
     }
 }

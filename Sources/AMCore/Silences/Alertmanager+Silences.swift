@@ -35,7 +35,7 @@ extension Alertmanager {
         let first: Silence?
         if draft.annotations[SilenceAnnotation.override] != nil || known?.isOverride == true {
             do throws(SilenceError) {
-                first = try storeOverrides(changes, by: .init(user: posted.user))
+                first = try storeOverrides(changes, replacing: known, by: posted.user)
             } catch {
                 return answer(request, .refused(error.text))
             }
@@ -150,7 +150,7 @@ extension Alertmanager {
         }
         if !silence.isOverride {
             expire(silence, by: .init(user: user))
-        } else if let rejection = expireOverrides(with: silence, by: .init(user: user), permission) {
+        } else if let rejection = expireOverrides(with: silence, by: user, permission) {
             return answer(request, rejection)
         }
         answer(request, journalFailure.map { .inMemory(id: id, failure: $0) } ?? .done)

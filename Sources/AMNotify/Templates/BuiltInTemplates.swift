@@ -45,6 +45,7 @@ enum BuiltInTemplates {
 
         {{ define "__handover_subject" -}}
         {{ $when := "" }}{{ if eq (print .CommonLabels.alertname) "OnCallReminder" }}{{ $when = " SOON" }}{{ end -}}
+        {{ if eq (print .CommonLabels.alertname) "OnCallChange" }}{{ $when = " CHANGE" }}{{ end -}}
         {{ printf "[ON CALL%s] %s (%s)" $when .CommonLabels.member .CommonLabels.on_call | serviceEscape }}
         {{- end }}
         {{ define "__handover_text" -}}

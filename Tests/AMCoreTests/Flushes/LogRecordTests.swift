@@ -11,7 +11,16 @@ struct LogRecordTests {
 
     @Test(arguments: [
         LogRecord.beat(heartbeat: "backup"), .awaited(heartbeat: "backup", since: time),
-        .handover(HandoverNotice(onCall: "a/b", participant: "c d", previous: "", since: time), to: id),
+        .handover(
+            HandoverNotice(onCall: "a/b", participant: "c d", previous: "", since: time, kind: .handover),
+            to: id),
+        .handover(
+            HandoverNotice(onCall: "a/change", participant: "c", previous: "d", since: time, kind: .reminder),
+            to: id),
+        .handover(
+            HandoverNotice(
+                onCall: "a/change/b", participant: id.receiver, previous: "", since: time,
+                kind: .change(summary: "")), to: id),
         .status(LoggedStatus(flushedAt: time, hasFailed: true, since: .zero), groupKey: "{}:{}", id),
         .bundle(Bundle(links: [link, link])), .fetching(hasFailed: true, source: id.name, node: "node/1 a"),
         .inboundAlert(Fingerprint(rawValue: 7), InboundOrigin(webhook: "a", eventTime: time)),

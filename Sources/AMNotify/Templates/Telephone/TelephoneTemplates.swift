@@ -2,7 +2,10 @@
 enum TelephoneTemplates {
     static let source = ##"""
 
-        {{ define "__telephone_summary" }}{{ with .Summary }} {{ . }}{{ end }}{{ end }}
+        {{ define "__telephone_summary" -}}
+        {{ if and (eq (print .NotificationReason) "handover") (eq (print .CommonLabels.alertname) "OnCallChange") }}
+        {{- print " " .CommonAnnotations.summary }}{{ else }}{{ with .Summary }} {{ . }}{{ end }}{{ end }}
+        {{- end }}
 
         {{ define "twilio.default.message" }}{{ template "__telephone_message" . }}{{ end }}
         {{ define "twilio.default.call" }}{{ template "__telephone_call" . }}{{ end }}
@@ -20,7 +23,9 @@ enum TelephoneTemplates {
         {{ with .Escalation }}{{ . }} {{ end -}}
         {{ $reason := print .NotificationReason -}}
         {{ if eq $reason "handover" -}}
-        {{ if eq .CommonLabels.alertname "OnCallReminder" }}Reminder{{ else }}Handover{{ end }}. {{ .Summary }}
+        {{ if eq .CommonLabels.alertname "OnCallReminder" }}Reminder
+        {{- else if eq .CommonLabels.alertname "OnCallChange" }}Shift change
+        {{- else }}Handover{{ end }}.{{ template "__telephone_summary" . }}
         {{- else -}}
         {{ if eq $reason "acknowledged" }}Acknowledged{{ template "__acknowledged_by" . }}
         {{- else if eq $reason "silenced" }}Silenced{{ template "__silenced_by" . }}

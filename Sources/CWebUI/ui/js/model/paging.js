@@ -5,7 +5,7 @@ import { MINUTE } from "../text/duration.js";
 import { isEscalation } from "./records.js";
 
 /** Alerts that are meant to fire all the time, and the notices of shifts. */
-export const NO_NOISE = ["Watchdog", "DeadMansSwitch", "OnCallHandover", "OnCallReminder"];
+export const NO_NOISE = ["Watchdog", "DeadMansSwitch", "OnCallHandover", "OnCallReminder", "OnCallChange"];
 /** What reaches a receiver within this time interrupts it once. */
 export const TOGETHER = 10 * MINUTE;
 /** Integrations that are read and do not ring. */
