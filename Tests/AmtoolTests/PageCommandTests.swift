@@ -21,6 +21,20 @@ struct PageCommandTests {
                 """)
     }
 
+    @Test(arguments: [
+        (#"{"forecast":[],"obstacles":[{"type":"inhibition"}]}"#, false),
+        (page.replacing(#""inhibition""#, with: #""timeInterval","outlastsPage":true"#), false),
+        (page.replacing("inhibition", with: "timeInterval"), true),
+    ])
+    func `only --require-recipient fails if nobody would be notified`(outlook: String, isSent: Bool) async {
+        let machine = FakeMachine { _, _, _ in (200, outlook) }
+        let outcome = await machine.run("page", "db", "--summary=Help", "--require-recipient")
+        #expect(outcome.code == (isSent ? 0 : 1))
+        #expect(outcome.errors.contains("nobody would be notified, because") != isSent)
+        #expect(machine.requests.contains { $0.hasPrefix("POST") } == isSent)
+        #expect(await machine.run("page", "db", "--summary=Help").code == 0)
+    }
+
     @Test func `each run has a request ID of its own`() async {
         let machine = FakeMachine { _, _, _ in (200, Self.page) }
         for _ in 0..<2 { _ = await machine.run("page", "db", "--summary=Help") }
@@ -38,7 +52,10 @@ struct PageCommandTests {
                 .contains(error))
     }
 
-    @Test(arguments: [["db"], [], ["db", "--resolve=a-1"], ["--resolve=a-1", "--dry-run"]])
+    @Test(arguments: [
+        ["db"], [], ["db", "--resolve=a-1"], ["--resolve=a-1", "--dry-run"],
+        ["--status=a-1", "--require-recipient"],
+    ])
     func `an unclear command sends nothing`(arguments: [String]) async {
         let machine = FakeMachine()
         #expect(await machine.run(["page"] + arguments).code == 1)

@@ -16,6 +16,9 @@ package struct PageRoute: Sendable {
     /// Chooses the labels of a page. For each route to the target, it searches for labels that lead there,
     /// and then picks the route that pages most reliably (see `rank`). Apart from the page's ID, only the
     /// target's name comes from the request. Without such a route, the page takes the implicit one.
+    ///
+    /// A person's office hours must not hold a page while that person is on call. So the page then avoids the
+    /// routes that are muted now, unless they name pages.
     package init(to target: String, pageID: String, in view: AlertmanagerView, at now: Timestamp)
         throws(Unreachable)
     {
@@ -35,7 +38,13 @@ package struct PageRoute: Sendable {
             1, min(Self.maxAttempts.perRoute, Self.maxAttempts.total / max(1, candidates.count)))
         let search = LabelSearch(view.routes, fixed: fixed)
         var best: (labels: LabelSet, rank: [Int64])?
-        for position in candidates {
+        let avoidsMuted = view.settings.isOnCall(target, at: now) && view.peerWithoutImplicitRoutes == nil
+        let avoided = Set(
+            candidates.filter { position in
+                avoidsMuted && !paths[position].contains(where: \.addressesPages)
+                    && !view.settings.intervals(muting: entries[position].route, at: now).isEmpty
+            })
+        for position in candidates where !avoided.contains(position) {
             guard
                 var labels = search.labels(
                     satisfying: paths[position], attempts: attempts, where: { match($0).contains(position) })
@@ -50,7 +59,14 @@ package struct PageRoute: Sendable {
                 entries[position].route, paths[position], labels, others: others, view.settings, at: now)
             if best.map({ rank.lexicographicallyPrecedes($0.rank) }) ?? true { best = (labels, rank) }
         }
-        labels = best?.labels ?? LabelSet(fixed.labels + [ManualPage.severity])
+        var chosen = best?.labels ?? LabelSet(fixed.labels + [ManualPage.severity])
+        if best == nil, !avoided.isDisjoint(with: match(chosen)) {
+            // An avoided route matches even without borrowed labels, for example by the severity.
+            chosen =
+                search.labels(satisfying: [], attempts: attempts) { avoided.isDisjoint(with: match($0)) }
+                ?? chosen
+        }
+        labels = chosen
         positions = match(labels)
         // An older node would route the page through the tree, and so wake the wrong people.
         if positions[0] >= view.routes.treeCount, let peer = view.peerWithoutImplicitRoutes {
@@ -68,11 +84,8 @@ package struct PageRoute: Sendable {
         _ route: Route, _ path: [Matcher], _ labels: LabelSet, others: [String], _ settings: Settings,
         at now: Timestamp
     ) -> [Int64] {
-        let isMeantForPages = path.contains {
-            $0.op == .equal && ($0.name == ManualPage.targetLabel || $0.name == "alertname")
-        }
         let drawbacks: [Bool] = [
-            !isMeantForPages,
+            !path.contains(where: \.addressesPages),
             !settings.intervals(muting: route, at: now).isEmpty,
             others.contains { settings.schedule(named: $0) != nil },
             !route.awaitsAcknowledgement,

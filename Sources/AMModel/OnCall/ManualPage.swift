@@ -40,9 +40,11 @@ package enum ManualPage {
 
 extension Matcher {
     /// Whether it is a positive matcher on one of a page's own labels. A silence or the target of an inhibition
-    /// needs one to mute a manual page.
+    /// needs one to mute a manual page. On `alertname` it must spell out the name, because `alertname=~".+"` is
+    /// the usual way to silence all alerts.
     package var addressesPages: Bool {
         (op == .equal || op == .regexp) && ManualPage.ownLabels.contains(name)
+            && (name != "alertname" || value.contains(ManualPage.alertname))
     }
 }
 

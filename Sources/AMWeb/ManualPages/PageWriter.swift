@@ -83,9 +83,7 @@ struct PageWriter: Sendable {
         var out = JSONObject()
         let target = labels[ManualPage.targetLabel] ?? ""
         out.text("receiver", target)
-        let isOnCall = view.settings.schedules.contains {
-            $0.name.sameBytes(as: target) || $0.participant(at: now).sameBytes(as: target)
-        }
+        let isOnCall = view.settings.schedule(named: target) != nil || view.settings.isOnCall(target, at: now)
         if !isOnCall { out.bool("notOnCall", true) }
         out.objects("forecast", pages.map { JSONObject($0) })
         out.objects("obstacles", obstacles.map { object($0, pageEnd: endsAt) })

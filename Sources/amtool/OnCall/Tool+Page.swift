@@ -11,10 +11,14 @@ extension Tool {
             throw ToolError("give one of these: a schedule or person to page, --status=ID or --resolve=ID")
         }
         if target.isEmpty, options.isDryRun { throw ToolError("--dry-run needs a schedule or person") }
+        if target.isEmpty, options.requiresRecipient {
+            throw ToolError("--require-recipient needs a schedule or person")
+        }
         if !target.isEmpty, !options.isDryRun, options.summary.isEmpty {
             throw ToolError("say what is wrong, with --summary")
         }
         let client = try await client()
+        if options.requiresRecipient { try await requireRecipient(of: target, client) }
         let requestID = options.requestID.isEmpty ? Hex.encode(SecureRandom.bytes(16)) : options.requestID
         do throws(ClientError) {
             if !options.pageToShow.isEmpty {
@@ -35,6 +39,25 @@ extension Tool {
             throw ToolError(
                 Self.cause(of: error, requestID: isSending ? requestID : nil), hasBlankLine: false)
         }
+    }
+
+    private func requireRecipient(of target: String, _ client: AlertmanagerClient) async throws(ToolError) {
+        let outlook: APIPageOutlook
+        do throws(ClientError) {
+            outlook = try await client.previewPage(to: target)
+        } catch {
+            throw ToolError("not paged: " + Self.cause(of: error, requestID: nil), hasBlankLine: false)
+        }
+        // While the target's routes are muted, the forecast may still have a copy, such as for an archive.
+        let intervals = outlook.obstacles.filter { $0.type == "timeInterval" }
+        guard outlook.forecast.isEmpty || !intervals.isEmpty && intervals.allSatisfy(\.outlastsPage) else {
+            return
+        }
+        let causes = outlook.obstacles.map { formats.words($0) }.joined(separator: ", and ")
+        throw ToolError(
+            "not paged: nobody would be notified"
+                + (causes.isEmpty ? "" : ", because " + VisibleText.line(causes)),
+            hasBlankLine: false)
     }
 
     /// Resolves the manual pages among `alerts`. It uses the page API, because that requires only the
@@ -126,7 +149,7 @@ extension OutputFormats {
         return lines.map { VisibleText.line($0) + "\n" }.joined()
     }
 
-    private func words(_ obstacle: APIPageOutlook.Obstacle) -> String {
+    fileprivate func words(_ obstacle: APIPageOutlook.Obstacle) -> String {
         let until = obstacle.until.map { " until " + date($0) } ?? ""
         let cause = obstacle.cause
         return switch obstacle.type {
@@ -161,6 +184,9 @@ extension ToolOptions {
                 ).short("s"),
                 .string("link", \.link, help: "An HTTP or HTTPS URL with details."),
                 .toggle("dry-run", \.isDryRun, help: "Only show who would be notified and when."),
+                .toggle(
+                    "require-recipient", \.requiresRecipient,
+                    help: "Create no page and fail if nobody would be notified before it times out."),
                 .string(
                     "request-id", \.requestID,
                     help: "Requests with the same ID make one page. Default: a random one."),

@@ -66,6 +66,7 @@ struct ToolOptions {
     var requestID = ""
     var pageToShow = ""
     var pageToResolve = ""
+    var requiresRecipient = false
     var isDryRun = false
 
     var history = HistoryFlags()

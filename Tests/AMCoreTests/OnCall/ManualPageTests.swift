@@ -113,6 +113,7 @@ struct ManualPageTests {
     @Test(arguments: [
         ("alertname=~.+", "", false), ("alertname=ManualPage", "", true),
         ("alertname=ManualPage", "db", false), ("amserver_on_call=rota", "", true),
+        ("alertname=~Slow|ManualPage", "", true),
         ("alertname!=Down", "", false), ("alertname!~D.*,severity=critical", "", false),
     ])
     func `only a rule that addresses pages inhibits one, and its preview says so`(
@@ -128,6 +129,19 @@ struct ManualPageTests {
         try scene.page("1", at: 0)
         #expect(scene.isInhibited("ManualPage") == isInhibited)
         #expect(preview.pages.isEmpty == isInhibited)
+    }
+
+    /// The page does not match the source, so it is not exempt as an alert on both sides of the rule.
+    @Test func `a rule that inhibits all names leaves pages alone`() throws {
+        var settings = try Self.settings()
+        settings.inhibitRules = [
+            InhibitRule(
+                source: try Self.matchers("alertname=Maintenance"),
+                target: try Self.matchers("alertname=~.+"), equal: [])
+        ]
+        var scene = EngineScene(settings, firing: "Maintenance", "Slow")
+        try scene.page("1", at: 0)
+        #expect(scene.isInhibited("Slow") && !scene.isInhibited("ManualPage"))
     }
 
     @Test(arguments: [GroupBy.names([]), .names(["severity"]), .all])
@@ -154,7 +168,10 @@ struct ManualPageTests {
 
     @Test(arguments: [
         ("severity=critical", false), ("severity=~.+,alertname!=A,amserver_on_call!~b.*", false),
-        ("alertname=~Manual.*", true), ("amserver_on_call=rota,severity=critical", true),
+        ("alertname=~Manual.*", false), ("alertname=~.+", false), ("alertname=~.+,severity=critical", false),
+        ("alertname=~.+,amserver_on_call=rota", true), ("alertname=~A|ManualPage", true),
+        ("alertname=ManualPage", true),
+        ("amserver_on_call=rota,severity=critical", true),
         ("__amserver_page__=~.+", true), ("alertname=ManualPage,team=db", false),
     ])
     func `only a silence that addresses pages mutes one, whichever comes first`(text: String, mutes: Bool)
@@ -260,7 +277,7 @@ struct ManualPageTests {
         case .nothing, .firing: break
         case .acknowledged: scene.acknowledge("A", 20...10_000)
         case .resolved: scene.resolve("A", at: 120)
-        case .silenced: scene.set(SilenceDraft("Manual.*", 0...500), at: 0)
+        case .silenced: scene.set(SilenceDraft("ManualPage", 0...500), at: 0)
         case .overridden:
             var draft = SilenceDraft("", 0...10_000, [SilenceAnnotation.override: "two"])
             draft.matchers = [.init(name: Override.receiverLabel, value: "rota", op: .equal)]

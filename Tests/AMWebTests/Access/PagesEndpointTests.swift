@@ -202,6 +202,32 @@ struct PagesEndpointTests {
         #expect(statuses.suffix(2) == [200, 429])
     }
 
+    /// It is Saturday. db-1 is on call, db-2 is the backup, and web-2 is off call.
+    @Test(arguments: [
+        ("owner=me, severity=warning", "db-1", true), ("owner=me", "db-2", true),
+        ("severity=critical", "db-1", true),
+        ("severity!=info", "db-1", true), ("alertname=~.+, owner=me", "db-1", true),
+        ("owner=me", "web-2", false),
+        ("alertname=ManualPage", "db-1", false), ("amserver_on_call=~db-.*", "db-1", false),
+    ])
+    func `office hours hold no page to a person on call, unless the route names pages`(
+        matchers: String, person: String, isPaged: Bool
+    ) throws {
+        var scene = try Scene(
+            routes: Scene.routes
+                + ", {matchers: [\(matchers)], receiver: \(person), mute_time_intervals: [weekend]}")
+        _ = try Self.page(&scene, as: Scene.support, ["receiver": person])
+        #expect(scene.deliver(for: .seconds(2)) == (isPaged ? [person] : []))
+    }
+
+    @Test func `a person's route is used while it is not muted`() throws {
+        var scene = try Scene(
+            routes: Scene.routes
+                + ", {matchers: [owner=me], receiver: db-1, active_time_intervals: [weekend]}")
+        #expect(
+            try scene.get(Scene.support, "pages/preview?receiver=db-1")["labels"]?["owner"]?.string == "me")
+    }
+
     @Test func `the preview names a time interval and its end`() throws {
         var scene = try Scene(routes: "{receiver: db, mute_time_intervals: [weekend]}")
         let preview = try scene.get(Scene.support, "pages/preview?receiver=db")

@@ -2,7 +2,9 @@
 
 import { deepEqual } from "node:assert/strict";
 import { test } from "node:test";
+import { matcherFromApi } from "../../../Sources/CWebUI/ui/js/filter/matcher.js";
 import { stagesOf } from "../../../Sources/CWebUI/ui/js/model/chains.js";
+import { muteTest } from "../../../Sources/CWebUI/ui/js/model/page-labels.js";
 import { joinShifts, overridesOf, withoutPast } from "../../../Sources/CWebUI/ui/js/model/shifts.js";
 import { Silence } from "../../../Sources/CWebUI/ui/js/model/silence.js";
 
@@ -83,4 +85,15 @@ test("a handover needs no new response", () => {
         .member,
   );
   deepEqual(onCall, ["05", "12", "12"]);
+});
+
+test("a pattern for the name mutes a page only if it spells out ManualPage", () => {
+  const page = { alertname: "ManualPage", amserver_on_call: "db", __amserver_page__: "1" };
+  /** @type {(name: string, value: string) => boolean} */
+  const mutes = (name, value) =>
+    muteTest([matcherFromApi({ name, value, isRegex: true, isEqual: true })])(page);
+  deepEqual(
+    [mutes("alertname", ".+"), mutes("alertname", "A|ManualPage"), mutes("amserver_on_call", ".+")],
+    [false, true, true],
+  );
 });

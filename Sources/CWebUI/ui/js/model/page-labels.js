@@ -27,6 +27,11 @@ export const withoutBorrowed = (labels) =>
  */
 export function muteTest(matchers) {
   const matches = labelsTest(matchers);
-  const addressesPages = matchers.some((one) => !isNegative(one) && OWN_PAGE_LABELS.includes(one.name));
+  const addressesPages = matchers.some(
+    (one) =>
+      !isNegative(one) &&
+      OWN_PAGE_LABELS.includes(one.name) &&
+      (one.name !== "alertname" || one.value.includes("ManualPage")),
+  );
   return addressesPages ? matches : (labels) => matches(labels) && !isManualPage(labels);
 }
