@@ -164,6 +164,7 @@ import Testing
         for (kind, entry) in table {
             for blank in [
                 "'{{ .CommonAnnotations.nothing }}'", "\"{{ if true }} \\n {{ end }}\"", #""\u200B\u00A0""#,
+                "'{{ .CommonAnnotations.nothing }}: ({{ .CommonAnnotations.nothing }})'",
             ] {
                 let attempts = try Attempts(
                     kind, "{\(entry.replacing("?", with: blank))}", answer: StrictService.answers(to: kind))

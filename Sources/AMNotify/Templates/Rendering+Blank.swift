@@ -13,14 +13,13 @@ extension Rendering {
             ? fallbackText(for: template, error: nil) : body
     }
 
-    /// Whether a rendered text shows nothing. Markup around nothing, such as `<b></b>` or `**`, is blank too.
+    /// Whether a rendered text says nothing. Markup and punctuation, such as `<b></b>` or `: `, are blank too.
     func isBlank(_ text: String, isHTML: Bool = false) -> Bool {
-        let emphasis = (markup == .none ? "" : "*_~`").unicodeScalars
         var isInTag = false
         for scalar in text.unicodeScalars {
             if isInTag || isHTML && scalar == "<" {
                 isInTag = scalar != ">"
-            } else if !scalar.isInvisible, !emphasis.contains(scalar) {
+            } else if !scalar.isInvisible, !scalar.isPunctuation {
                 return false
             }
         }
@@ -44,6 +43,11 @@ extension String {
 }
 
 extension Unicode.Scalar {
+    /// Includes the symbols of ASCII, such as `|` and `~`, but no others, because an emoji can be a message.
+    fileprivate var isPunctuation: Bool {
+        Character(self).isPunctuation || isASCII && Character(self).isSymbol
+    }
+
     fileprivate var isInvisible: Bool {
         properties.isWhitespace || properties.isDefaultIgnorableCodePoint
             || properties.generalCategory == .control
