@@ -2022,6 +2022,9 @@ components:
       required: [since, next]
       properties:
         since: {$ref: "#/components/schemas/Time"}
+        taken:
+          $ref: "#/components/schemas/Names"
+          description: The receivers of the steps that have been taken, or who is on call for them. Missing if there is none.
         next:
           description: The steps and the integrations with `after` to come.
           type: array

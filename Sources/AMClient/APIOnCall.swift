@@ -93,9 +93,12 @@ public struct APIEscalation: Sendable, Hashable {
     public var since: APITime
     /// In the order in which they are due.
     public var next: [Step]
+    /// The receivers of the steps that have been taken. For a schedule, this is the participant on call.
+    public var taken: [String]
 
     init(_ members: ResponseMembers) throws(ClientError) {
         since = try members.time("since")
+        taken = try members.texts("taken")
         next = try members.objects("next").map { (step) throws(ClientError) in
             Step(
                 receiver: try step.text("receiver"), member: try step.text("member"), at: try step.time("at"),
@@ -119,6 +122,7 @@ public struct APIEscalation: Sendable, Hashable {
                 out.text("if", step.condition)
                 return out
             })
+        if !taken.isEmpty { out.texts("taken", taken) }
         return out
     }
 }

@@ -47,6 +47,15 @@ def test_a_week_of_nights_is_swapped_and_undone_as_a_whole(page: Page, server: D
         expect(nights.locator(".override, .overrides li")).to_have_count(0)
 
 
+def test_after_a_handover_a_group_shows_the_next_step(page: Page, cleanup: ExitStack) -> None:
+    server = cleanup.enter_context(Deployment(file="handover.yml"))
+    server.post_alerts([alert({"alertname": "Down"})])
+    server.await_record("kind=notification")
+    take_over(server, "duty", "eu-2")
+    visit(page, server.url)
+    expect(page.locator(".notified .cut-off")).to_have_text(["eu-2 (duty)", "manager"])
+
+
 def test_a_change_is_not_made_if_its_preview_is_outdated(page: Page, server: Deployment) -> None:
     visit(page, server.url, "on-call")
     click(open_schedule(page, "db"), "Away")

@@ -23,6 +23,8 @@ package struct GroupExplanation: Sendable {
     package var onCall: String?
     /// The time from which the delays of the escalation steps count, or nil if no escalation is running.
     package var escalatingSince: Timestamp?
+    /// The receivers of the steps that have been taken. For a schedule, this is the participant on call.
+    package var escalatedTo: [String]
     /// The group's queued notifications. Each of their integrations is in `lastNotifications`.
     package var waiting: [WaitingNotification]
 }
@@ -59,7 +61,15 @@ extension AlertmanagerView {
                 return group.lastNotifications.first { $0.integration == id }
                     ?? LastNotification(integration: id)
             } + known.filter { !$0.integration.receiver.sameBytes(as: own.name) },
-            onCall: participant, escalatingSince: escalatingSince(index, entry), waiting: waiting)
+            onCall: participant, escalatingSince: escalatingSince(index, entry),
+            escalatedTo: escalatedTo(index, entry.route, at: now), waiting: waiting)
+    }
+
+    private func escalatedTo(_ group: GroupIndex, _ route: Route, at now: Timestamp) -> [String] {
+        guard group < watches.endIndex, let escalation = watches[group]?.escalation else { return [] }
+        return escalation.running(of: route, settings).filter { $0.dueAt <= now }.map {
+            settings.schedule(named: $0.step.receiver)?.participant(at: now) ?? $0.step.receiver
+        }
     }
 
     private func escalatingSince(_ group: GroupIndex, _ route: RouteTable.Entry) -> Timestamp? {

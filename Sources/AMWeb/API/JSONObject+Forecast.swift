@@ -10,6 +10,7 @@ extension JSONObject {
             var escalation = JSONObject()
             escalation.text("since", since.apiText())
             escalation.objects("next", forecast.steps.map(Self.step))
+            if !group.escalatedTo.isEmpty { escalation.texts("taken", group.escalatedTo) }
             object("escalation", escalation)
         }
         guard !forecast.pages.isEmpty else { return }

@@ -116,6 +116,7 @@ interface ApiGroup {
   integrations: ApiIntegration[];
   escalation?: {
     since: string;
+    taken?: string[];
     next: ApiComingStep[];
   };
   forecast?: ApiComingPage[];

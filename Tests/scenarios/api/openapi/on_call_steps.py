@@ -13,6 +13,7 @@ def escalate(node: Client) -> None:
     node.send("GET", ESCALATE + "team%3Dweb", 409)
     node.send("GET", OWN + "alerts/escalate", 400)
     node.post(target, {"createdBy": "on-call"})
+    node.send("GET", OWN + "explain?filter=team%3Ddb", 200)
     node.send("POST", ESCALATE + "team%3Dweb", 409, {"createdBy": "on-call"})
     node.send("POST", OWN + "alerts/escalate", 400, {})
     for status, body in ((413, " " * (1 << 20) + "{}"), (422, "")):

@@ -93,12 +93,13 @@ function receiverStates({ worst, alerts }) {
  * @returns {Line[]}
  */
 function escalationLines(group) {
-  const { since = "", next = [] } = group.escalation ?? {};
-  const taken = recipientsOf(group, Date.parse(since)).others.sort(
-    (a, b) => Number(!a.failed) - Number(!b.failed) || b.toldAt - a.toldAt,
-  );
+  const { since = "", taken = [], next = [] } = group.escalation ?? {};
+  // The others also include whoever was on call before a handover.
+  const steps = recipientsOf(group, Date.parse(since))
+    .others.filter(({ name }) => taken.includes(name))
+    .sort((a, b) => Number(!a.failed) - Number(!b.failed) || b.toldAt - a.toldAt);
   return [
-    ...taken.map((recipient) => ({ receiver: recipient.name, ...lastAttempt(recipient) })),
+    ...steps.map((recipient) => ({ receiver: recipient.name, ...lastAttempt(recipient) })),
     ...next.map(({ receiver, member, integration, medium = integration, at }) => ({
       receiver: member ? `${member} (${receiver})` : receiver,
       mark: icon("waiting", "escalates to"),
