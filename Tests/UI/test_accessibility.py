@@ -15,6 +15,9 @@ RULES = {
     "runOnly": ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"],
     "resultTypes": ["violations"],
 }
+# iOS zooms into a field whose text is smaller than 16 px.
+ZOOMING_FIELDS = """(fields) => fields
+    .filter((one) => parseFloat(getComputedStyle(one).fontSize) < 16).map((one) => one.outerHTML)"""
 
 
 def violations(page: Page) -> list[str]:
@@ -60,6 +63,7 @@ def test_every_target_on_a_phone_fits_a_finger(page: Page, shop: Deployment) -> 
     for name in visit_screens(page, shop):
         assert page.evaluate("smallTargets()") == [], name
         assert page.evaluate("document.documentElement.scrollWidth <= innerWidth"), name
+        assert page.locator("input, select, textarea").evaluate_all(ZOOMING_FIELDS) == [], name
     visit(page, shop.url, "alerts?filter=team=db")
     for keys, overlay in (("jx", ".selection"), ("?", ".keys"), ("/se", ".suggestions")):
         press(page, *keys)

@@ -1,11 +1,13 @@
 """From the link in a notification to "handled", on a phone."""
 
+from contextlib import ExitStack
+
 import pytest
 from playwright.sync_api import Page, expect
 
 from deployment import Deployment
-from samples import alert, shop_alerts
-from steps import click, rows, shows, visit
+from samples import alert, shop_alerts, silence
+from steps import click, open_schedule, rows, shows, visit
 
 CHECKOUT = [one for one in shop_alerts() if one["labels"]["severity"] == "page"]
 
@@ -106,3 +108,19 @@ def test_a_group_in_the_list_is_acknowledged_and_silenced(page: Page, own_shop: 
     shows(page, ".submit", "3 alerts", "Includes 3 critical alerts")
     click(page, "Cancel")
     shows(page, "h1", "6 critical")
+
+
+def test_the_alerts_of_a_silence_do_not_cover_the_tabs(page: Page, own_shop: Deployment) -> None:
+    created = own_shop.api("silences", silence("cluster=prod-eu-1"))
+    visit(page, own_shop.url, f"silences/{created['silenceID']}")
+    shows(page, ".result", "Mutes")
+    assert page.evaluate("Boolean(document.elementFromPoint(40, innerHeight - 20).closest('nav'))")
+
+
+def test_a_calendar_of_short_shifts_opens_in_days(page: Page, cleanup: ExitStack) -> None:
+    visit(page, cleanup.enter_context(Deployment(file="nights.yml")).url, "on-call")
+    nights, weekly = open_schedule(page, "nights"), open_schedule(page, "web")
+    expect(nights.locator(".shift-day")).to_have_count(7)
+    expect(weekly.locator(".shift-day")).to_have_count(4)
+    click(nights, "Weeks")
+    expect(nights.locator(".shift-day")).to_have_count(4)

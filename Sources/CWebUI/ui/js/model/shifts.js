@@ -40,6 +40,14 @@ export const distinctShifts = (schedule) =>
   joinShifts(shiftsOf(schedule), (a, b) => a.replaces === b.replaces);
 
 /**
+ * Whether the coming week has more handovers than a daily rotation, as with day and night shifts.
+ * @param {ApiOnCall} schedule from now on
+ * @param {number} time
+ */
+export const hasShortShifts = (schedule, time) =>
+  distinctShifts(schedule).filter(({ to }) => to <= time + WEEK).length > 8;
+
+/**
  * Drops the shifts that have ended since the schedule was fetched, except for the last.
  * @param {ApiOnCall} schedule
  * @param {number} time

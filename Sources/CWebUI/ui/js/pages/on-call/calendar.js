@@ -6,27 +6,37 @@ import { now } from "../../data/clock.js";
 import { address, changeQuery, chosenInQuery } from "../../data/navigation.js";
 import { calendar, settings } from "../../data/preferences.js";
 import { h } from "../../dom/h.js";
-import { distinctShifts, huesOfPeople, timesWithoutBackup } from "../../model/shifts.js";
+import { isPhone } from "../../dom/layout.js";
+import { distinctShifts, hasShortShifts, huesOfPeople, timesWithoutBackup } from "../../model/shifts.js";
 import { isoTime, parseTime } from "../../text/calendar.js";
 import { joinPresent } from "../../text/words.js";
 
 const CALENDAR_VIEWS = { weeks: "Weeks", days: "Days" };
 
-/** @returns {CalendarSheet} */
-export function chosenSheet() {
+/**
+ * @param {ApiOnCall} schedule from now on
+ * @returns {CalendarSheet}
+ */
+export function chosenSheet(schedule) {
+  // On a phone, a week of short shifts leaves room for only a letter or two of each name.
+  const usual = isPhone() && hasShortShifts(schedule, now()) ? "days" : "weeks";
   const start = parseTime(address.query.get("start") ?? "") || now();
-  return chosenInQuery("view", CALENDAR_VIEWS) === "days"
+  return chosenInQuery("view", CALENDAR_VIEWS, usual) === "days"
     ? { start: calendar.dayAt(start, 0), rows: 7, daysInRow: 1 }
     : { start: calendar.startOfWeek(start, settings.firstDayOfWeek), rows: 4, daysInRow: 7 };
 }
 
 /**
- * @param {string} receiver
+ * @param {ApiOnCall} schedule
  * @param {ShiftCalendars | undefined} calendars
  * @param {ApiChain[]} routes
  */
-export function calendarView(receiver, calendars, routes) {
-  return h("div", calendarControls(chosenSheet()), calendars && calendarRows(receiver, calendars, routes));
+export function calendarView(schedule, calendars, routes) {
+  return h(
+    "div",
+    calendarControls(chosenSheet(schedule)),
+    calendars && calendarRows(schedule.receiver, calendars, routes),
+  );
 }
 
 /** @param {CalendarSheet} sheet */

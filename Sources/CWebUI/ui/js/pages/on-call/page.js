@@ -32,7 +32,8 @@ export class OnCallPage {
   title = "On call";
   /** @type {ScheduleQuery<null, ApiOnCall[]>} */
   #shifts = new ScheduleQuery(() => getJson(`${API_OWN}/oncall`, { end: isoTime(now() + 6 * WEEK) }));
-  #calendars = new ScheduleQuery(fetchCalendars);
+  #weeks = new ScheduleQuery(fetchCalendars);
+  #days = new ScheduleQuery(fetchCalendars);
   /**
    * The schedules that the user has opened or closed.
    * @type {Map<string, boolean>}
@@ -60,7 +61,8 @@ export class OnCallPage {
     const pages = this.#ownPages();
     const error =
       this.#shifts.error ||
-      this.#calendars.error ||
+      this.#weeks.error ||
+      this.#days.error ||
       this.#chains.error ||
       this.#heartbeats.error ||
       this.#pages.error ||
@@ -99,9 +101,14 @@ export class OnCallPage {
   #scheduleList(listed, current, routes) {
     /** @param {ApiOnCall} schedule */
     const isOpen = ({ receiver }) => this.#opened.get(receiver) ?? listed.length === 1;
-    const calendars = listed.some(isOpen) ? this.#calendars.read(chosenSheet()) : undefined;
+    /** @param {ApiOnCall} schedule */
+    const calendarsOf = (schedule) => {
+      if (!isOpen(schedule)) return undefined;
+      const sheet = chosenSheet(schedule);
+      return (sheet.daysInRow > 1 ? this.#weeks : this.#days).read(sheet);
+    };
     return listed.map((one) =>
-      scheduleView(one, { current, calendars, routes }, isOpen(one), () =>
+      scheduleView(one, { current, calendars: calendarsOf(one), routes }, isOpen(one), () =>
         this.#opened.set(one.receiver, !isOpen(one)),
       ),
     );

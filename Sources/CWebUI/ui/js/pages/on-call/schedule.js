@@ -70,7 +70,7 @@ export function scheduleView(schedule, { current, calendars, routes }, isOpen, t
       h(
         "div.schedule-details",
         scheduleChanges(schedule, current, own),
-        calendarView(receiver, calendars, routes),
+        calendarView(schedule, calendars, routes),
       ),
   );
 }
