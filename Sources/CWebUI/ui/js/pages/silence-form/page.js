@@ -10,8 +10,8 @@ import { address, hasNavigated, navigate } from "../../data/navigation.js";
 import { calendar, changeSettings, settings } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
-import { isPhone } from "../../dom/layout.js";
-import { focusOn } from "../../dom/render.js";
+import { isPhone, isTouch } from "../../dom/layout.js";
+import { focusOn, focusWhenDrawn } from "../../dom/render.js";
 import { SilenceDraft } from "../../model/silence-draft.js";
 import { longestDuration } from "../../model/silence-policy.js";
 import { isoTime } from "../../text/calendar.js";
@@ -59,6 +59,8 @@ export class SilenceFormPage {
       "aria-invalid": id in problems,
       "aria-describedby": problems[id] && `${id}-problem`,
     });
+    // Only the comment is left to write. On a touch screen, its keyboard would cover what is silenced.
+    if (!this.#scope && !draft.id && draft.matchers.length > 0 && !isTouch()) focusWhenDrawn("comment");
     this.#scope ??= new ScopeFields(draft);
     const preview = this.#preview.view(draft);
     const objections = objectionsTo(draft);
