@@ -282,6 +282,9 @@ static const unsigned char ui_js_model_explain_js[] = {
 static const unsigned char ui_js_model_groups_js[] = {
 #embed "ui/js/model/groups.js"
 };
+static const unsigned char ui_js_model_label_line_js[] = {
+#embed "ui/js/model/label-line.js"
+};
 static const unsigned char ui_js_model_label_order_js[] = {
 #embed "ui/js/model/label-order.js"
 };
@@ -374,6 +377,9 @@ static const unsigned char ui_js_pages_alerts_details_js[] = {
 };
 static const unsigned char ui_js_pages_alerts_headline_js[] = {
 #embed "ui/js/pages/alerts/headline.js"
+};
+static const unsigned char ui_js_pages_alerts_label_line_js[] = {
+#embed "ui/js/pages/alerts/label-line.js"
 };
 static const unsigned char ui_js_pages_alerts_list_view_js[] = {
 #embed "ui/js/pages/alerts/list-view.js"
@@ -612,6 +618,7 @@ static const am_webui_file files[] = {
     {"js/model/escalation.js", "text/javascript; charset=utf-8", ui_js_model_escalation_js, sizeof ui_js_model_escalation_js},
     {"js/model/explain.js", "text/javascript; charset=utf-8", ui_js_model_explain_js, sizeof ui_js_model_explain_js},
     {"js/model/groups.js", "text/javascript; charset=utf-8", ui_js_model_groups_js, sizeof ui_js_model_groups_js},
+    {"js/model/label-line.js", "text/javascript; charset=utf-8", ui_js_model_label_line_js, sizeof ui_js_model_label_line_js},
     {"js/model/label-order.js", "text/javascript; charset=utf-8", ui_js_model_label_order_js, sizeof ui_js_model_label_order_js},
     {"js/model/labels.js", "text/javascript; charset=utf-8", ui_js_model_labels_js, sizeof ui_js_model_labels_js},
     {"js/model/lines.js", "text/javascript; charset=utf-8", ui_js_model_lines_js, sizeof ui_js_model_lines_js},
@@ -643,6 +650,7 @@ static const am_webui_file files[] = {
     {"js/pages/alerts/details-link.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_details_link_js, sizeof ui_js_pages_alerts_details_link_js},
     {"js/pages/alerts/details.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_details_js, sizeof ui_js_pages_alerts_details_js},
     {"js/pages/alerts/headline.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_headline_js, sizeof ui_js_pages_alerts_headline_js},
+    {"js/pages/alerts/label-line.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_label_line_js, sizeof ui_js_pages_alerts_label_line_js},
     {"js/pages/alerts/list-view.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_list_view_js, sizeof ui_js_pages_alerts_list_view_js},
     {"js/pages/alerts/list.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_list_js, sizeof ui_js_pages_alerts_list_js},
     {"js/pages/alerts/notified.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_notified_js, sizeof ui_js_pages_alerts_notified_js},

@@ -90,7 +90,7 @@ def test_labels_filter_and_an_empty_list_says_why(page: Page, shop: Deployment) 
     expect(rows(page)).to_have_count(2)
     click(page, "Remove backup")
     add_filter(page, "certificate")
-    rows(page).get_by_role("button", name="api.example.com").click(modifiers=["Shift"])
+    page.locator(".list").get_by_role("button", name="api.example.com").click(modifiers=["Shift"])
     shows(page, ".filter", 'host!="api.example.com"', "1 of 48")
 
 
@@ -175,6 +175,18 @@ def test_the_keyboard_reaches_everything(page: Page, shop: Deployment) -> None:
     }.items():
         press(page, "g", key)
         expect(page).to_have_title(f"(30) {title} · AMServer")
+
+
+def test_the_comment_of_a_prefilled_silence_is_typed_at_once(page: Page, shop: Deployment) -> None:
+    visit(page, shop.url, "silences/new")
+    comment = page.get_by_label("Comment")
+    expect(comment).not_to_be_focused()
+    visit(page, shop.url)
+    press(page, "j", "s")
+    expect(comment).to_be_focused()
+    press(page, *"patching")
+    expect(comment).to_have_value("patching")
+    expect(comment).to_be_in_viewport()
 
 
 def test_details_say_who_was_notified_or_why_not(page: Page, shop: Deployment) -> None:
@@ -275,6 +287,7 @@ def test_an_acknowledgement_takes_a_comment_before_or_after(page: Page, empty: D
 def test_a_row_shows_as_many_whole_labels_as_fit(page: Page, empty: Deployment) -> None:
     labels = {f"label{number}": f"value{number}" for number in range(10, 22)}
     empty.post_alerts([alert({"alertname": "A", "instance": "db1"} | labels, summary="Down")])
+    page.add_init_script("""localStorage['amserver.settings'] = '{"density": "dense"}'""")
     visit(page, empty.url)
     seen = """(labels) => labels.filter((label) => {
         const [own, box] = [label, label.closest('.about')].map((one) => one.getBoundingClientRect());

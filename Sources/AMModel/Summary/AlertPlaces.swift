@@ -2,7 +2,7 @@
 /// covers one *kind* of alerts: those with the same state, name and severity.
 ///
 /// It starts with the labels that distinguish these alerts from the others in the message, in the order of
-/// `LabelOrder`. The caller adds more as far as its medium allows.
+/// `LabelOrder`. The caller adds more as far as its medium allows, with their names or as *bare values*.
 package struct AlertPlaces: Sendable {
     /// One label, with its values for the alerts that the message lists individually (the first
     /// `PageSummary.maxNamed`).
@@ -12,6 +12,8 @@ package struct AlertPlaces: Sendable {
         let values: [String?]
         /// Whether all alerts of the kind have the same value.
         let isUniform: Bool
+        /// The values that can be understood without the name.
+        var bareValues: [String] = []
         var isShown = false
 
         var length: Int { Set(values).reduce(name.count) { $0 + 1 + ($1?.count ?? 0) } }
@@ -29,6 +31,11 @@ package struct AlertPlaces: Sendable {
 
     private var columns: [Column] = []
     private let alertCount: Int
+    /// The values that the message has in its title or its annotations.
+    private var mentionedValues: Set<String>
+    private var shownBareValues: [String] = []
+    /// The number of labels beyond `limits.labels`.
+    private var ignoredCount = 0
 
     /// - Parameters:
     ///   - kinds: All kinds in the message. The chosen labels also distinguish these alerts from other kinds
@@ -42,6 +49,7 @@ package struct AlertPlaces: Sendable {
         known: LabelSet = LabelSet(), isSpoken: Bool = false, text: (NotifiedAlert) -> String = { _ in "" }
     ) {
         alertCount = kind.alerts.count
+        mentionedValues = Set(known.labels.map(\.value) + [kind.name, kind.severity])
         let wording = LabelWording(isSpoken: isSpoken)
         let named = kind.alerts.prefix(PageSummary.maxNamed).map { (labels: $0.labels, text: text($0)) }
         let sameNameAlerts = kinds.filter { $0.name == kind.name }.flatMap {
@@ -52,6 +60,9 @@ package struct AlertPlaces: Sendable {
         let common = LabelSet(commonTo: kind.alerts.map(\.labels))
         let order = LabelOrder(of: labelSets, shared: pageLabels)
         let names = order.names.prefix(Self.limits.labels)
+        ignoredCount = order.names.dropFirst(names.count).count { name in
+            known[name] == nil && named.contains { $0.labels[name] != nil }
+        }
         var lengthInText = 0
         for name in names where known[name] == nil {
             let all = labelSets.compactMap { $0[name] }
@@ -67,8 +78,16 @@ package struct AlertPlaces: Sendable {
                         $0.labels[name] != value && LabelOrder.text($0.prose, contains: Label(name, value))
                     }
             }
-            let column = Column(name: name, values: values, isUniform: common[name] != nil)
-            if isInText { lengthInText += column.length } else { columns.append(column) }
+            let bare = zip(named, values).compactMap { alert, words -> String? in
+                LabelOrder.needsName(Label(name, alert.labels[name] ?? "")) || words == "" ? nil : words
+            }
+            let column = Column(name: name, values: values, isUniform: common[name] != nil, bareValues: bare)
+            if isInText {
+                lengthInText += column.length
+                mentionedValues.formUnion(bare)
+            } else {
+                columns.append(column)
+            }
         }
         let budget = kinds[0].name == kind.name ? Self.budget.first : Self.budget.other
         if isSpoken {
@@ -85,8 +104,11 @@ package struct AlertPlaces: Sendable {
         }
     }
 
-    /// The labels that all alerts share, as in `host db1, cluster eu`. It may be empty.
-    package var shared: String { Self.phrase(labels(of: 0, isUniform: true)) }
+    /// The labels that all alerts share and the bare values, as in `host db1, also eu, shop`. It may be empty.
+    package var shared: String {
+        [Self.phrase(labels(of: 0, isUniform: true)), shownBareValues.joined(separator: ", ")]
+            .filter { !$0.isEmpty }.joined(separator: ", also ")
+    }
 
     /// The labels that distinguish the alerts, as in `disk a, b, c and 2 more`. Empty if their annotations do
     /// that.
@@ -117,6 +139,29 @@ package struct AlertPlaces: Sendable {
         return places
     }
 
+    /// Returns a copy that also shows the bare values of a label from `furtherLabels`, except for those that
+    /// the message already has.
+    package func showingValues(of name: String) -> AlertPlaces {
+        var (places, visible) = (self, visibleValues)
+        let values = columns.first { $0.name == name }?.bareValues ?? []
+        places.shownBareValues += values.filter { visible.insert($0).inserted }
+        return places
+    }
+
+    /// The number of labels that appear neither with their names nor as bare values.
+    package var omittedCount: Int {
+        let visible = visibleValues
+        let omitted = columns.count { column in
+            !column.isShown
+                && column.bareValues.count(where: visible.contains) < column.values.count { $0 != nil }
+        }
+        return omitted + ignoredCount
+    }
+
+    private var visibleValues: Set<String> {
+        mentionedValues.union(shownBareValues + columns.filter(\.isShown).flatMap(\.bareValues))
+    }
+
     /// Shows the wanted labels in order, within `budget` characters. A label that is too long for the
     /// remaining space is skipped, so that shorter ones after it are still shown.
     private mutating func show(budget: Int, where isWanted: (Column, _ shown: [Column]) -> Bool) {
@@ -133,7 +178,7 @@ package struct AlertPlaces: Sendable {
     private mutating func showAudible(of alerts: [LabelSet], budget: Int) {
         let host = Self.hostLabels.first { name in alerts.contains { $0[name] != nil } }
         self = showing(host.map { [$0] } ?? [])
-        show(budget: columns.filter(\.isShown).reduce(budget) { $0 - $1.length }) { column, shown in
+        show(budget: budget) { column, shown in
             !shown.contains { $0.values == column.values }
                 && !alerts.contains { $0[column.name].map(SpokenText.hasID) == true }
         }
@@ -171,8 +216,9 @@ package struct AlertPlaces: Sendable {
         of kind: PageSummary.Kind, among sameNameAlerts: [NotifiedAlert], _ wording: LabelWording
     ) {
         func headline(_ alert: NotifiedAlert) -> String {
-            let text = wording.shortened(PageSummary.firstLine(alert.headline))
-            return text.hasSuffix(".") ? String(text.dropLast()) : text
+            let text = alert.headline
+            let line = wording.isSpoken ? PageSummary.firstLine(text) : PageSummary.markedFirstLine(text)
+            return PageSummary.withoutFullStop(wording.shortened(line))
         }
         guard Set(sameNameAlerts.map { headline($0).filter(\.isLetter) }).count > 1 else { return }
         let values = kind.alerts.prefix(PageSummary.maxNamed).map(headline).map { $0.isEmpty ? nil : $0 }

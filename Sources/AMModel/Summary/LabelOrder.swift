@@ -6,13 +6,13 @@ package struct LabelOrder: Sendable {
     /// The labels that Prometheus and its operator add to a scraped series, and the ID of a Kubernetes
     /// object.
     private static let scrapeLabels: [String] = [
-        "instance", "pod", "service", "namespace", "container", "job", "endpoint", "metrics_path",
+        "instance", "pod", "namespace", "service", "container", "job", "endpoint", "metrics_path",
         "prometheus", "prometheus_replica", "uid",
     ]
 
     /// The label names in display order. First come the labels whose values differ among the alerts, those
     /// with the most distinct values first. Then come the labels that only these alerts share, and last those
-    /// that all alerts of the page share. Ties are in alphabetical order, with `scrapeLabels` last.
+    /// that all alerts of the page share. Ties are decided by `tieRank`, and then alphabetically.
     /// `alertname` and `severity` are left out, because the title has them.
     package let names: [String]
     /// The labels with opaque IDs that distinguish no more alerts than the readable labels do, such as `uid`
@@ -39,13 +39,29 @@ package struct LabelOrder: Sendable {
         names = visible.map { name -> (Int, Int, Int, String) in
             let column = columns[name] ?? []
             let valueCount = Set(column).count + (column.count < alerts.count ? 1 : 0)
-            let scrapeRank = Self.scrapeLabels.firstIndex(of: name) ?? -1
             return (
-                redundant.contains(name) ? 0 : -valueCount, sharedNames.contains(name) ? 1 : 0, scrapeRank,
+                redundant.contains(name) ? 0 : -valueCount, sharedNames.contains(name) ? 1 : 0,
+                Self.tieRank(name),
                 name
             )
         }
         .sorted { $0 < $1 }.map(\.3)
+    }
+
+    /// Ordinary names come first, then `scrapeLabels`. A name of three or more words, such as
+    /// `app_kubernetes_io_name`, is usually copied metadata, and comes between `container` and `job`.
+    private static func tieRank(_ name: String) -> Int {
+        let isLong = name.utf8.split { "_./- ".utf8.contains($0) }.count >= 3
+        guard let index = scrapeLabels.firstIndex(of: isLong ? "container" : name) else { return -1 }
+        return 2 * index + (isLong ? 1 : 0)
+    }
+
+    /// Whether a value says nothing without its name, because it is an ID, a number or a boolean.
+    static func needsName(_ label: Label) -> Bool {
+        let digits = label.value.utf8.dropFirst(label.value.hasPrefix("-") ? 1 : 0)
+        let parts = digits.split(separator: UInt8(ascii: "."), maxSplits: 1, omittingEmptySubsequences: false)
+        return parts.allSatisfy { isNumber(String(decoding: $0, as: UTF8.self)) } || isID(label)
+            || ["true", "false"].contains(label.value.prefix(6).lowercased())
     }
 
     /// Whether a label is the ID of a Kubernetes object, or its value contains a UUID or a hash.

@@ -99,6 +99,26 @@ package struct PageSummary: Sendable {
     package static func firstLine(_ text: String) -> String {
         String(text.drop(while: \.isWhitespace).prefix { !$0.isNewline })
     }
+
+    /// The first line, followed by three dots if the text goes on. Lines of the form `NAME = …` do not count,
+    /// because they continue no sentence.
+    package static func markedFirstLine(_ text: String) -> String {
+        let rest = text.drop(while: \.isWhitespace).drop { !$0.isNewline }
+        let goesOn = rest.split(whereSeparator: \.isNewline).contains { line in
+            let words = line.split(maxSplits: 2, whereSeparator: \.isWhitespace)
+            return !words.isEmpty && words.dropFirst().first != "="
+        }
+        var first = firstLine(text)
+        guard goesOn else { return first }
+        while let last = first.last, last == "." || last.isWhitespace { first.removeLast() }
+        // A phone would take the dots for a part of the URL.
+        return first + (TextURLs.split(first).last?.isURL == true ? " ..." : "...")
+    }
+
+    /// Removes a final full stop, but not the three dots that mark a cut.
+    package static func withoutFullStop(_ text: String) -> String {
+        text.hasSuffix(".") && !text.hasSuffix("...") ? String(text.dropLast()) : text
+    }
 }
 
 extension PageSummary.Kind {

@@ -15,6 +15,8 @@ extension TemplateData {
         var groupingDelay = GoDuration.zero
         /// Whether `.Summary` is shortened for an SMS.
         var isSMS = false
+        /// Whether an SMS has room for the values of the labels that do not fit with their names.
+        var hasBareValues = true
     }
 
     static let methods = [
@@ -43,7 +45,7 @@ extension TemplateData.Subject {
         let age = AlertAge(at: now, reason: reason, groupingDelay: groupingDelay)
         return TelephoneText(
             alerts, groupLabels: groupLabels.withoutBorrowed, reason: reason, isSpoken: isSpoken,
-            isSMS: isSMS, age: age
+            isSMS: isSMS, hasBareValues: hasBareValues, age: age
         ).text
     }
 

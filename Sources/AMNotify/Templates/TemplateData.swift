@@ -56,9 +56,10 @@ package final class TemplateData: TemplateObject {
     }
 
     /// A copy whose `.Summary` is shortened for an SMS.
-    var forSMS: TemplateData {
+    func forSMS(hasBareValues: Bool) -> TemplateData {
         var subject = subject
         subject.isSMS = true
+        subject.hasBareValues = hasBareValues
         return TemplateData(
             Array(fields.dropLast()), about: subject, routeLabelsAreRendered: true, common: common)
     }

@@ -61,7 +61,7 @@ interface LineLabel {
   /** Whether it differs among the alerts of the name, or the settings put it first. */
   isLeading: boolean;
   isHost?: boolean;
-  /** Whether it comes from the scrape, is a redundant ID, or is known because all alerts have it. */
+  /** Whether it comes from the scrape, has a long name, is a redundant ID, or is known because all alerts have it. */
   isMinor?: boolean;
 }
 

@@ -107,7 +107,7 @@ struct DistinctTextTests {
                     return alert
                 }
                 let text = TelephoneText(
-                    alerts + beside, groupLabels: [:], reason: reason, isSpoken: isSpoken
+                    alerts + beside, groupLabels: [:], reason: reason, isSpoken: isSpoken, isSMS: !isSpoken
                 ).text
                 let part = Self.part(of: text, about: reason)
                 #expect(things.filter { part.contains($0) } == [changed], "seed \(seed): \(text)")
@@ -124,13 +124,15 @@ struct DistinctTextTests {
     @Test(arguments: [false, true]) func `a lone alert names its service and its cluster`(isSpoken: Bool) {
         let alert = Attempts.alert(LabelSet(Self.surroundings + [Label("service", "cart")]))
         #expect(
-            TelephoneText([alert], groupLabels: [:], isSpoken: isSpoken).text.hasSuffix(
+            TelephoneText([alert], groupLabels: [:], isSpoken: isSpoken, isSMS: !isSpoken).text.hasSuffix(
                 "On cluster eu-1, team core, service cart, prometheus monitoring/k8s."))
     }
 
     @Test(arguments: rules) func `a lone alert says what is broken`(rule: Rule) {
         let alert = rule.alert(about: rule.things[0], adding: Self.surroundings)
-        #expect(TelephoneText([alert], groupLabels: [:], isSpoken: false).text.contains(rule.things[0]))
+        #expect(
+            TelephoneText([alert], groupLabels: [:], isSpoken: false, isSMS: true).text.contains(
+                rule.things[0]))
     }
 
     @Test func `a storm of all rules leaves room for a subject and a link`() {

@@ -8,7 +8,7 @@ import Testing
 @testable import AMNotify
 
 /// One attempt of an entry, against a service that always gives the same response.
-private struct Sent {
+struct TwilioAttempt {
     static let account = "account_sid: AC1, auth_token: HUSH-token, from: '+12125550100'"
 
     let ending: DeliveryAttempt.Ending
@@ -64,6 +64,8 @@ extension NotifiedAlert {
 }
 
 struct TwilioTests {
+    private typealias Sent = TwilioAttempt
+
     private static let start = #"<?xml version="1.0" encoding="UTF-8"?><Response>"#
 
     @Test func `a text message has status, name, count and summary, and the link last`() async throws {
@@ -224,7 +226,10 @@ struct TwilioTests {
             many + [Label("alertname", "A"), Label("instance", "db1"), Label("node", "n1")])
         let body = try await Sent(keys, summary: text) { $0.alerts[0].labels = labels }["Body"]
         let further = many.prefix(10).map { "\($0.name) \($0.value)" }.joined(separator: ", ")
-        #expect(body.hasSuffix(" On \(further), node n1, instance db1. http://am/ack/TOKEN"), "\(body)")
+        let bare = many.dropFirst(10).map(\.value).joined(separator: ", ")
+        #expect(
+            body.hasSuffix(" On \(further), node n1, instance db1, also \(bare). http://am/ack/TOKEN"),
+            "\(body)")
     }
 
     @Test(arguments: [("", "Runbook: https://r/1"), ("http://am/ack/TOKEN", "http://am/ack/TOKEN")])
@@ -236,7 +241,7 @@ struct TwilioTests {
                 "summary": "\nFull.\nVery.", "description": "Act.\n cluster:eu", "runbook_url": "https://r/1",
             ])
         let body = try await Sent { ($0.alerts, $0.ackURL) = ([alert], link) }["Body"]
-        #expect(body == "[FIRING:1] DiskFull Firing for 17 minutes. Full. Act. On cluster eu. \(end)")
+        #expect(body == "[FIRING:1] DiskFull Firing for 17 minutes. Full... Act... On cluster eu. \(end)")
         #expect(
             TelephoneText([alert], groupLabels: [:], isSpoken: false).text == "Full. Very. Act. cluster:eu")
     }

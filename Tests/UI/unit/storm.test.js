@@ -4,7 +4,6 @@ import { deepEqual } from "node:assert/strict";
 import { test } from "node:test";
 import { byPriority } from "../../../Sources/CWebUI/ui/js/model/alert.js";
 import { describeEscalation, escalationTarget } from "../../../Sources/CWebUI/ui/js/model/escalation.js";
-import { LineWriter } from "../../../Sources/CWebUI/ui/js/model/lines.js";
 import { notificationCounts } from "../../../Sources/CWebUI/ui/js/model/records.js";
 import { DEFAULT_SETTINGS } from "../../../Sources/CWebUI/ui/js/model/settings.js";
 import { countNames, fittingCount, sharedLabels } from "../../../Sources/CWebUI/ui/js/model/storm.js";
@@ -46,19 +45,6 @@ test("shared labels are counted exactly, without those about the source", () => 
     sharedLabels(alerts, DEFAULT_SETTINGS).map(({ value, percent }) => `${value} ${percent}`),
     ["linux 99", "eu 50", "us 40", "prod 100"],
   );
-});
-
-test("a heading keeps a label in which a single alert differs", () => {
-  for (const [odd, subtitle] of [
-    ["eu", ""],
-    ["us", "cluster eu"],
-  ]) {
-    const lines = new LineWriter(
-      many(2000, (n) => ({ cluster: n === 1 ? odd : "eu" })),
-      DEFAULT_SETTINGS,
-    );
-    deepEqual(lines.titleOf({ alertname: "A", cluster: "eu" }), { title: "A", subtitle });
-  }
 });
 
 test("what fits leaves room at the end, and is never nothing", () => {

@@ -66,7 +66,12 @@ struct Twilio: Integration {
     /// The built-in template then gets all their alerts as one group. A custom template may expect the alerts
     /// of a single group, so it gets only the most urgent group. An overview of all groups is put before its
     /// output.
-    private func text(_ rendering: Rendering) -> String {
+    private func text(_ rendering: Rendering, hasBareValues: Bool = true) -> String {
+        func render(_ template: MessageTemplate, _ rendering: Rendering) -> String {
+            var rendering = rendering
+            if call == nil { rendering.data = rendering.data.forSMS(hasBareValues: hasBareValues) }
+            return rendering.mainText(template, "message").trimmingWhiteSpace()
+        }
         // Count distinct groups: the same group can be bundled twice if several receivers have this number.
         guard Set(rendering.notification.bundled.map(\.groupKey)).count > 1 else {
             return render(message, rendering)
@@ -81,12 +86,6 @@ struct Twilio: Integration {
         return overview.shortText + " First: " + render(message, rendering)
     }
 
-    private func render(_ template: MessageTemplate, _ rendering: Rendering) -> String {
-        var rendering = rendering
-        if call == nil { rendering.data = rendering.data.forSMS }
-        return rendering.mainText(template, "message").trimmingWhiteSpace()
-    }
-
     private func content(_ rendering: Rendering) -> [(String, String)] {
         let whole = text(rendering)
         let fitted: TwilioText
@@ -98,7 +97,9 @@ struct Twilio: Integration {
                 saying: whole, in: call,
                 prompt: CallKey.prompt(escalatingTo: rendering.notification.nextReceivers))
         } else {
-            fitted = TwilioText(message: whole)
+            // Truncation removes the end, so bare values would displace another alert or a link there.
+            let fits = whole.utf16.count <= TwilioText.maxLength.message
+            fitted = TwilioText(message: fits ? whole : text(rendering.withoutReports, hasBareValues: false))
         }
         if fitted.isCut {
             rendering.warn("Truncated message", [LogField("group_key", rendering.notification.groupKey)])

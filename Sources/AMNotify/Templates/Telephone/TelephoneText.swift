@@ -6,7 +6,7 @@ internal import AMModel
 /// A *kind* is the set of alerts with the same state, name and severity. The most urgent kind, the *lead*, is
 /// described with its annotations. The other kinds get only their name and *location*: the labels, such as
 /// `instance`, that tell their alerts apart. The remaining labels are *further labels*, for which an SMS has
-/// a fixed allowance.
+/// a fixed allowance. Those that exceed it follow as *bare values*, without their names.
 struct TelephoneText {
     private typealias Kind = PageSummary.Kind
 
@@ -19,6 +19,8 @@ struct TelephoneText {
     private static let placesBudget = (written: 450, spoken: 300)
     /// How many Unicode scalars the further labels may add to an SMS, however long its text is.
     private static let furtherLabelAllowance = 200
+    /// How many more the bare values and the count of omitted labels may add.
+    private static let bareValueAllowance = 150
     /// The maximum number of further labels to try for an SMS, which is more than can ever fit.
     private static let maxFurtherLabels = 100
 
@@ -28,6 +30,7 @@ struct TelephoneText {
     private let reason: NotifyReason
     private let isSpoken: Bool
     private let isSMS: Bool
+    private let hasBareValues: Bool
     /// How long the most urgent alert has been firing, or nil if it is new.
     private let age: String?
     /// The most urgent kind. Nil in an overview, which describes no kind.
@@ -43,7 +46,7 @@ struct TelephoneText {
     /// - Parameter isOverview: Whether to list the names and locations of all alerts, without descriptions.
     init(
         _ alerts: [NotifiedAlert], groupLabels: LabelSet, reason: NotifyReason = .unknown, isSpoken: Bool,
-        isSMS: Bool = false, age: AlertAge? = nil, isOverview: Bool = false
+        isSMS: Bool = false, hasBareValues: Bool = true, age: AlertAge? = nil, isOverview: Bool = false
     ) {
         let summary = PageSummary(alerts)
         let kinds = summary.kindsSplitIntoNewAndKnown
@@ -52,6 +55,7 @@ struct TelephoneText {
         )
         (self.groupLabels, self.reason, self.isSpoken) = (groupLabels, reason, isSpoken)
         self.isSMS = isSMS && !isSpoken
+        self.hasBareValues = hasBareValues
         self.age = summary.lead.flatMap { age?.words(for: $0) }
         let others = kinds.indices.dropFirst(isOverview ? 0 : 1)
         let byState = PageSummary.State.allCases.map { state in
@@ -71,20 +75,38 @@ struct TelephoneText {
         return whole.shortText
     }
 
-    /// The text with as many further labels as their allowance holds. Each kind gets its first one before any
-    /// kind gets its second.
+    /// The text with as many further labels as their allowances hold: first with their names, then as bare
+    /// values. The rest are counted.
     private var smsText: String {
-        let limit = shortText.unicodeScalars.count + Self.furtherLabelAllowance
+        let named = filled(allowance: Self.furtherLabelAllowance) { $0.showing([$1]) }
+        guard hasBareValues else { return named.shortText }
+        let allowance = Self.bareValueAllowance - " \(named.omittedLabels)".count
+        let whole = named.filled(allowance: allowance) { $0.showingValues(of: $1) }
+        return Self.join([whole.shortText, whole.omittedLabels])
+    }
+
+    /// For example `+3 labels.`, or empty if no label is omitted.
+    private var omittedLabels: String {
+        let count = places.compactMap { $0?.omittedCount }.reduce(0, +)
+        return count == 0 ? "" : "+\(count) label\(count == 1 ? "" : "s")."
+    }
+
+    /// Returns a copy whose text has grown by at most `allowance` Unicode scalars. Each kind gets its first
+    /// further label before any kind gets its second.
+    private func filled(allowance: Int, by show: (AlertPlaces, _ name: String) -> AlertPlaces)
+        -> TelephoneText
+    {
+        let limit = shortText.unicodeScalars.count + allowance
         let further = places.enumerated().flatMap { kind, places in
             (places?.furtherLabels ?? []).enumerated().map { (rank: $0, kind: kind, name: $1) }
         }
         var filled = self
         for label in further.sorted(by: { $0 < $1 }).prefix(Self.maxFurtherLabels) {
             var longer = filled
-            longer.places[label.kind] = filled.places[label.kind]?.showing([label.name])
+            longer.places[label.kind] = filled.places[label.kind].map { show($0, label.name) }
             if longer.shortText.unicodeScalars.count <= limit { filled = longer }
         }
-        return filled.shortText
+        return filled
     }
 
     /// The text without further labels: only names, states and the labels that distinguish the alerts.
@@ -180,7 +202,9 @@ struct TelephoneText {
             $0.headline == firstHeadline
         }
         let parts = (hasOneHeadline ? [firstHeadline, details] : [firstHeadline]).map(excerpt)
-        let first = line(Self.join(Self.distinct(parts)), limit: Self.maxLength.first)
+        // A description often has the summary as its first line.
+        let unrepeated = parts.filter { !parts.contains(PageSummary.withoutFullStop($0) + "...") }
+        let first = line(Self.join(Self.distinct(unrepeated)), limit: Self.maxLength.first)
         return { [self] in $0.headline == firstHeadline ? first : line(excerpt($0.headline)) }
     }
 
@@ -224,7 +248,7 @@ struct TelephoneText {
         }
         let headline =
             isPage ? words(ofPage: first, limit: Self.maxLength.first) : line(excerpt(first.headline))
-        return headline.hasSuffix(".") ? String(headline.dropLast()) : headline
+        return PageSummary.withoutFullStop(headline)
     }
 
     /// A sentence for the new alerts, and one for each state.
@@ -241,9 +265,8 @@ struct TelephoneText {
             let (first, named) = (kinds[section[0]], Self.named(of: section))
             let rest = section.dropFirst(named.count).map { kinds[$0].alerts.count }
             let counted = rest.isEmpty ? [] : ["and \(rest.reduce(0, +)) alerts of \(rest.count) other kinds"]
-            return (
-                first.state, "\(word(for: first)): \((named.map(entry) + counted).joined(separator: "; "))."
-            )
+            let list = (named.map(entry) + counted).joined(separator: "; ")
+            return (first.state, "\(word(for: first)): \(list)\(list.hasSuffix("...") ? "" : ".")")
         }
     }
 
@@ -255,7 +278,8 @@ struct TelephoneText {
 
     /// A call and an SMS have only the first line of an annotation.
     private func excerpt(_ annotation: String) -> String {
-        isSpoken || isSMS ? PageSummary.firstLine(annotation) : annotation
+        if isSMS { return PageSummary.markedFirstLine(annotation) }
+        return isSpoken ? PageSummary.firstLine(annotation) : annotation
     }
 
     /// Joins the parts. For a call, also removes duplicate sentences: a description often begins with its

@@ -4,6 +4,7 @@ const phoneMedia = matchMedia("(max-width: 44rem)");
 const narrowMedia = matchMedia("(max-width: 68rem)");
 const touchMedia = matchMedia("(pointer: coarse)");
 const remSize = Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
+const rootFontFamily = getComputedStyle(document.documentElement).fontFamily;
 
 /** Kept, because asking for it makes the browser lay out the page. */
 let knownWidth = innerWidth;
@@ -39,6 +40,27 @@ export function widestName(names) {
   ruler.font = `600 ${rem(0.875)}px ${getComputedStyle(document.body).fontFamily}`;
   const longest = [...new Set(names)].sort((a, b) => b.length - a.length).slice(0, 5);
   return Math.ceil(Math.max(0, ...longest.map((name) => ruler?.measureText(name).width ?? 0))) + 4;
+}
+
+/** @type {OffscreenCanvasRenderingContext2D | null | undefined} */
+let smallRuler;
+/** @type {Map<string, number>} */
+const smallWidths = new Map();
+
+/**
+ * The width of the first 200 characters of a text in the size `--t-12`, in pixels.
+ * @param {string} text
+ */
+export function smallTextWidth(text) {
+  if (smallRuler === undefined) {
+    smallRuler = new OffscreenCanvas(1, 1).getContext("2d");
+    if (smallRuler) smallRuler.font = `${rem(0.75)}px ${rootFontFamily}`;
+  }
+  if (smallWidths.size > 5000) smallWidths.clear();
+  const start = text.slice(0, 200);
+  const width = smallWidths.get(start) ?? smallRuler?.measureText(start).width ?? start.length * rem(0.45);
+  smallWidths.set(start, width);
+  return width;
 }
 
 /**

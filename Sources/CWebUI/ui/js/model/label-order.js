@@ -5,11 +5,12 @@ import { labelValue } from "../filter/matcher.js";
 
 /** The labels that Prometheus and its operator add to a scraped series, and the ID of a Kubernetes object. */
 const SCRAPE_LABELS =
-  "instance pod service namespace container job endpoint metrics_path prometheus prometheus_replica uid".split(
+  "instance pod namespace service container job endpoint metrics_path prometheus prometheus_replica uid".split(
     " ",
   );
 const HOST_LABELS = ["node", "host", "hostname", "instance"];
 const UUID_OR_HASH = /[\da-f-]{32}/;
+const NUMBER_OR_BOOLEAN = /^(-?\d*(\.\d*)?|true|false)$/i;
 const WORD_CHARACTER = /[\p{Alphabetic}\p{Nd}_-]/u;
 
 /**
@@ -18,8 +19,22 @@ const WORD_CHARACTER = /[\p{Alphabetic}\p{Nd}_-]/u;
  */
 export const isHiddenLabel = (name) => name.startsWith("__");
 
-/** @param {string} name */
-export const isScrapeLabel = (name) => SCRAPE_LABELS.includes(name);
+/**
+ * Ordinary names come first, with a negative rank, then the scrape labels. A name of three or more words, such as
+ * `app_kubernetes_io_name`, is usually copied metadata, and comes between `container` and `job`.
+ * @param {string} name
+ */
+export const tieRank = (name) =>
+  name.split(/[_./ -]/).filter(Boolean).length >= 3
+    ? SCRAPE_LABELS.indexOf("container") + 0.5
+    : SCRAPE_LABELS.indexOf(name);
+
+/**
+ * Whether a value says nothing without its name, because it is an ID, a number or a boolean.
+ * @param {{name: string, value: string}} label
+ */
+export const needsName = ({ name, value }) =>
+  name === "uid" || UUID_OR_HASH.test(value) || NUMBER_OR_BOOLEAN.test(value);
 
 /**
  * The name of the label that says best on which host an alert fires.
@@ -48,7 +63,7 @@ export function countValues(alerts) {
 
 /**
  * The labels that differ among the alerts of a name, most values first; then those that other alerts lack; then
- * those of all alerts. Ties are in alphabetical order, with the scrape labels last.
+ * those of all alerts. Ties are decided by `tieRank`, and then alphabetically.
  * @param {string[]} names
  * @param {Map<string, number>} valueCounts among the alerts of the name
  * @param {Labels} shared the labels that all alerts have
@@ -60,7 +75,7 @@ export function sortLabelNames(names, valueCounts, shared) {
       (a, b) =>
         (valueCounts.get(b) ?? 1) - (valueCounts.get(a) ?? 1) ||
         Number(Object.hasOwn(shared, a)) - Number(Object.hasOwn(shared, b)) ||
-        SCRAPE_LABELS.indexOf(a) - SCRAPE_LABELS.indexOf(b) ||
+        tieRank(a) - tieRank(b) ||
         (a < b ? -1 : 1),
     );
 }

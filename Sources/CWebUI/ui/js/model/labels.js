@@ -53,15 +53,12 @@ export const labelsText = (labels) =>
 /**
  * What a group with these labels is called.
  * @param {Labels} labels
- * @param {Labels} common labels to leave out beside a name
  */
-export function groupTitle(labels, common = {}) {
+export function groupTitle(labels) {
   const { alertname, ...others } = labels;
   if (isManualPage(labels)) return { title: alertname, subtitle: `for ${labels[PAGE_TARGET_LABEL]}` };
   if (!alertname) return { title: labelsText(others) || "Ungrouped", subtitle: "" };
-  const telling = Object.entries(others).filter(
-    ([name, value]) => common[name] !== value && !isHiddenLabel(name),
-  );
+  const telling = Object.entries(others).filter(([name]) => !isHiddenLabel(name));
   return { title: alertname, subtitle: telling.map((pair) => pair.join(" ")).join(", ") };
 }
 

@@ -1,8 +1,15 @@
 // What a line about an alert says: the text that tells it from the others, and its labels in order.
 
 import { unique } from "./collections.js";
-import { countValues, endOfValue, hostLabelOf, isScrapeLabel, sortLabelNames } from "./label-order.js";
-import { commonLabels, groupTitle } from "./labels.js";
+import {
+  countValues,
+  endOfValue,
+  hostLabelOf,
+  isHiddenLabel,
+  sortLabelNames,
+  tieRank,
+} from "./label-order.js";
+import { commonLabels } from "./labels.js";
 import { isManualPage, PAGE_TARGET_LABEL } from "./page-labels.js";
 
 /** Labels are counted on this many alerts at most. */
@@ -61,28 +68,19 @@ export class LineWriter {
     return line;
   }
 
-  /**
-   * What a group is called, without the labels that every alert has. One that nearly all have stays, since in an
-   * outage it names the cluster that has failed.
-   * @param {Labels} labels
-   */
-  titleOf(labels) {
-    return groupTitle(labels, this.#known);
-  }
-
   /** @param {Described} alert */
   #labelsOf({ labels }) {
-    const { firstLabels, hiddenLabels, severityLabel } = this.#settings;
+    const { firstLabels } = this.#settings;
     const counts = this.#valueCountsOf(labels.alertname);
     const first = firstLabels.filter((name) => Object.hasOwn(labels, name));
     return unique([...first, ...sortLabelNames(Object.keys(labels), counts, this.#common)])
-      .filter((name) => !["alertname", severityLabel, ...hiddenLabels].includes(name))
+      .filter((name) => isListedLabel(name, this.#settings))
       .map((name) => ({
         name,
         value: labels[name],
         isLeading: first.includes(name) || (counts.get(name) ?? 1) > 1,
         isHost: name === hostLabelOf(labels),
-        isMinor: isScrapeLabel(name) || counts.get(name) === 0 || Object.hasOwn(this.#known, name),
+        isMinor: tieRank(name) >= 0 || counts.get(name) === 0 || Object.hasOwn(this.#known, name),
       }));
   }
 
@@ -133,6 +131,17 @@ export class LineWriter {
     return counts;
   }
 }
+
+/**
+ * Whether lists show a label beside an alert's text. Its name and its severity have places of their own.
+ * @param {string} name
+ * @param {Settings} settings
+ */
+export const isListedLabel = (name, { firstLabels, hiddenLabels, severityLabel }) =>
+  name !== "alertname" &&
+  name !== severityLabel &&
+  !hiddenLabels.includes(name) &&
+  (!isHiddenLabel(name) || firstLabels.includes(name));
 
 /**
  * The line of a manual page: its text, its sender and its target.

@@ -2,7 +2,7 @@
 
 import { labelValue } from "../filter/matcher.js";
 import { compareText } from "../text/words.js";
-import { isHiddenLabel } from "./label-order.js";
+import { isHiddenLabel, tieRank } from "./label-order.js";
 import { sampleOf, tellsOfSource } from "./lines.js";
 import { kindsByUrgency } from "./urgency.js";
 
@@ -60,6 +60,7 @@ export function sharedLabels(alerts, { severityLabel, hiddenLabels }) {
         Number(grouping.has(b.name)) - Number(grouping.has(a.name)) ||
         Number(a.percent === 100) - Number(b.percent === 100) ||
         b.percent - a.percent ||
+        tieRank(a.name) - tieRank(b.name) ||
         compareText(a.name + a.value, b.name + b.value),
     );
 }

@@ -15,6 +15,7 @@ import { h } from "../dom/h.js";
 import { applyFilter, writeFilter } from "../filter/terms.js";
 import { unique } from "../model/collections.js";
 import { groupAlerts, unacknowledged } from "../model/groups.js";
+import { groupTitle } from "../model/labels.js";
 import { countSeverities, severityCount } from "../model/severity.js";
 import { nameCounts, namesFirst, sortByUrgency } from "../model/urgency.js";
 import { roughDuration } from "../text/duration.js";
@@ -115,7 +116,7 @@ function fittingGroups(groups) {
 /** @param {Group} group */
 function tile({ key, alerts, labels }) {
   const [worst] = alerts;
-  const { title, subtitle } = store.lines.titleOf(labels);
+  const { title, subtitle } = groupTitle(labels);
   const owner = worst.acknowledgement?.raw.createdBy;
   const isUnconfirmed = worst.isUnconfirmed && unacknowledged(alerts).every((alert) => alert.isUnconfirmed);
   const state = owner

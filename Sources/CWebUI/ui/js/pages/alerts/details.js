@@ -31,7 +31,7 @@ import { withQuery } from "../../model/address.js";
 import { currentEpisode, pastEpisodes } from "../../model/episodes.js";
 import { comingEvents, explainGroup, pastEvents } from "../../model/explain.js";
 import { leadingGroup, membersOf, unacknowledged } from "../../model/groups.js";
-import { orderedLabels } from "../../model/labels.js";
+import { groupTitle, orderedLabels } from "../../model/labels.js";
 import { textsOf } from "../../model/lines.js";
 import { isManualPage, PAGE_ID_LABEL, withoutBorrowed } from "../../model/page-labels.js";
 import { describeRecord } from "../../model/records.js";
@@ -98,7 +98,7 @@ function knownAlert(alert, facts) {
     unacknowledged(membersOf(store.alerts, group)).filter((other) => other !== alert).length;
   const rest = alert.condition !== "firing" && restOfGroup([alert]);
   return [
-    aboutAlert(alert, store.lines.titleOf(alert.memberships[0]?.labels ?? {}).subtitle),
+    aboutAlert(alert, groupTitle(alert.memberships[0]?.labels ?? {}).subtitle),
     actionButtons(alert, facts),
     rest && h("p.outcome", rest),
     suppressions(alert, facts),

@@ -13,9 +13,10 @@ import { h } from "../../dom/h.js";
 import { isNarrow, isPhone, widestName } from "../../dom/layout.js";
 import { clamp, Memo, memoize } from "../../model/collections.js";
 import { currentEpisode } from "../../model/episodes.js";
-import { labelsKey, labelsText, pickLabels } from "../../model/labels.js";
+import { groupTitle, labelsKey, labelsText, pickLabels } from "../../model/labels.js";
 import { MINUTE } from "../../text/duration.js";
 import { formatNumber, joinPresent, plural } from "../../text/words.js";
+import { labelLine } from "./label-line.js";
 import { notifiedList, notifiedPhrase } from "./notified.js";
 import { alertRow, cursorProps } from "./row.js";
 import { groupHeadings, tableHeadings } from "./toolbar.js";
@@ -24,7 +25,7 @@ const nameWidth = memoize((/** @type {Alert[]} */ alerts) => widestName(alerts.m
 
 /** @param {AlertList} list */
 export function alertListView(list) {
-  const { row, padding, heading, footer } = list.sizes;
+  const { row, padding, heading, footer, labels } = list.sizes;
   const hasExtras = !list.isTable && !address.id && !isNarrow();
   const columns = settings.columns.map(() => "minmax(0, 6.5rem)").join(" ");
   return h(
@@ -36,6 +37,7 @@ export function alertListView(list) {
         "--padding": `${padding}px`,
         "--heading": `${heading}px`,
         "--footer": `${footer}px`,
+        "--label-line": `${labels}px`,
         "--label-columns": columns,
         "--name-column": list.isTable ? `clamp(9rem, ${nameWidth(list.alerts)}px, 32cqw)` : undefined,
       },
@@ -54,16 +56,13 @@ export function alertListView(list) {
           class: [
             worst.state === "firing" && `edge-${worst.severity.level}`,
             list.rowCount(group) > 5 && "tall",
+            list.rowHeight(group, row) < row && "lone",
           ],
         },
-        h(
-          "div.members",
-          groupHeader(list, group),
-          rowsView(list, group, visible),
-          restButton(list, group),
-          footer > 0 && h("div.group-foot", notifiedPhrase(group), groupButtons(group)),
-        ),
+        h("div.members", groupHeader(list, group), rowsView(list, group, visible), restButton(list, group)),
         hasExtras && [store.has("history") && groupLane(group), notifiedList(group)],
+        labelLine(list, group),
+        footer > 0 && h("div.group-foot", notifiedPhrase(group), groupButtons(group)),
       );
     }),
     h("p.position", { "aria-live": "polite" }, cursorPosition(list)),
@@ -90,7 +89,7 @@ function newsButton(list) {
  * @param {Period} visible
  */
 function rowsView(list, group, visible) {
-  const { row } = list.sizes;
+  const row = list.rowHeight(group);
   const count = list.rowCount(group);
   const [first, end] = [Math.floor(visible.from / row), Math.ceil(visible.to / row)].map((index) =>
     clamp(index, 0, count),
@@ -110,7 +109,7 @@ function rowsView(list, group, visible) {
  * @param {Group} group
  */
 function groupHeader(list, group) {
-  const { title, subtitle } = store.lines.titleOf(group.labels);
+  const { title, subtitle } = groupTitle(group.labels);
   const isOpen = list.rowCount(group) > 0;
   const count = group.alerts.length > 1 && plural(group.alerts.length, "alert");
   return h(

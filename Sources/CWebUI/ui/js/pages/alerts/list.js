@@ -10,6 +10,8 @@ import { VirtualList } from "../../dom/virtual-list.js";
 import { groupingOfQuery } from "../../model/alert-query.js";
 import { clamp, Memo, memoize } from "../../model/collections.js";
 import { describeChanges, Group, groupAlerts, sortAlerts } from "../../model/groups.js";
+import { labelLineTest } from "../../model/label-line.js";
+import { pickLabels } from "../../model/labels.js";
 import { SETTING_CHOICES } from "../../model/settings.js";
 import { isStorm } from "../../model/storm.js";
 import { namesFirst, rarestFirst } from "../../model/urgency.js";
@@ -59,6 +61,13 @@ export class AlertList {
   #changes = memoize(describeChanges);
   /** @type {Memo<Group[]>} */
   #grouped = new Memo();
+  /**
+   * Which groups have a label line. Its labels are only collected for the groups that are drawn.
+   * @type {Map<Group, Labels | undefined>}
+   */
+  #labelLines = new Map();
+  /** @type {Memo<Map<Group, Labels | undefined>>} */
+  #labelLinesMemo = new Memo();
 
   get isTable() {
     return chosenInQuery("view", SETTING_CHOICES.layout, settings.layout) === "table";
@@ -68,11 +77,51 @@ export class AlertList {
   get sizes() {
     if (isPhone()) {
       const footer = store.canWrite || store.has("groups") ? rem(3) : 0;
-      return { row: rem(this.isTable ? 4.25 : 4), padding: rem(0.25), heading: rem(2.75), footer };
+      return {
+        row: rem(this.isTable ? 4.25 : 4),
+        padding: rem(0.25),
+        heading: rem(2.75),
+        footer,
+        labels: rem(2.5),
+      };
     }
     const isDense = settings.density === "dense";
     const row = rem(isDense ? 1.5 : isTouch() ? 2.75 : 2);
-    return { row, padding: rem(isDense ? 0.125 : 0.375), heading: rem(isTouch() ? 2.75 : 1.75), footer: 0 };
+    const [heading, labels] = (isTouch() ? [2.75, 2.75] : [1.75, 1.5]).map(rem);
+    return { row, padding: rem(isDense ? 0.125 : 0.375), heading, footer: 0, labels };
+  }
+
+  /** About how many characters a group's title has for its labels. */
+  get #titleRoom() {
+    return isNarrow() ? 58 : 70;
+  }
+
+  /** @param {Group} group */
+  hasLabelLine(group) {
+    return this.#labelLines.has(group);
+  }
+
+  /**
+   * The labels that a group shows on its label line instead of in each row.
+   * @param {Group} group
+   * @returns {Labels}
+   */
+  lineLabels(group) {
+    if (!this.hasLabelLine(group)) return {};
+    const [{ labels }] = group.alerts;
+    const shared =
+      this.#labelLines.get(group) ??
+      pickLabels(labels, Object.keys(labels).filter(labelLineTest(group, settings, this.#titleRoom)));
+    this.#labelLines.set(group, shared);
+    return shared;
+  }
+
+  /**
+   * In pixels. On a phone, the row of a lone alert needs no line for labels.
+   * @param {Group} group
+   */
+  rowHeight(group, usual = this.sizes.row) {
+    return group.alerts.length === 1 && this.hasLabelLine(group) ? Math.min(usual, rem(2.75)) : usual;
   }
 
   /** About how many characters a row has for its text and labels, or on a phone for its text alone. */
@@ -118,6 +167,13 @@ export class AlertList {
       if (isTable) return [new Group("table", sorted, [])];
       const all = groupAlerts(sorted, groupingOfQuery(address.query), order);
       return isByRarity ? namesFirst(all) : all;
+    });
+    const titleRoom = this.#titleRoom;
+    this.#labelLines = this.#labelLinesMemo.get([groups, settings, titleRoom], () => {
+      const withLine = (isTable || settings.density === "dense" ? [] : groups).filter((group) =>
+        Object.keys(group.alerts[0].labels).some(labelLineTest(group, settings, titleRoom)),
+      );
+      return new Map(withLine.map((group) => [group, undefined]));
     });
     this.groups.setItems(groups, (group) =>
       isTable ? group.alerts.length * sizes.row : this.#heightOf(group, sizes),
@@ -197,9 +253,11 @@ export class AlertList {
    * @param {Group} group
    * @param {AlertList["sizes"]} sizes
    */
-  #heightOf(group, { row, padding, heading, footer }) {
-    const rows = Math.min(this.rowCount(group) + 1, group.alerts.length) * row;
+  #heightOf(group, { row, padding, heading, footer, labels }) {
+    const rows = Math.min(this.rowCount(group) + 1, group.alerts.length) * this.rowHeight(group, row);
     const beside = isNarrow() ? 0 : rem(0.5 + 1.25 * notifiedLineCount(group));
-    return Math.max(heading + rows + footer, beside) + 2 * padding + 1;
+    return (
+      Math.max(heading + rows + footer, beside) + (this.hasLabelLine(group) ? labels : 0) + 2 * padding + 1
+    );
   }
 }

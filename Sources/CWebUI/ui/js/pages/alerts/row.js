@@ -35,7 +35,7 @@ export function alertRow(list, group, alert, index) {
   const isSelected = list.selected.has(alert);
   const elsewhere = list.isTable
     ? pickLabels(alert.labels, hasColumns ? settings.columns : [])
-    : group.labels;
+    : { ...group.labels, ...list.lineLabels(group) };
   const line = store.lines.lineOf(alert);
   // A note on the state takes room from the text.
   const room = list.room - ((alert.condition === "firing" && !alert.isUnconfirmed) || isPhone() ? 0 : 30);
@@ -76,10 +76,13 @@ export function alertRow(list, group, alert, index) {
       h(
         "div.labels",
         (list.isTable || !group.severity) && severityWord(alert.severity),
-        leading.map(labelButton),
+        leading.map((label) => labelButton(label)),
         conditionNote(alert),
       ),
-      h("div.labels.further", further.slice(0, MAX_FURTHER_LABELS).map(labelButton)),
+      h(
+        "div.labels.further",
+        further.slice(0, MAX_FURTHER_LABELS).map((label) => labelButton(label)),
+      ),
     ),
     hasColumns &&
       settings.columns.map((name) => h("span.soft.cut-off", labelValue(withoutBorrowed(alert.labels), name))),
@@ -128,8 +131,8 @@ function conditionNote(alert) {
  * On a phone the whole row is one target.
  * @param {{name: string, value: string}} label
  */
-function labelButton({ name, value }) {
-  const text = labelWords({ name, value });
+export function labelButton({ name, value }, hasName = true) {
+  const text = hasName ? labelWords({ name, value }) : h("bdi", value);
   return isPhone()
     ? h("span.pair.cut-off", text)
     : h("button.pair.cut-off", { tabindex: -1, ...labelFilterProps(name, value) }, text);

@@ -19,6 +19,7 @@ import { equalMatchers, writeSelector } from "../../filter/matcher.js";
 import { unique } from "../../model/collections.js";
 import { describePlace, nextEscalation } from "../../model/explain.js";
 import { unacknowledged } from "../../model/groups.js";
+import { groupTitle } from "../../model/labels.js";
 import { textsOf } from "../../model/lines.js";
 import { isUnsent, recipientIn } from "../../model/sent.js";
 import { capitalize, formatNumber, joinPresent, plural } from "../../text/words.js";
@@ -36,7 +37,7 @@ export function sentGroupView(group, receiver, lines) {
   const { key, labels, alerts, stories } = group;
   const all = [...alerts, ...stories];
   const [first] = all;
-  const { title, subtitle } = lines.titleOf(
+  const { title, subtitle } = groupTitle(
     labels.alertname || all.some(({ name }) => name !== first.name)
       ? labels
       : { ...labels, alertname: first.name },

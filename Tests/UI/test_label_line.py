@@ -1,0 +1,82 @@
+"""The labels of a group: in its title, and on its label line."""
+
+import json
+from collections.abc import Iterator
+from contextlib import ExitStack
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from deployment import ROOT, Deployment
+from samples import alert
+from steps import rows, shows, visit
+
+SENDERS = json.loads((ROOT / "Tests/Vectors/pages/senders.json").read_text())
+WHOLE_VALUES = """(labels) => labels
+    .filter((one) => one.scrollWidth <= one.clientWidth && one.getBoundingClientRect().right <= innerWidth)
+    .map((one) => one.querySelector('bdi').textContent)"""
+
+
+@pytest.fixture(scope="module")
+def senders() -> Iterator[Deployment]:
+    with Deployment(file="on-call.yml") as server:
+        server.post_alerts([alert(one["labels"], summary=one["summary"]) for one in SENDERS])
+        yield server
+
+
+@pytest.mark.parametrize(("width", "has_touch"), [(1440, False), (390, True)])
+def test_a_lone_alert_says_where_it_is(page: Page, senders: Deployment, width: int) -> None:
+    page.set_viewport_size({"width": width, "height": 844})
+    visit(page, senders.url)
+    expect(rows(page).nth(2)).to_be_in_viewport(ratio=1)
+    for sender in SENDERS:
+        visit(page, senders.url, f"alerts?filter=alertname={sender['labels']['alertname']}")
+        expect(rows(page)).to_contain_text([sender["summary"]])
+        labels = page.locator(".label-line .pair")
+        seen = labels.evaluate_all(WHOLE_VALUES)
+        assert len(seen) == labels.count(), "a label is cut"
+        # A phone has about as much room as a call.
+        wanted = {sender["labels"][name] for name in sender["written" if width > 390 else "spoken"]}
+        assert wanted <= set(seen), sender["name"]
+
+
+def test_a_bare_value_filters_and_the_count_opens_the_details(page: Page, senders: Deployment) -> None:
+    visit(page, senders.url)
+    page.get_by_role("button", name="storefront", exact=True).click()
+    shows(page, ".filter", 'k8s_namespace_name="storefront"')
+    page.locator(".label-line").get_by_role("link", name="+").click()
+    shows(page, "#details", "telemetry_sdk_name")
+
+
+def test_dense_rows_keep_their_labels(page: Page, senders: Deployment) -> None:
+    page.add_init_script("""localStorage['amserver.settings'] = '{"density": "dense"}'""")
+    visit(page, senders.url, "alerts?filter=alertname=PodRestarting")
+    expect(rows(page).locator(".labels:not(.further) bdi")).to_have_text(["prod-eu-1", "worker-5"])
+    expect(page.locator(".label-line")).to_have_count(0)
+
+
+def test_a_long_group_shows_its_shared_labels_once(page: Page, empty: Deployment) -> None:
+    empty.post_alerts([alert({"alertname": "A", "zone": "west", "pod": f"web-{n}"}) for n in range(40)])
+    visit(page, empty.url)
+    expect(page.get_by_role("button", name="zone west")).to_be_in_viewport(ratio=1)
+    expect(rows(page).first).to_contain_text("pod web-")
+
+
+def test_a_title_keeps_a_label_that_all_alerts_have(page: Page, empty: Deployment) -> None:
+    empty.post_alerts([alert({"alertname": name, "cluster": "eu-1"}) for name in "ABC"])
+    for link, title in {
+        "alerts": ".group h2",
+        "alerts?receiver=mail-platform": ".sent-group",
+        "board": ".tile",
+    }.items():
+        visit(page, empty.url, link)
+        expect(page.locator(title)).to_contain_text(["cluster eu-1"] * 3)
+
+
+def test_the_cluster_stays_in_front_as_an_outage_grows(page: Page, cleanup: ExitStack) -> None:
+    server = cleanup.enter_context(Deployment(file="on-call.yml"))
+    pods = [alert(SENDERS[0]["labels"] | {"pod": f"web-{n}"}) for n in range(50)]
+    server.post_alerts([*pods, alert({"alertname": "Other", "cluster": "prod-eu-1"})])
+    visit(page, server.url)
+    expect(page.locator(".label-line")).to_contain_text(["cluster prod-eu-1"] * 2)
+    shows(page, ".storm", "namespace billing")
