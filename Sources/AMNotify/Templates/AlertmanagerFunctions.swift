@@ -9,7 +9,8 @@ enum AlertmanagerFunctions {
     static func table(zones: ZoneDatabase) -> FunctionTable {
         FunctionTable(
             texts + MarkupFunctions.all + patterns(PatternCache()) + collections + numbers
-                + TimeFunctions(zones).functions)
+                + TimeFunctions(zones).functions
+        ).adding(SprigFunctions.all + PrometheusFunctions.all)
     }
 
     private static let texts = [

@@ -7,13 +7,18 @@ enum HumanDuration {
     static func text(_ seconds: Double) -> String {
         if !seconds.isFinite { return digits(seconds) }
         if abs(seconds) >= 1 { return long(abs(seconds), sign: seconds < 0 ? "-" : "") }
-        var value = seconds
+        return fraction(seconds) + "s"
+    }
+
+    /// Formats a number between -1 and 1 with a metric prefix: `500m`.
+    static func fraction(_ number: Double) -> String {
+        var value = number
         var prefix = ""
         for next in ["m", "u", "n", "p", "f", "a", "z", "y"] where value != 0 && abs(value) < 1 {
             prefix = next
             value *= 1000
         }
-        return digits(value) + prefix + "s"
+        return digits(value) + prefix
     }
 
     private static func long(_ seconds: Double, sign: String) -> String {
@@ -30,7 +35,7 @@ enum HumanDuration {
     }
 
     /// Four significant digits.
-    private static func digits(_ value: Double) -> String {
+    static func digits(_ value: Double) -> String {
         GoFormat.sprintf("%.4g", [.float(value)], limit: 64).string
     }
 

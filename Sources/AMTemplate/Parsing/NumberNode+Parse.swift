@@ -145,7 +145,7 @@ extension NumberNode {
 
     /// Parses an integer constant; nil if it is not one, or too large for 64 bits.
     /// Source: Go strconv.ParseUint with base 0.
-    private static func integer(_ text: [UInt8]) -> (isNegative: Bool, magnitude: UInt64)? {
+    static func integer(_ text: [UInt8]) -> (isNegative: Bool, magnitude: UInt64)? {
         var digits = text[...]
         let isNegative = digits.first == UInt8(ascii: "-")
         if isNegative || digits.first == UInt8(ascii: "+") { digits = digits.dropFirst() }

@@ -32,6 +32,7 @@ import Testing
             ("reReplaceAll", [.text("a"), .text("aaaaaaaa"), repeated("a")]),
             ("reReplaceAll", [.text(".+"), .text("$0$0$0$0$0$0$0$0"), repeated("a")]),
             ("reReplaceAll", [.text("x*"), half, repeated("a")]),
+            ("replace", [.text("a"), half, repeated("a")]), ("replace", [.text(""), half, repeated("a")]),
             ("join", [.text(","), list(.stringList)]),
             (
                 "join",
@@ -107,6 +108,25 @@ import Testing
         let some = Self.failure("{{ range 5 }}{{ $x := printf \"%900d\" 1 }}{{ end }}", small)
         let many = Self.failure("{{ range 9 }}{{ $x := printf \"%900d\" 1 }}{{ end }}", small)
         #expect(some == "0 bytes" && many == "exceeded maximum size of all texts (5000 bytes)")
+    }
+
+    @Test func `the elements of new lists count against the limits`() {
+        let small = RenderLimits(steps: 5_000, output: 1_000, depth: 10)
+        func failure(_ call: String) -> String {
+            // `$tree` takes little memory, but has a billion leaves.
+            let tree = "{{ $tree := 1 }}{{ range 30 }}{{ $tree = list $tree $tree }}{{ end }}"
+            return Self.failure(
+                tree + "{{ $x := printf \"%900d\" 1 }}{{ range 9 }}{{ $y := \(call) }}{{ end }}", small)
+        }
+        for call in [#"splitList "" $x"#, #"splitList " " $x"#, "uniq $tree"] {
+            #expect(failure(call) == "exceeded maximum number of steps", "\(call)")
+        }
+        for call in [#"splitList "," $x"#, "uniq (list $x)", "sortAlpha (list $x)"] {
+            #expect(failure(call) == "exceeded maximum size of all texts (5000 bytes)", "\(call)")
+        }
+        #expect(failure("sortAlpha $tree") == "exceeded maximum text size (1000 bytes)")
+        #expect(failure("uniq $x") == "uniq expects a slice or array, got string")
+        #expect(failure(#"splitList "," "b,a,b" | uniq | sortAlpha"#) == "0 bytes")
     }
 
     @Test func `output is checked against the limit before it is written`() {

@@ -23,7 +23,7 @@ struct TemplateCase {
     private static let files = [
         "builtin", "cmp", "default", "extra", "field", "flow", "fmt", "func", "html", "language", "lex",
         "pipe", "real",
-        "tmpl",
+        "tmpl", "sprig", "prometheus",
     ]
 
     /// The result of rendering a template.
@@ -41,7 +41,7 @@ struct TemplateCase {
 
     /// The differences from the capture.
     func faults() throws -> [String] {
-        var faults = try check(json["v0_35_0"] ?? json, asPointer: false)
+        var faults = try check(json["amserver"] ?? json["v0_35_0"] ?? json, asPointer: false)
         if let server = json["in_server"] { faults += try check(server, asPointer: true) }
         return faults
     }
