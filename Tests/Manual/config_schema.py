@@ -23,6 +23,7 @@ FREE = {
     "details",
     "fields",
     "payload",
+    "blocks",
     "headers",
     "form",
     "claims",

@@ -48,6 +48,6 @@ enum KeyPurpose {
         "custom_fields", "description", "details", "entity", "entity_display_name", "fallback", "fields",
         "footer", "group", "headers", "html", "http_headers", "labels", "message", "monitoring_tool", "note",
         "payload", "pretext", "state_message", "subject", "summary", "text", "title", "tags",
-        "annotations", "form", "mentions", "success_pattern",
+        "annotations", "form", "mentions", "success_pattern", "blocks",
     ]
 }

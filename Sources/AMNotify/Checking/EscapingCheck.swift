@@ -3,8 +3,8 @@ internal import AMModel
 internal import AMTemplate
 internal import AMText
 
-/// Finds webhooks that insert labels or annotations into JSON or a URL query without escaping them. Such
-/// webhooks work until the first alert that contains a quote, a line break or a `#`.
+/// Finds webhooks and Slack blocks that insert labels or annotations into JSON or a URL query without
+/// escaping them. They work until the first alert that contains a quote, a line break or a `#`.
 package struct EscapingCheck {
     private static let plain = "1"
     private static let special = "1 \"&#\\\n1"
@@ -22,7 +22,8 @@ package struct EscapingCheck {
         var known: [[String]: Bool] = [:]
         let findings = configuration.templateTexts.compactMap { template -> ReviewFinding? in
             let steps = template.path.steps
-            guard steps.count == 5, steps[2] == .key("webhook_configs"), template.text.containsBytes(of: "{{")
+            guard steps.count == 5, steps[2] == .key("webhook_configs") || steps[4] == .key(SlackBlocks.key),
+                template.text.containsBytes(of: "{{")
             else { return nil }
             func holds(_ key: String, _ isBroken: (String) -> Bool) -> Bool {
                 guard steps[4] == .key(key) else { return false }
@@ -37,10 +38,12 @@ package struct EscapingCheck {
                     suggestion: "Pass it through urlquery: {{ .CommonAnnotations.summary | urlquery }}.")
             }
             let type = configuration.places.text(at: ConfigPath(Array(steps[..<4])).key("content_type")) ?? ""
-            guard type.isEmpty || WebhookBody.isJSON(type), holds("body", breaksJSON) else { return nil }
+            let (key, subject) =
+                steps[4] == .key(SlackBlocks.key) ? (SlackBlocks.key, "these blocks") : ("body", "this body")
+            guard type.isEmpty || WebhookBody.isJSON(type), holds(key, breaksJSON) else { return nil }
             return ReviewFinding(
                 .warning, "text-not-escaped", at: template.path,
-                "an alert with a quote or a line end would make this body invalid JSON",
+                "an alert with a quote or a line end would make \(subject) invalid JSON",
                 suggestion: "Let toJson write the quotes: {{ .CommonAnnotations.summary | toJson }}.")
         }
         return configuration.placed(findings)

@@ -67,7 +67,16 @@ extension WebhookSection {
 }
 
 extension SlackSection {
-    package var destination: String? { SecretAddress(apiURL, file: apiURLFile).written }
+    /// A webhook has its own URL. All tokens use the same URL, and Slack limits them for each channel. A
+    /// token may also be given in `http_config`.
+    package var destination: String? {
+        let url: String? = SecretAddress(apiURL, file: apiURLFile).written
+        let token = http?.authorization
+        let isWebAPI = apiURL.map { SlackMethod.isPostMessage($0.text) } ?? (token != nil)
+        guard hasToken || isWebAPI else { return url }
+        let parts: [String?] = [url, token?.credentials.revealed, token?.credentialsFile, channel]
+        return parts.map { $0 ?? "" }.joined(separator: "\n")
+    }
 }
 
 extension DiscordSection {

@@ -17,16 +17,19 @@ final class TemplateFallbacks: Sendable {
         counted.withLock { $0[integration.kind, default: 0] += 1 }
         log(
             LogLine(
-                .warn,
-                failure.isReplaced
-                    ? "Message template failed; sending the alerts' labels and annotations instead"
-                    : "Field template failed; sending the message without this field",
-                component: "dispatcher",
+                .warn, Self.message(about: failure), component: "dispatcher",
                 [
                     LogField("receiver", notification.receiver),
                     LogField("integration", "\(integration.kind)[\(integration.index)]"),
                     LogField("aggrGroup", notification.groupKey), LogField("field", failure.field),
                     LogField("err", failure.error),
                 ]))
+    }
+
+    private static func message(about failure: TemplateFailure) -> String {
+        if failure.isBlocksFallback { return "Slack blocks failed; sending the ordinary message instead" }
+        return failure.isReplaced
+            ? "Message template failed; sending the alerts' labels and annotations instead"
+            : "Field template failed; sending the message without this field"
     }
 }

@@ -3,8 +3,9 @@ internal import AMConfig
 package import AMModel
 internal import AMText
 
-/// Posts each notification as an attachment to a Slack channel. A group's later notifications may update its
-/// first message, reply to it, or both. If Slack rejects the update or reply, a new first message is posted.
+/// Posts each notification to a Slack channel, as an attachment or as blocks. A group's later notifications
+/// may update its first message, reply to it, or both. If Slack rejects the update or reply, a new first
+/// message is posted.
 ///
 /// If the status is 2xx, the body says whether the message was accepted. The URL of an incoming webhook is a
 /// secret.
@@ -17,6 +18,7 @@ package struct Slack: ButtonIntegration {
     let timeout: GoDuration
     @Indirect private(set) var layout: SlackLayout
     let ackSource: AckSource?
+    private let rejectedBlocks = RejectedBlocks()
 
     init(_ section: SlackSection, _ resources: IntegrationResources) throws(ConfigError) {
         address = SecretAddress(section.apiURL, file: section.apiURLFile)
@@ -36,11 +38,24 @@ package struct Slack: ButtonIntegration {
     package func deliver(
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
-        let message = layout.message(Rendering(notification, over: context, markup: .slack))
+        let rendering = Rendering(notification, over: context, markup: .slack)
+        let message = layout.message(rendering)
         let sender = SlackSender(
             url: try await url(context),
             client: AttemptHTTPClient(notification, over: context, by: client).limited(
-                to: timeout, of: "slack"))
+                to: timeout, of: "slack"),
+            rendering: rendering, rejectedBlocks: rejectedBlocks)
+        var receipt = try await send(message, of: notification, by: sender, over: context)
+        if message.blocks != nil {
+            receipt.keep = SlackFirstMessage.markingBlocks(in: receipt.keep ?? notification.receiverValues)
+        }
+        return receipt
+    }
+
+    private func send(
+        _ message: SlackMessage, of notification: Notification, by sender: SlackSender,
+        over context: IntegrationContext
+    ) async throws(DeliveryFailure) -> Receipt {
         if postsToThread {
             return try await SlackThread(
                 notification: notification, message: message, updatesMessage: updatesMessage,

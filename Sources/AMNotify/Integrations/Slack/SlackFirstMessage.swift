@@ -20,6 +20,7 @@ struct SlackFirstMessage {
     private static let destinationKey = "amserver_channel"
     private static let outdatedKey = "amserver_outdated"
     private static let wordsKey = "amserver_words"
+    private static let blocksKey = "amserver_blocks"
 
     init(_ id: SlackResponse.Message, meantFor destination: String?) {
         (self.id, self.destination) = (id, destination)
@@ -49,6 +50,19 @@ struct SlackFirstMessage {
             (Self.timestampKey, id.timestamp),
         ]
         .compactMap { key, text in text.map { LogEntry.ReceiverPair(key: key, value: .text($0)) } }
+    }
+
+    /// Whether the group's stored messages may have blocks. An update must remove them, even if a reload has
+    /// removed the setting. Other updates stay exactly as Alertmanager sends them.
+    static func mayHaveBlocks(_ notification: Notification) -> Bool {
+        notification.storedString(blocksKey) != nil
+    }
+
+    /// Adds the mark for `mayHaveBlocks` to the values of a stored message, if there is one.
+    static func markingBlocks(in values: [LogEntry.ReceiverPair]) -> [LogEntry.ReceiverPair] {
+        if values.isEmpty { return [] }
+        return [LogEntry.ReceiverPair(key: blocksKey, value: .text("true"))]
+            + values.filter { $0.key != blocksKey }
     }
 
     /// Whether this message was posted for `channel`. A reload or a template may select another channel,

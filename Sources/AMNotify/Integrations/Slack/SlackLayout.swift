@@ -9,6 +9,7 @@ struct SlackLayout: Sendable {
     private let channel, username, iconEmoji, iconURL: MessageTemplate
     private let fields: [FieldLayout]
     private let actions: [ActionLayout]
+    private let blocks: SlackBlocks?
     private let markdownIn: [String]
     private let linksNames: Bool
 
@@ -51,6 +52,7 @@ struct SlackLayout: Sendable {
                 isShort: $0.isShort ?? section.shortFields)
         }
         actions = section.actions.compactMap(\.self).map { Self.action($0, resources) }
+        blocks = SlackBlocks(section.blocks, resources)
         markdownIn = section.markdownIn.isEmpty ? ["fallback", "pretext", "text"] : section.markdownIn
         linksNames = section.linksNames
     }
@@ -80,12 +82,22 @@ struct SlackLayout: Sendable {
         let shown = rendering.factsIfBlank(body, of: text, beside: [post] + attachment.attachmentContent)
         if shown != body { attachment = self.attachment(rendering.withoutReports, text: shown) }
         let button = rendering.notification.buttonToken.map { [SlackButton.attachment(token: $0)] }
-        return SlackMessage(
+        var message = SlackMessage(
             channel: rendering.optional(channel, "channel"),
             username: rendering.optional(username, "username"),
             iconEmoji: rendering.optional(iconEmoji, "icon_emoji"),
             iconURL: rendering.optional(iconURL, "icon_url"), linksNames: linksNames,
             text: post, attachments: [attachment] + (button ?? []))
+        if blocks != nil || SlackFirstMessage.mayHaveBlocks(rendering.notification) {
+            message.blocks = blocks?.rendered(rendering) ?? []
+            message.preview = preview(rendering.withoutReports)
+        }
+        return message
+    }
+
+    private func preview(_ rendering: Rendering) -> String {
+        let text = rendering.title(fallback, "fallback")
+        return rendering.isBlank(text) ? rendering.mainTitle(title, "title") : text
     }
 
     private func attachment(_ rendering: Rendering, text: String) -> JSONObject {

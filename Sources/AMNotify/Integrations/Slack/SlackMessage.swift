@@ -15,9 +15,24 @@ struct SlackMessage {
     var text: String
     /// The attachment from the configuration comes first.
     var attachments: [JSONObject]
+    /// The blocks that replace the first attachment. Empty if this message has none, but the message that it
+    /// updates may have some. Nil if neither has any.
+    var blocks: [JSONValue]?
+    /// Replaces a blank `text` in a request with `blocks`, because phones show that text instead of blocks.
+    var preview = ""
+
+    var hasBlocks: Bool { blocks?.isEmpty == false }
+
+    /// The ordinary message, with its attachment.
+    var withoutBlocks: SlackMessage {
+        var message = self
+        message.blocks?.removeAll()
+        return message
+    }
 
     /// The message's text fields without layout, one per line.
     var words: String {
+        if let blocks, hasBlocks { return SlackBlocks.texts(in: .array(blocks)).joined(separator: "\n") }
         let attachment = attachments.first.flatMap { try? JSONValue(parsing: $0.body()) }
         let fields = (attachment?["fields"]?.array ?? []).flatMap { [$0["title"], $0["value"]] }
         let parts = ["pretext", "title", "text"].map { attachment?[$0] } + fields
@@ -54,8 +69,15 @@ struct SlackMessage {
         body.textIfAny("icon_emoji", iconEmoji)
         body.textIfAny("icon_url", iconURL)
         body.boolIfTrue("link_names", linksNames)
-        body.textIfAny("text", text)
-        body.objects("attachments", attachments)
+        // An update keeps the blocks and the text that it omits, so it must overwrite both.
+        let isUpdate = if case .replacing = place { true } else { false }
+        if let blocks, hasBlocks || isUpdate {
+            body.text("text", text.isBlank ? preview : text)
+            body.value("blocks", .array(blocks))
+        } else {
+            body.textIfAny("text", text)
+        }
+        body.objects("attachments", hasBlocks ? Array(attachments.dropFirst()) : attachments)
         return body.body()
     }
 }

@@ -36,7 +36,14 @@ enum SlackResponse {
         }
         guard body.object != nil || body.isNull else { throw unreadable(text, "not a JSON object") }
         guard body["ok"]?.bool == true else {
-            throw rejection(body["error"]?.string ?? "")
+            let error = body["error"]?.string ?? ""
+            var failure = rejection(error)
+            // Only these messages say which block is wrong.
+            if error.hasPrefix("invalid_blocks"), let details = body["response_metadata"]?["messages"]?.array
+            {
+                failure.text += details.prefix(5).compactMap(\.string).map { "; " + $0 }.joined()
+            }
+            throw failure
         }
         guard let timestamp = body["ts"]?.string, !timestamp.isEmpty else { return nil }
         return Message(

@@ -36,6 +36,9 @@ package struct SlackSection: Sendable {
     package var text = ""
     /// The text of the message itself, besides its attachment.
     package var messageText = ""
+    /// [Block Kit](#blocks-in-slack) blocks that replace the attachment: a list whose strings are templates,
+    /// or one template that renders the list as JSON.
+    var blocks = YAMLValue.null
     /// Fields of the attachment, shown as a table. Nil stands for a `null` in the YAML list, which is
     /// skipped.
     package var fields: [SlackFieldSection?] = []
@@ -135,6 +138,7 @@ extension SlackSection: IntegrationSection {
         Field("pretext", \.pretext, .template),
         Field("text", \.text, .template),
         Field("message_text", \.messageText, .template),
+        Field("blocks", \.blocks, .templateTree).own(),
         Field(
             "fields", \.fields,
             .list(.optional(SlackFieldSection.section.type), named: "[]*config.SlackField")),
@@ -168,13 +172,17 @@ extension SlackSection: IntegrationSection {
         "\(key) can only be used with bot tokens. api_url must be set to \(updatableURL)"
     }
 
-    private var hasToken: Bool { !appToken.isEmpty || !appTokenFile.isEmpty }
+    var hasToken: Bool { !appToken.isEmpty || !appTokenFile.isEmpty }
 
     private var socketKey: SecretKey { SecretKey("socket_token", socketToken, file: socketTokenFile) }
 
     package var ackDuration: GoDuration? { button.ackDuration }
 
     private func check() throws(ConfigError) {
+        switch blocks {
+        case .null, .text, .list: break
+        default: throw ConfigError("blocks must be a list, or a quoted template that renders a JSON list")
+        }
         try button.check()
         try socketKey.check()
         if socketKey.isSet, !button.isOn { throw ConfigError("socket_token needs ack_button: true") }
@@ -202,9 +210,7 @@ extension SlackSection: IntegrationSection {
     /// Source: config.Config.UnmarshalYAML.
     package static func check(_ global: GlobalSettings) throws(ConfigError) {
         let url = global[Global.apiURL]
-        guard !global[Global.appToken].isEmpty || !global[Global.appTokenFile].isEmpty,
-            url != nil || !global[Global.apiURLFile].isEmpty
-        else { return }
+        guard Global.hasToken(global), url != nil || !global[Global.apiURLFile].isEmpty else { return }
         guard let url, url.text == global[Global.appURL]?.text else {
             let names = "slack_app_token/slack_app_token_file & slack_api_url/slack_api_url_file"
             throw ConfigError("at most one of \(names) must be configured")
@@ -221,7 +227,9 @@ extension SlackSection: IntegrationSection {
             throw ConfigError("ack_button needs socket_token or socket_token_file, the app-level token")
         }
         // Inherit the token of `global` only if the entry has neither its own authorization nor `api_url`.
-        if http?.authorization == nil && apiURL == nil {
+        let isTokenOffered = Global.hasToken(global) && http?.authorization == nil && apiURL == nil
+        // As in Alertmanager, that token overrides `api_url_file`. But it cannot post without a channel.
+        if isTokenOffered, apiURLFile.isEmpty || !channel.isEmpty {
             global.supply(&appToken, file: &appTokenFile, from: Global.appToken, Global.appTokenFile)
         }
         guard var http = HTTPClientSettings.inherited(http, from: global.http) else {
@@ -243,7 +251,19 @@ extension SlackSection: IntegrationSection {
         guard global.supply(&apiURL, file: &apiURLFile, from: Global.apiURL, Global.apiURLFile) else {
             throw ConfigError("no Slack API URL nor App token set either inline or in a file")
         }
-        try checkReturnsMessages()
+        // Earlier versions load an entry with updates or threads whose file now overrides the token, so it
+        // must still load. Its webhook gets each notification as a new message.
+        if !isTokenOffered { try checkReturnsMessages() }
+    }
+
+    package func review() -> [ReviewFinding] {
+        guard hasToken, !apiURLFile.isEmpty else { return [] }
+        return [
+            ReviewFinding(
+                .note, "url-file-ignored", at: ConfigPath().key("api_url_file"),
+                "api_url_file is ignored: the global Slack token posts to \(Quote.quote(channel))",
+                suggestion: "To use the webhook, remove `channel`. To use the token, remove `api_url_file`.")
+        ]
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
@@ -264,4 +284,8 @@ private enum Global {
         Field(apiURL), Field(apiURLFile), Field(appToken), Field(appTokenFile), Field(appURL),
         Field(socketToken).own(), Field(socketTokenFile).own(),
     ]
+
+    static func hasToken(_ global: GlobalSettings) -> Bool {
+        !global[appToken].isEmpty || !global[appTokenFile].isEmpty
+    }
 }

@@ -1,18 +1,70 @@
+internal import AMBytes
+internal import AMModel
 internal import AMText
 
 /// Sends the messages of one attempt to Slack.
 struct SlackSender {
     /// The URL of an incoming webhook or of `chat.postMessage`.
     let url: String
-    let client: AttemptHTTPClient
+    var client: AttemptHTTPClient
+    let rendering: Rendering
+    let rejectedBlocks: RejectedBlocks
 
-    /// Sends a message and returns its ID, or nil if Slack does not report one.
+    /// Sends a message and returns its ID, or nil if Slack does not report one. If Slack permanently rejects
+    /// a message with blocks, the ordinary message is sent instead.
     func send(
         _ message: SlackMessage, _ place: SlackMessage.Place
     ) async throws(DeliveryFailure) -> SlackResponse.Message? {
+        guard message.hasBlocks, !rejectedBlocks.contains(rendering.notification) else {
+            return try await sendWithoutBlocks(message, place)
+        }
+        let answer = try await post(message, place)
+        do throws(DeliveryFailure) {
+            return try read(answer, to: message, place)
+        } catch {
+            // 408 is a timeout, which says nothing about the blocks.
+            guard SlackResponse.isFinal(error), answer.status != 408 else { throw error }
+            return try await fallBack(from: message, place, after: error)
+        }
+    }
+
+    /// Slack has many errors for bad blocks, so any rejection leads here. If the ordinary message gets the
+    /// same one, such as `message_not_found`, the blocks are not to blame.
+    private func fallBack(
+        from message: SlackMessage, _ place: SlackMessage.Place, after rejection: DeliveryFailure
+    ) async throws(DeliveryFailure) -> SlackResponse.Message? {
+        do throws(DeliveryFailure) {
+            let posted = try await sendWithoutBlocks(message, place)
+            blameBlocks(for: rejection)
+            return posted
+        } catch {
+            if error != rejection { blameBlocks(for: rejection) }
+            throw error
+        }
+    }
+
+    private func blameBlocks(for rejection: DeliveryFailure) {
+        rejectedBlocks.insert(rendering.notification)
+        rendering.note(rejection.text, in: SlackBlocks.key)
+    }
+
+    private func sendWithoutBlocks(
+        _ message: SlackMessage, _ place: SlackMessage.Place
+    ) async throws(DeliveryFailure) -> SlackResponse.Message? {
+        try read(await post(message.withoutBlocks, place), to: message, place)
+    }
+
+    private func post(
+        _ message: SlackMessage, _ place: SlackMessage.Place
+    ) async throws(DeliveryFailure) -> IncomingResponse {
         let target =
             if case .replacing = place { SlackMethod.url(of: "chat.update", beside: url) } else { url }
-        let answer = try await client.post(message.body(at: place), to: target)
+        return try await client.post(message.body(at: place), to: target)
+    }
+
+    private func read(
+        _ answer: IncomingResponse, to message: SlackMessage, _ place: SlackMessage.Place
+    ) throws(DeliveryFailure) -> SlackResponse.Message? {
         do throws(DeliveryFailure) {
             try StatusRule.check(answer)
             return try SlackResponse.message(answer)

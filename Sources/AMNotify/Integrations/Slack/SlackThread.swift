@@ -122,7 +122,7 @@ struct SlackThread {
         let labels = notification.groupLabels.withoutBorrowed.labels.filter { $0.name != ManualPage.idLabel }
         let group = Truncate.runes(labels.map(\.value).joined(separator: " "), 200)
             .text
-        var pointer = message
+        var pointer = message.withoutBlocks
         pointer.text =
             "\(group.isEmpty ? "This group" : TextMarkup.slack.escape(group)) continues in a newer message."
         pointer.attachments = []
@@ -134,9 +134,10 @@ struct SlackThread {
     /// - Returns: The error, or nil if Slack accepted the message.
     private func followUp(_ message: SlackMessage, _ place: SlackMessage.Place) async -> DeliveryFailure? {
         let share = GoDuration.milliseconds(Int64(max(1, context.millisecondsLeft(notification) / 4)))
-        let client = sender.client.limited(to: min(share, Self.followUpTimeout), of: "slack")
+        var hurried = sender
+        hurried.client = sender.client.limited(to: min(share, Self.followUpTimeout), of: "slack")
         do throws(DeliveryFailure) {
-            _ = try await SlackSender(url: sender.url, client: client).send(message, place)
+            _ = try await hurried.send(message, place)
             return nil
         } catch {
             return error
