@@ -3,7 +3,7 @@ package import AMConfig
 package import AMText
 internal import Synchronization
 
-/// Records what an integration would send, and sends nothing. Every request gets the same canned response.
+/// Records what an integration would send, and sends nothing. Every request gets a canned response.
 package final class DryRun: Sendable {
     private enum Step: Sendable {
         case request(OutgoingRequest)
@@ -28,14 +28,27 @@ package final class DryRun: Sendable {
         state = Mutex(State(secrets: []))
     }
 
-    /// The response to every request. Every integration that inspects the body treats it as a success.
+    /// The usual response. Every integration that inspects the body treats it as a success.
     private static let answer = IncomingResponse(
         status: 200, headers: HTTPFields([HTTPFields.Field("Content-Type", "application/json")]),
         body: Array(
             #"""
             {"ok":true,"success":true,"errcode":0,"code":0,"access_token":"made-up","id":"made-up",\#
-            "event_id":"made-up","sid":"madeup","receipt":"madeup","issues":[]}
+            "event_id":"made-up","sid":"madeup","receipt":"madeup","issues":[],"result":{"message_id":1}}
             """#.utf8))
+
+    /// Slack's response also identifies the message, so that later notifications update it or reply to it.
+    private static func response(to request: OutgoingRequest) -> IncomingResponse {
+        guard request.dialer == SlackSection.kind, let sent = try? JSONValue(parsing: request.body),
+            let channel = sent["channel"]?.string
+        else { return answer }
+        var body = JSONObject()
+        body.bool("ok", true)
+        body.text("channel", channel)
+        body.text("ts", "1.000001")
+        body.map("message", [("thread_ts", sent["thread_ts"]?.string ?? "")])
+        return IncomingResponse(status: 200, headers: answer.headers, body: body.body())
+    }
 
     /// The number of requests and emails.
     package var count: Int { state.withLock { $0.steps.count } }
@@ -45,7 +58,7 @@ package final class DryRun: Sendable {
         var copy = context
         copy.http = { [self] request in
             state.withLock { $0.steps.append(.request(request)) }
-            return .success(Self.answer)
+            return .success(Self.response(to: request))
         }
         copy.mail = MailConnector(hostname: context.mail.hostname, zone: context.mail.zone) { [self] server in
             let mail = DryRunMailServer(server)

@@ -17,13 +17,14 @@ struct ParsedMail {
     init(_ bytes: [UInt8]) {
         let lines = Self.lines(bytes)
         let end = lines.firstIndex(of: []) ?? lines.count
-        for line in lines[..<end] {
+        for line in Self.unfolded(lines[..<end]) {
             guard let colon = line.firstIndex(of: UInt8(ascii: ":")) else { continue }
             let name = String(decoding: line[..<colon], as: UTF8.self)
             let value = Array(line[(colon + 1)...].drop { $0 == 0x20 })
             headers.append(Header(name: name, value: Self.words(value)))
         }
-        let type = headers.first { $0.name == "Content-Type" }?.value ?? ""
+        // A `Content-Type` from the configuration comes before the one that has the boundary.
+        let type = headers.last { $0.name == "Content-Type" }?.value ?? ""
         guard let mark = type.firstRange(of: "boundary=") else { return }
         let boundary = Array("--".utf8) + Array(type[mark.upperBound...].utf8)
         let body = end < lines.count ? Array(lines[(end + 1)...]) : []
@@ -42,10 +43,7 @@ struct ParsedMail {
             let text = String(decoding: line, as: UTF8.self)
             guard text.hasPrefix("Content-Type: ") else { continue }
             let type = text.dropFirst("Content-Type: ".count).prefix { $0 != ";" }
-            // The line break before a boundary belongs to the boundary.
-            var content = Array(lines[(end + 1)...])
-            if content.last == [] { content.removeLast() }
-            parts.append((String(type), Self.plain(content)))
+            parts.append((String(type), Self.plain(Array(lines[(end + 1)...]))))
         }
     }
 
@@ -53,6 +51,19 @@ struct ParsedMail {
         bytes.split(separator: 0x0A, omittingEmptySubsequences: false).map { line in
             Array(line.last == 0x0D ? line.dropLast() : line)
         }
+    }
+
+    /// Joins each header with its continuation lines, which begin with a space or tab.
+    private static func unfolded(_ lines: ArraySlice<[UInt8]>) -> [[UInt8]] {
+        var headers: [[UInt8]] = []
+        for line in lines {
+            if !headers.isEmpty, line.first == 0x20 || line.first == 0x09 {
+                headers[headers.count - 1] += line
+            } else {
+                headers.append(line)
+            }
+        }
+        return headers
     }
 
     /// Decodes lines of quoted-printable text.
@@ -89,14 +100,18 @@ struct ParsedMail {
         return UInt8(String(decoding: digits, as: UTF8.self), radix: 16)
     }
 
-    /// Decodes the value of a header, which may consist of encoded words.
+    /// Decodes the value of a header, in which encoded words may stand between plain ones, such as addresses.
     private static func words(_ value: [UInt8]) -> String {
         let opening = Array("=?utf-8?q?".utf8)
-        guard value.starts(with: opening) else { return String(decoding: value, as: UTF8.self) }
         var out: [UInt8] = []
-        for word in value.split(separator: 0x20) {
-            guard word.starts(with: opening), word.count >= opening.count + 2 else { continue }
-            out += decoded(Array(word.dropFirst(opening.count).dropLast(2)), underscoreIsBlank: true)
+        var followsEncoded = false
+        for word in value.split(separator: 0x20, omittingEmptySubsequences: false) {
+            let content = word.dropFirst(opening.count)
+            let isEncoded = word.starts(with: opening) && content.suffix(2).elementsEqual("?=".utf8)
+            // The space between two encoded words is not part of the text.
+            if word.startIndex > 0, !(isEncoded && followsEncoded) { out.append(0x20) }
+            out += isEncoded ? decoded(Array(content.dropLast(2)), underscoreIsBlank: true) : Array(word)
+            followsEncoded = isEncoded
         }
         return String(decoding: out, as: UTF8.self)
     }

@@ -11,8 +11,9 @@ package struct TestAlert: Sendable {
     package static let mark = "amserver_test"
 
     package let alert: NotifiedAlert
-    /// The labels of the made-up group, which contains only this alert and belongs to no route.
-    private let groupLabels: LabelSet
+    /// The labels in the group key. The key ignores the route, because services identify incidents by it: a
+    /// test with the key of the route's group would close a real incident.
+    private let keyLabels: LabelSet
     private let now: Timestamp
 
     /// - Parameters:
@@ -29,23 +30,28 @@ package struct TestAlert: Sendable {
             fingerprint: Fingerprint(of: labels), labels: labels, annotations: Self.set(texts),
             generatorURL: source, times: AlertTimes(startsAt: start, endsAt: now, updatedAt: now),
             isResolved: isResolved)
-        groupLabels = LabelSet(labels.labels.filter { $0.name == "alertname" })
+        keyLabels = LabelSet(labels.labels.filter { $0.name == "alertname" })
         self.now = now
     }
 
     /// Returns the notification for an integration. A resolved test has the same group key as a firing test,
     /// so it closes the incident that the firing test opened.
-    /// - Parameter deadline: The deadline of the attempt.
+    /// - Parameters:
+    ///   - route: Supplies `group_by` and the route labels. If nil, the alert is grouped by its name.
+    ///   - deadline: The deadline of the attempt.
     package func notification(
-        to receiver: Receiver, _ integration: IntegrationRef, number: UInt64, until deadline: SteadyTime
+        to receiver: Receiver, _ integration: IntegrationRef, on route: Route? = nil, number: UInt64,
+        until deadline: SteadyTime
     ) -> Notification {
         var notification = Notification(
             id: DeliveryID(number: number), generation: 0, receiver: receiver.name,
             receiverLabels: receiver.labels, integration: integration,
-            groupKey: GroupKey.text(routeKey: "{}", labels: groupLabels), groupLabels: groupLabels,
-            routeLabels: LabelSet(), alerts: [alert],
+            groupKey: GroupKey.text(routeKey: "{}", labels: keyLabels),
+            groupLabels: route?.groupBy.groupLabels(of: alert.labels) ?? keyLabels,
+            routeLabels: route?.labels ?? LabelSet(), alerts: [alert],
             reason: alert.isResolved ? .allAlertsResolved : .firstNotification, flushedAt: now,
             deadline: deadline, attempt: 1, repeatInterval: .hours(4), receiverValues: [])
+        notification.flushAlerts = [alert]
         notification.ackToken = ButtonPress.testToken
         return notification
     }

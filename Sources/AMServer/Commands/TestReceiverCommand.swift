@@ -50,8 +50,8 @@ struct TestReceiverCommand {
             "\(program) test-receiver",
             help: """
                 Sends a test notification through each integration of a receiver, and reports the responses. \
-                Exit codes: 0 if all accepted it, 1 if one did not, 2 if the command line or the \
-                configuration is wrong.
+                Exit codes: 0 if all accepted it, 1 if one did not or Slack's blocks failed, 2 if the \
+                command line or the configuration is wrong.
                 """)
         command.flags = [
             .string(
@@ -117,10 +117,11 @@ struct TestReceiverCommand {
         let configuration = try configuration()
         let (loaded, receiver) = try load(configuration)
         let end = now.steady + options.timeout
+        let route = Self.route(to: receiver, for: alert.alert.labels, in: loaded.settings)
         let runs = try integrations(of: receiver).enumerated().map { index, integration in
             Run(
                 notification: alert.notification(
-                    to: receiver, integration, number: UInt64(index), until: end),
+                    to: receiver, integration, on: route, number: UInt64(index), until: end),
                 dryRun: options.isDryRun ? DryRun(hiding: configuration.secrets) : nil)
         }
         var context = environment.context(external)
@@ -187,6 +188,16 @@ extension TestReceiverCommand {
         }
     }
 
+    /// Returns the first route to the receiver that the labels match, or else its first route. Routes that
+    /// reach it through a schedule or an escalation step count too.
+    private static func route(to receiver: Receiver, for labels: LabelSet, in settings: Settings) -> Route? {
+        let table = RouteTable(settings)
+        let candidates =
+            StandaloneRouter(settings).match(labels) + Array(table.entries.prefix(table.treeCount))
+        return candidates.first { entry in entry.recipients.contains { $0.name.sameBytes(as: receiver.name) }
+        }?.route
+    }
+
     /// Returns the receiver's integrations that `--integration` selects.
     private func integrations(of receiver: Receiver) throws(StartFailure) -> [IntegrationRef] {
         let all = receiver.integrations
@@ -217,6 +228,8 @@ extension TestReceiverCommand {
         /// The delivery status query. Set once a service that supports such queries has accepted the
         /// notification.
         let question = ConditionLock<StatusRequest?>(nil)
+        /// Why the ordinary message has replaced Slack's blocks, or nil if it has not.
+        let blocksError = ConditionLock<String?>(nil)
 
         var isReported: Bool {
             notification.integration.sendResolved || !notification.alerts.allSatisfy(\.isResolved)
@@ -232,7 +245,12 @@ extension TestReceiverCommand {
         let outcomes = ConditionLock<[DeliveryID: DeliveryOutcome]>([:])
         let configurations = ConfigurationStore(configuration)
         let senders = runs.map { run in
-            let context = run.dryRun?.recordingContext(in: context) ?? context
+            var context = run.dryRun?.recordingContext(in: context) ?? context
+            context.reportTemplateFailure = {
+                [report = context.reportTemplateFailure, kept = run.blocksError] notification, failure in
+                guard failure.isBlocksFallback else { return report(notification, failure) }
+                kept.change { $0 = failure.error }
+            }
             let sender = NotificationSender(
                 configurations, in: context,
                 follow: { [kept = run.question] question, _ in kept.change { $0 = question } },
@@ -284,6 +302,11 @@ extension TestReceiverCommand {
             } else {
                 let success = outcome?.unreached.map { "partly accepted: \($0)" } ?? "accepted"
                 answer.out += Array("\(name): \(isTaken ? success : "failed: \(failure)")\n".utf8)
+            }
+            if let error = run.blocksError.withLock({ $0 }) {
+                answer.code = 1
+                answer.out += Array(
+                    "\(name): the blocks failed, so the ordinary message is used: \(error)\n".utf8)
             }
             guard let status = statuses[run.notification.id] else { continue }
             if case .failed = status { answer.code = 1 }

@@ -129,7 +129,8 @@ extension TestSuite.TextCondition {
         case .ambiguous(let places):
             return "\(path) is one of several: \(places.joined(separator: ", "))"
         case .texts(let all):
-            guard !all.contains(where: isMet) else { return nil }
+            // A notification may consist of several requests. It lacks a text only if all of them do.
+            if check == .lacks ? all.allSatisfy(isMet) : all.contains(where: isMet) { return nil }
             let word = check == .equals ? "" : "\(check.rawValue) "
             let got = all.map { Self.shown($0) }.joined(separator: ", ")
             return "\(path): expected \(word)\(Quote.quote(value)), got \(got)"
