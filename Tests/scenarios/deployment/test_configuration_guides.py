@@ -66,3 +66,31 @@ def test_messages_shows_the_real_preview_and_passes_its_checks(reader_of):
     assert '(db1) <a href="https://127.0.0.1/disk">' in email
     assert 'href="https://127.0.0.1/#/silences/new' in email
     reader.type(block("messages", "Test it"))
+
+
+def test_the_blocks_pass_their_checks(reader_of):
+    reader = reader_of("messages")
+    assert "• The disk is 97% full (db1)" in reader.type(block("messages", "Use Slack's Block Kit"))
+    reader.type("amserver check-config --strict blocks.yml")
+
+
+def test_the_night_recipe_closes_its_incident_by_day(reader_of):
+    reader = reader_of("routing")
+    recipe = (ROOT / "docs/guides/routing.md").read_text().split("somebody else at night")[1].split("\n- ")[0]
+    day, night, pager = re.findall(r"`(\w+: .*?)`", recipe)
+    reader.configure(f"""{block("routing", "Keep quiet outside office hours", "yaml")}
+route:
+  receiver: day
+  routes: [{{active_time_intervals: [office-hours], {day}}}, {{receiver: night, {night}}}]
+receivers: [{{name: day}}, {{name: night, pagerduty_configs: [{{routing_key: made-up, {pager}}}]}}]
+""")
+    suite = """
+        config: alertmanager.yml
+        time_zone: Europe/Berlin
+        start: 2026-03-03 08:00
+        tests:
+          - name: the alert ends in office hours
+            alerts: [{labels: {alertname: ShopDown}, fires: 0s to 80m}]
+            expect: [{at: 30s, receiver: night, firing: 1}, {at: 80m30s, receiver: night, resolved: 1}]
+    """
+    reader.type(f"amtool config test {reader.machine.write('night.yml', suite)}")
