@@ -35,6 +35,14 @@ package struct ClientLimits: Sendable {
     package var idleSeconds = 300
     /// The timeout for connecting, including the TLS handshake.
     package var connectSeconds = 30
+    /// The timeout for a TCP connect while the host has untried addresses.
+    package var addressMilliseconds: Int = 5_000
+    /// How long an address is dialled alone if the host also has one of the other IP family.
+    package var familyMilliseconds: Int = 250
+    /// How long an address that has failed to connect is dialled last.
+    package var failedAddressLifetime: GoDuration = .seconds(300)
+    /// How long new connections use the result of a DNS lookup.
+    package var lookupLifetime: GoDuration = .seconds(2)
     /// The timeout for reading a file with a secret or a certificate.
     package var fileMilliseconds = SecretFiles.maxWait
     /// The maximum size of a response header.

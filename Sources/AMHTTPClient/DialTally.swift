@@ -1,3 +1,4 @@
+import AMBytes
 import Synchronization
 
 /// Counters of the connection attempts for one `dialer_name` label of the metrics, such as `slack`.
@@ -48,6 +49,7 @@ final class ClientDial {
     private let name: String
     private let tally: DialTally
     private var state = State.dialling
+    private var wasConnected: Bool = false
 
     init(_ name: String, _ tally: DialTally) {
         self.name = name
@@ -55,9 +57,16 @@ final class ClientDial {
         tally.add(name) { $0.attempted += 1 }
     }
 
+    /// The address that one of the open sockets is connected to.
+    var peer: IPAddress? { sockets.compactMap(SocketAddress.peer).first }
+
+    /// Whether a TCP connect has succeeded, even if libcurl has not reported it.
+    var hasConnected: Bool { wasConnected || peer != nil }
+
     func opened(_ socket: Int32) { sockets.append(socket) }
 
     func closed(_ socket: Int32) {
+        wasConnected = hasConnected
         sockets.removeAll { $0 == socket }
         endIfClosed()
     }
@@ -66,6 +75,7 @@ final class ClientDial {
     func connected() {
         guard state == .dialling else { return }
         state = .established
+        wasConnected = true
         tally.add(name) { $0.established += 1 }
         // If the connection broke at once, its socket is already closed, so count the close now.
         endIfClosed()

@@ -17,6 +17,8 @@ package final class HTTPClient: Sendable {
 
     /// Reads the files that requests need. Other components may share it.
     package let files: SecretFiles
+    /// Looks up the hosts of requests. Other components may share it.
+    package let names: NameResolver
     private let queue = TransferQueue()
     private let thread: SystemThread
     private let isStopped = Atomic(false)
@@ -26,7 +28,11 @@ package final class HTTPClient: Sendable {
     /// Creates a client. `environment` has the environment variables for `proxy_from_environment`
     /// (HTTP_PROXY, HTTPS_PROXY, NO_PROXY, REQUEST_METHOD) and for the trusted CAs (SSL_CERT_FILE,
     /// SSL_CERT_DIR).
-    package init(limits: ClientLimits = ClientLimits(), environment: [String: String] = [:]) {
+    package init(
+        limits: ClientLimits = ClientLimits(), environment: [String: String] = [:],
+        names: NameResolver = NameResolver()
+    ) {
+        self.names = names
         files = SecretFiles()
         tokens = TokenCache(files: files)
         thread = SystemThread { [queue, dials, files] in
@@ -36,7 +42,8 @@ package final class HTTPClient: Sendable {
             guard HTTPClient.libraryFailure == nil else { return }
             curl_global_init(Int(CURL_GLOBAL_ALL))
             let loop = TransferLoop(
-                inbox: queue, limits: limits, environment: environment, dials: dials, files: files)
+                inbox: queue, limits: limits, environment: environment, dials: dials, files: files,
+                names: names)
             guard let loop else { SystemError.exit("cannot start libcurl", errno) }
             loop.run()
         }

@@ -14,8 +14,8 @@ final class QueuedRequest {
     private(set) var place: ParsedURL
     /// The deadline of the whole request, in nanoseconds of the steady clock, or 0 if there is none.
     let end: UInt64
-    /// The current deadline: `end`, or an earlier one while the request waits for a file, a DNS lookup or a
-    /// handshake.
+    /// The current deadline: `end`, or an earlier one while the request waits for a file, a DNS lookup, a
+    /// TCP connect or a handshake.
     var deadline: UInt64
     /// Its index in the deadline heap; -1 if it is not there.
     var heapIndex = -1
@@ -30,8 +30,8 @@ final class QueuedRequest {
     var files = FileContents()
     /// The file read or DNS lookup that the request is waiting for.
     var awaited: TransferLoop.BackgroundFetch?
-    /// The resolved addresses of the current hop as `HOST:PORT:ADDRESS,ADDRESS`, or nil before the lookup.
-    var addresses: String?
+    /// The addresses to dial for the current hop, or nil before the lookup.
+    var plan: DialPlan?
     /// Whether the current hop is being sent again because a reused connection broke. It then needs a new
     /// connection.
     var isRetry: Bool = false
@@ -63,6 +63,9 @@ final class QueuedRequest {
         end = limit > 0 ? command.accepted &+ UInt64(limit) &* 1_000_000 : 0
         deadline = end
     }
+
+    /// Forgets the addresses. A connection attempt that is between two of them counts as failed.
+    func dropPlan() { plan.take()?.dial?.failed(.unknown) }
 
     /// The URL that the caller requested.
     var first: TargetURL { firstPlace.url }

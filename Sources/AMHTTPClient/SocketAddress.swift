@@ -1,15 +1,34 @@
+import AMBytes
 import Glibc
 
 enum SocketAddress {
     /// The local address of a socket; empty if it has none.
-    static func local(of fd: Int32) -> String {
+    static func local(of fd: Int32) -> String { text(read { getsockname(fd, $0, $1) }) }
+
+    /// The remote address of a socket, or nil if it is not connected.
+    static func peer(of fd: Int32) -> IPAddress? { read { getpeername(fd, $0, $1) }.withUnsafeBytes(ip) }
+
+    /// Returns the `sockaddr` that a system call writes, or no bytes if it fails.
+    private static func read(
+        _ call: (UnsafeMutablePointer<sockaddr>, UnsafeMutablePointer<socklen_t>) -> Int32
+    ) -> [UInt8] {
         var storage = sockaddr_storage()
         var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
         return withUnsafeMutablePointer(to: &storage) { pointer in
             let found = pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-                getsockname(fd, $0, &length)
+                call($0, &length)
             }
-            return found == 0 ? text(Array(UnsafeRawBufferPointer(start: pointer, count: Int(length)))) : ""
+            return found == 0 ? Array(UnsafeRawBufferPointer(start: pointer, count: Int(length))) : []
+        }
+    }
+
+    /// The address in a sockaddr_in or sockaddr_in6, or nil for other families.
+    static func ip(_ raw: UnsafeRawBufferPointer) -> IPAddress? {
+        guard raw.count >= MemoryLayout<sockaddr_in>.size else { return nil }
+        switch Int32(raw.loadUnaligned(as: sa_family_t.self)) {
+        case AF_INET: return IPAddress(raw[4..<8])
+        case AF_INET6 where raw.count >= MemoryLayout<sockaddr_in6>.size: return IPAddress(raw[8..<24])
+        default: return nil
         }
     }
 

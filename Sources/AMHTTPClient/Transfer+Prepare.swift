@@ -20,7 +20,7 @@ extension Transfer {
         setProxy(route, to: hop.url)
         try setLines(for: hop, hasBody: mayHaveBody)
         setURL(of: job.place)
-        setAddresses(job.addresses)
+        setAddresses(of: job.plan)
         setForm(mayHaveBody ? .withBody(hop.method) : .withoutBody(hop.method))
         if mayHaveBody { setBody(job.request.body) }
         if let setupError { throw RequestLines.Invalid(text: setupError) }

@@ -17,7 +17,7 @@ extension Transfer {
         // The host's addresses may expire from libcurl's DNS cache before the retry. libcurl must not look
         // them up itself, because a hanging lookup could block all requests. Mark the host as unresolved, so
         // that `TransferLoop` does the lookup on another thread.
-        job?.addresses = nil
+        job?.dropPlan()
     }
 
     /// Whether the request has lost a reused connection, and libcurl has not retried it. That happens if the

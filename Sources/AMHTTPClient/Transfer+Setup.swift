@@ -35,6 +35,8 @@ extension Transfer {
         set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1)
         set(CURLOPT_HEADEROPT, Int(CURLHEADER_SEPARATE))
         set(CURLOPT_CONNECTTIMEOUT_MS, limits.connectSeconds * 1_000)
+        // The preferred IP family has already had `familyMilliseconds`. Together that is Go's 300 ms.
+        set(CURLOPT_HAPPY_EYEBALLS_TIMEOUT_MS, 50)
         // As in Go, keepalives stop a firewall from dropping an idle connection, and detect a dropped one.
         set(CURLOPT_TCP_KEEPALIVE, 1)
         set(CURLOPT_TCP_KEEPIDLE, 15)
@@ -112,10 +114,17 @@ extension Transfer {
     private func beginSending() {
         sendCount += 1
         if let dial { dial.connected() } else { prepareRetry() }
+        if let job, let dial { loop.recordConnection(dial, of: job) }
         if let job { loop.endHandshake(of: job) }
     }
 
     private func openSocket(_ address: UnsafePointer<curl_sockaddr>) -> Int32 {
+        // All requests share libcurl's DNS cache, so this address is one step of another request's plan.
+        if unresolvedName != nil {
+            wasDeniedSocket = true
+            return -1
+        }
+        if self.dial == nil, let job { loop.beginDial(of: job) }
         if dialled.isEmpty, let offset = MemoryLayout<curl_sockaddr>.offset(of: \.addr) {
             // Copy through a raw pointer, because an IPv6 address is longer than the `sockaddr` that `addr`
             // is declared as.
@@ -123,7 +132,7 @@ extension Transfer {
             let count = min(Int(address.pointee.addrlen), MemoryLayout<sockaddr_storage>.size)
             dialled.append(contentsOf: UnsafeRawBufferPointer(start: start, count: count))
         }
-        let dial = self.dial ?? ClientDial(job?.request.dialer ?? "", loop.dials)
+        let dial = self.dial ?? job?.plan?.dial ?? ClientDial(job?.request.dialer ?? "", loop.dials)
         self.dial = dial
         return loop.sockets.open(address.pointee, for: dial)
     }

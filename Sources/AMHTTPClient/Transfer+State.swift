@@ -5,7 +5,8 @@ import CCurl
 /// - Connections and proxy tunnels are reused only by requests with equal `ClientProfile.connectionKey`.
 ///   `SocketTable` shuts down those that the server has closed, and `TransferLoop+Connections` those on
 ///   which a request got no response.
-/// - Addresses, failed lookups and TLS sessions: see `configureCaches`.
+/// - Addresses come from the request's own `DialPlan`. A request without one gets no socket for a name.
+/// - Failed lookups and TLS sessions: see `configureCaches`.
 /// - Parsed CAs come from `TrustStore`, which overrides any that libcurl has.
 /// - Cookies, HSTS, Alt-Svc, `.netrc` and TLS early data are off by default, and their options are never
 ///   set, not even to 0: a build may lack them, and setting `CURLOPT_ALTSVC_CTRL` creates an Alt-Svc cache.
@@ -22,7 +23,6 @@ extension Transfer {
 
     func configureCaches() {
         set(CURLOPT_MAXAGE_CONN, limits.idleSeconds)
-        // With the default of 60 s, a receiver that has moved would be dialled at its old address.
         set(CURLOPT_DNS_CACHE_TIMEOUT, Self.addressSeconds)
         // Disable TLS session resumption, as Alertmanager does. With certificate verification off, libcurl
         // 8.12 to 8.19 would resume a session that used another client certificate.

@@ -47,6 +47,8 @@ final class Transfer {
     var result: CURLcode?
     /// The connection attempt for this request, or nil if it reuses a connection.
     var dial: ClientDial?
+    /// Whether libcurl wanted to dial before the request had addresses of its own.
+    var wasDeniedSocket: Bool = false
     /// How often libcurl has begun to send this request. More than 1 if the server had closed a reused
     /// connection.
     var sendCount = 0
@@ -106,6 +108,7 @@ final class Transfer {
         errorText[0] = 0
         result = nil
         dial = nil
+        wasDeniedSocket = false
     }
 
     /// Handles a line of the response header.

@@ -21,7 +21,7 @@ extension TransferLoop {
         outcome.connectStatus = number(easy, CURLINFO_HTTP_CONNECTCODE)
         outcome.local = address(easy, CURLINFO_LOCAL_IP, CURLINFO_LOCAL_PORT)
         outcome.remote = address(easy, CURLINFO_PRIMARY_IP, CURLINFO_PRIMARY_PORT)
-        outcome.dialled = SocketAddress.text(transfer.dialled)
+        outcome.dialled = job.plan?.endpoint ?? SocketAddress.text(transfer.dialled)
         outcome.host = job.hop.url.host
         outcome.expectedName = options.tls.serverName.isEmpty ? job.hop.url.host : options.tls.serverName
         if case .proxy(let url) = transfer.profile.proxy.route(to: job.hop.url) { outcome.proxy = url }

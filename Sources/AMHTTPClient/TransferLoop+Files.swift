@@ -1,5 +1,6 @@
 import AMBytes
 import AMSystem
+import AMText
 
 /// Lets requests wait while other threads read their files or look up their hosts. The loop does neither
 /// itself, because both may hang.
@@ -9,20 +10,25 @@ extension TransferLoop {
         case file(String)
         /// The CAs of the system.
         case authorities
-        /// A DNS lookup for `HOST:PORT`. Its result is a comma-separated list of addresses.
+        /// A DNS lookup for a host.
         case name(String)
     }
 
     func wait(_ job: QueuedRequest, for reading: BackgroundFetch) {
-        if pendingFetches[reading] == nil { begin(reading) }
-        pendingFetches[reading, default: []].insert(job.id)
         job.awaited = reading
         // A DNS lookup gets more time, because a resolver tries its second server only after five seconds.
         let limit = if case .name = reading { limits.connectSeconds * 1_000 } else { limits.fileMilliseconds }
         limitWait(of: job, toMilliseconds: limit)
+        let deadline = SteadyTime(nanoseconds: Int64(job.deadline))
+        if pendingFetches[reading] == nil {
+            begin(reading, by: deadline)
+        } else if case .name(let host) = reading {
+            names.join(host, by: deadline)
+        }
+        pendingFetches[reading, default: []].insert(job.id)
     }
 
-    private func begin(_ reading: BackgroundFetch) {
+    private func begin(_ reading: BackgroundFetch, by deadline: SteadyTime) {
         switch reading {
         case .file(let path):
             files.observe(path) { [inbox] in _ = inbox.post(.read(reading, $0)) }
@@ -30,27 +36,26 @@ extension TransferLoop {
             SystemThread.detached(name: "SystemRoots", isBrief: true) { [inbox, roots] in
                 _ = inbox.post(.read(reading, .success(PEMCertificates.text(roots.blocks()))))
             }
-        case .name(let name): lookUp(name)
+        case .name(let name): lookUp(name, by: deadline)
         }
     }
 
     /// Resumes the requests that were waiting for this result.
     func finishFetch(_ reading: BackgroundFetch, _ content: SecretFiles.Content) {
         if case .authorities = reading, case .success(let text) = content { rootsText = text }
+        resumeRequests(awaiting: reading) { job in
+            if case .file(let path) = reading { job.files.add(content, of: path) }
+            launch(job)
+        }
+    }
+
+    func resumeRequests(awaiting reading: BackgroundFetch, _ resume: (QueuedRequest) -> Void) {
         let waiting = pendingFetches.removeValue(forKey: reading) ?? []
         for id in waiting.sorted(by: { $0.number < $1.number }) {
             guard let job = jobs[id] else { continue }
-            if case .file(let path) = reading { job.files.add(content, of: path) }
             job.awaited = nil
             setDeadline(of: job, to: job.end)
-            if case .name(let name) = reading, case .success(let addresses) = content {
-                if addresses.isEmpty {
-                    finish(job, .failure(failLookup(of: name, for: job, .resolution)))
-                    continue
-                }
-                job.addresses = "\(name):\(String(decoding: addresses, as: UTF8.self))"
-            }
-            launch(job)
+            resume(job)
         }
     }
 
@@ -61,7 +66,7 @@ extension TransferLoop {
         case nil: nil
         case .file(let path): job.failure(.setup, SecretFiles.Unreadable.late(path).text)
         case .authorities: job.failure(.setup, roots.timeoutMessage)
-        case .name(let name): failLookup(of: name, for: job, .timeout)
+        case .name(let name): failLookup(for: job, .timeout, "lookup \(name): \(NameLookup.timeoutText)")
         }
     }
 

@@ -94,6 +94,7 @@ extension TransferLoop {
             finish(job, .failure(job.failure(.connection, "cannot allocate memory")))
             return
         }
+        useRecentLookup(for: job, through: proxyRoute)
         do {
             let store = proxyRoute.usesTLS(to: job.hop.url) ? try trustStore(of: profile) : nil
             let needsFreshConnection: Bool = job.isRetry || !host.distrusted.isEmpty
@@ -122,7 +123,7 @@ extension TransferLoop {
         }
     }
 
-    private func profile(for options: HTTPClientOptions) -> ClientProfile {
+    func profile(for options: HTTPClientOptions) -> ClientProfile {
         if let last = lastProfile, last.options == options { return last }
         if let known = profiles[options] {
             lastProfile = known
@@ -164,10 +165,12 @@ extension TransferLoop {
     private func detach(_ job: QueuedRequest) {
         if let ticket = job.ticket.take() { queue.remove(ticket) }
         if let reading = job.awaited.take() { pendingFetches[reading]?.remove(job.id) }
+        recordAbortedDial(of: job)
         endTransfer(of: job)
+        job.dropPlan()
     }
 
-    private func endTransfer(of job: QueuedRequest) {
+    func endTransfer(of job: QueuedRequest) {
         defer { endHandshake(of: job) }
         guard let transfer = job.transfer, let host = hosts[job.place.origin] else { return }
         detachTransfer(transfer, from: host)
@@ -210,8 +213,7 @@ extension TransferLoop {
                 endTransfer(of: job)
                 return launch(job)
             }
-            finish(job, .failure(failure(of: transfer, code, job)))
-            return
+            return dialNextOrFail(job, transfer, failure(of: transfer, code, job))
         }
         var broken: TransportFailure?
         if code != CURLE_OK, transfer.overflow == .none { broken = failure(of: transfer, code, job) }
@@ -240,7 +242,6 @@ extension TransferLoop {
         case .follow(let next):
             detach(job)
             job.hop = next
-            job.addresses = nil
             job.isRetry = false
             route(job)
         }

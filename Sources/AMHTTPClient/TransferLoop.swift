@@ -22,6 +22,9 @@ final class TransferLoop {
     var trustStores = TrustStores()
     let dials: DialTally
     let files: SecretFiles
+    let names: NameResolver
+    var recentLookups: ExpiringTable<String, [IPAddress]>
+    var failedAddresses: FailedAddresses
     /// The file reads and DNS lookups in progress on other threads, each with the requests that wait for it.
     var pendingFetches: [BackgroundFetch: Set<SendID>] = [:]
     var profiles: [HTTPClientOptions: ClientProfile] = [:]
@@ -43,7 +46,7 @@ final class TransferLoop {
 
     init?(
         inbox: TransferQueue, limits: ClientLimits, environment: [String: String], dials: DialTally,
-        files: SecretFiles
+        files: SecretFiles, names: NameResolver
     ) {
         guard let multi = curl_multi_init() else { return nil }
         self.multi = multi
@@ -54,6 +57,9 @@ final class TransferLoop {
         roots = SystemRoots(environment: environment)
         self.dials = dials
         self.files = files
+        self.names = names
+        recentLookups = ExpiringTable(lifetime: limits.lookupLifetime)
+        failedAddresses = FailedAddresses(lifetime: limits.failedAddressLifetime)
         queue = FairQueue(
             total: limits.total, perHost: limits.perHost, maxWaiting: limits.waiting,
             patience: limits.patience, hungAfter: limits.hungAfter)
@@ -118,6 +124,7 @@ final class TransferLoop {
             case .cancel(let id):
                 if let job = jobs[id] { finish(job, .failure(job.failure(.cancelled, "context canceled"))) }
             case .read(let reading, let content): finishFetch(reading, content)
+            case .resolved(let host, let found): finishLookup(of: host, found)
             case .stop(let moment): end = moment
             }
         }
@@ -175,7 +182,7 @@ final class TransferLoop {
         while let job = deadlines.popExpired(at: now) {
             if hasMetHandshakeDeadline(job) {
                 endHandshake(of: job)
-            } else {
+            } else if !expireDial(of: job) {
                 abortRequest(job, fetchFailure(of: job) ?? handshakeFailure(of: job) ?? job.deadlineFailure)
             }
         }

@@ -16,14 +16,21 @@ enum TransferCommand: Sendable {
 
     indirect case send(Sending)
     case cancel(SendID)
-    /// The result of a file read or DNS lookup on another thread.
+    /// The result of a file read on another thread.
     case read(TransferLoop.BackgroundFetch, SecretFiles.Content)
+    /// The result of the DNS lookup for a host.
+    case resolved(String, NameLookup.Found)
     /// Let the requests in flight finish until this time, in nanoseconds of the steady clock. Then cancel the
     /// rest and exit the loop.
     case stop(by: UInt64)
 
-    /// Whether this is a `read`, which requests in flight still need after `stop`.
-    fileprivate var isRead: Bool { if case .read = self { true } else { false } }
+    /// Whether this is a result, which requests in flight still need after `stop`.
+    fileprivate var isResult: Bool {
+        switch self {
+        case .read, .resolved: true
+        case .send, .cancel, .stop: false
+        }
+    }
 }
 
 /// Passes commands from other threads to the client's loop: a list behind a lock, and an eventfd that is
@@ -53,7 +60,7 @@ final class TransferQueue: Sendable {
     /// Adds a command. Returns false if the client was stopped.
     func post(_ command: TransferCommand) -> Bool {
         let (isAccepted, mustWake) = content.withLock { content -> (Bool, Bool) in
-            if content.isClosed, !command.isRead { return (false, false) }
+            if content.isClosed, !command.isResult { return (false, false) }
             if case .stop = command { content.isClosed = true }
             content.commands.append(command)
             defer { content.isLoopAsleep = false }

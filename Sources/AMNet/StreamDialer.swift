@@ -22,11 +22,11 @@ final class StreamDialer: Sendable {
     private let state = Mutex(State())
     private let roots: SystemRoots
     private let files: SecretFiles
-    private let names: BlockingCalls<PeerResolver.Found>
+    private let names: NameResolver
 
-    init(environment: [String: String], files: SecretFiles, lookup: @escaping PeerResolver.Lookup) {
+    init(environment: [String: String], files: SecretFiles, names: NameResolver) {
         self.files = files
-        names = BlockingCalls(lookup)
+        self.names = names
         roots = SystemRoots(environment: environment)
     }
 
@@ -63,7 +63,7 @@ final class StreamDialer: Sendable {
     func addresses(of host: String, until end: SteadyTime) async throws(TransportFailure) -> [IPAddress] {
         if let address = IPAddress(host) { return [address] }
         let end = min(end, SystemClock.steady() + .seconds(Self.connectSeconds))
-        switch await names.result(for: host).value(until: end) {
+        switch await names.resolve(host, by: end).value(until: end) {
         case .addresses(let addresses): return addresses
         case .failure(let text): throw TransportFailure(.connection, "dial tcp: \(text)")
         case nil: throw Self.late("dial tcp: lookup \(host)")

@@ -262,7 +262,7 @@ import Testing
         _ = try await node.post("A")
         for (kind, tag) in [(Self.startup, UInt8(0x0A)), ("alertCreated", 0x1A), ("alertGrouped", 0x2A)] {
             let (key, value) = try #require(try kafka.next())
-            #expect(key == Array(ExternalURL.hostName().utf8))
+            #expect(key == Array(HostName.current().utf8))
             if settings.contains("json") {
                 #expect(Self.kind(try JSONValue(parsing: value)) == kind)
             } else {

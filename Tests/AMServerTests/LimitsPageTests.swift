@@ -85,6 +85,11 @@ import Testing
                 [count(Downloads.places), "\(Downloads.patience.nanoseconds / 1_000_000_000) s"]
             ),
             ("connecting, TLS included", ["\(client.connectSeconds) s"]),
+            ("a DNS lookup", ["\(client.connectSeconds) s", count(NameResolver.maxLookups)]),
+            ("caching of a DNS result", ["\(Int(client.lookupLifetime.inSeconds)) s"]),
+            ("keeping a DNS result", ["\(Int(NameResolver.lateResultLifetime.inSeconds) / 60) minutes"]),
+            ("a TCP connect", [seconds(client.addressMilliseconds)]),
+            ("dialing a failed address", ["\(Int(client.failedAddressLifetime.inSeconds) / 60) minutes"]),
             ("a TLS handshake", [seconds(client.handshakeMilliseconds)]),
             ("TLS handshakes at a time", [count(client.handshakesPerHost), count(client.handshakes)]),
             ("response headers", ["\(client.headerBytes >> 10) KiB"]),

@@ -1,8 +1,7 @@
 package import AMBytes
 package import AMGossip
+package import AMHTTPClient
 import AMSystem
-import CCurl
-import Glibc
 import NIOCore
 import NIOPosix
 import Synchronization
@@ -34,7 +33,7 @@ package final class PeerResolver: Sendable {
             /// The cause, with Go's error message.
             package var text: String
 
-            package var isTimeout: Bool { text.hasSuffix(PeerResolver.timeoutText) }
+            package var isTimeout: Bool { text.hasSuffix(NameLookup.timeoutText) }
         }
 
         /// In the order of the peers, without duplicates.
@@ -43,30 +42,20 @@ package final class PeerResolver: Sendable {
         package var failures: [Failure] = []
     }
 
-    /// The result of one lookup.
-    package enum Found: Sendable, Equatable {
-        case addresses([IPAddress])
-        case failure(String)
-    }
-
-    /// Looks up one name; may block.
-    package typealias Lookup = @Sendable (String) -> Found
-
     private let pool: NIOThreadPool
     private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-    private let lookup: Lookup
+    private let lookup: NameLookup.Function
     private let pause: TimeAmount
     private let isOpen = Mutex(true)
 
     /// How many names are looked up at the same time.
     private static let threads = 4
-    static let timeoutText = "i/o timeout"
 
     /// Creates a resolver that uses `getaddrinfo`.
-    package convenience init() { self.init(pause: .seconds(2)) { Self.systemLookup($0) } }
+    package convenience init() { self.init(pause: .seconds(2)) { NameLookup.system($0) } }
 
     /// A resolver that uses `lookup`, with this pause before it looks up again.
-    package init(pause: Nanoseconds, lookup: @escaping Lookup) {
+    package init(pause: Nanoseconds, lookup: @escaping NameLookup.Function) {
         self.pause = .nanoseconds(pause.count)
         self.lookup = lookup
         pool = NIOThreadPool(numberOfThreads: Self.threads)
@@ -110,43 +99,5 @@ package final class PeerResolver: Sendable {
         guard wasOpen else { return }
         // A lookup that hangs is not waited for.
         pool.stop(before: group)
-    }
-
-    package static func systemLookup(_ host: String) -> Found {
-        var hints = addrinfo()
-        hints.ai_socktype = CInt(SOCK_STREAM.rawValue)
-        var list: UnsafeMutablePointer<addrinfo>?
-        let start = NIODeadline.now()
-        let status = getaddrinfo(host, nil, &hints, &list)
-        let code = errno
-        defer { if let list { freeaddrinfo(list) } }
-        // EAI_AGAIN means either a timeout or a failure of the DNS server. Docker's DNS reports such a
-        // failure for a container that has not started yet. A timeout takes at least about a second, so the
-        // elapsed time shows which of the two happened.
-        if status == EAI_AGAIN, NIODeadline.now() > start + .milliseconds(900) {
-            return .failure("lookup \(host): \(timeoutText)")
-        }
-        guard status == 0 else { return .failure("lookup \(host): \(errorText(status, code))") }
-        var found: [IPAddress] = []
-        var next = list
-        while let entry = next {
-            if let address = entry.pointee.ai_addr, let endpoint = SocketName(address)?.endpoint,
-                !found.contains(endpoint.address)
-            {
-                found.append(endpoint.address)
-            }
-            next = entry.pointee.ai_next
-        }
-        return .addresses(found)
-    }
-
-    /// Returns Go's message for an error of `getaddrinfo`. Source: Go net.DNSError.
-    private static func errorText(_ status: CInt, _ code: CInt) -> String {
-        switch status {
-        case EAI_NONAME, -5: "no such host"
-        case EAI_AGAIN: "server misbehaving"
-        case EAI_SYSTEM: SystemError.text(code)
-        default: gai_strerror(status).map { String(cString: $0) } ?? "error \(status)"
-        }
     }
 }

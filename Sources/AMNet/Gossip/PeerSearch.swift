@@ -1,5 +1,6 @@
 import AMBytes
 import AMGossip
+import AMHTTPClient
 import AMSystem
 import NIOCore
 import NIOPosix
@@ -19,7 +20,7 @@ final class PeerSearch {
     private let loop: any EventLoop
     private let pool: NIOThreadPool
     private let pause: TimeAmount
-    private let lookup: PeerResolver.Lookup
+    private let lookup: NameLookup.Function
     private let done: @Sendable (PeerResolver.ResolvedPeers) -> Void
     private let deadline: NIODeadline
     private var peers: [Peer] = []
@@ -37,7 +38,7 @@ final class PeerSearch {
 
     init(
         _ request: PeerResolver.Request, _ loop: any EventLoop, _ pool: NIOThreadPool, _ pause: TimeAmount,
-        _ lookup: @escaping PeerResolver.Lookup,
+        _ lookup: @escaping NameLookup.Function,
         _ done: @escaping @Sendable (PeerResolver.ResolvedPeers) -> Void
     ) {
         self.request = request
@@ -90,7 +91,7 @@ final class PeerSearch {
         }
     }
 
-    private func received(_ found: PeerResolver.Found, at indexes: [Int]) {
+    private func received(_ found: NameLookup.Found, at indexes: [Int]) {
         guard !isOver.isSet else { return }
         for index in indexes {
             guard case .unresolved(_, let port) = peers[index] else { continue }
@@ -136,7 +137,7 @@ final class PeerSearch {
                     answer.endpoints.append(endpoint)
                 }
             case .unresolved(let host, _):
-                answer.failures.append(.init(peer: text, text: "lookup \(host): \(PeerResolver.timeoutText)"))
+                answer.failures.append(.init(peer: text, text: "lookup \(host): \(NameLookup.timeoutText)"))
             case .failed(let why): answer.failures.append(.init(peer: text, text: why))
             }
         }

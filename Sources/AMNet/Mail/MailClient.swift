@@ -22,9 +22,9 @@ package final class MailClient: Sendable {
     package init(
         environment: [String: String] = [:], connections: Int = 256,
         hungAfter: GoDuration = ClientLimits().hungAfter, files: SecretFiles = SecretFiles(),
-        lookup: @escaping PeerResolver.Lookup = { PeerResolver.systemLookup($0) }
+        names: NameResolver = NameResolver()
     ) {
-        streamDialer = StreamDialer(environment: environment, files: files, lookup: lookup)
+        streamDialer = StreamDialer(environment: environment, files: files, names: names)
         slots = ConnectionSlots(total: connections, perHost: connections / 4, hungAfter: hungAfter)
     }
 
@@ -80,7 +80,8 @@ package final class MailClient: Sendable {
             // would only say EOF.
             guard .now() < deadline else { throw StreamDialer.late("dial tcp \(place)") }
             if await slot.displaced.value(until: SystemClock.steady()) != nil { throw MailFailures.displaced }
-            throw MailFailures.connecting(error, host: server.host, port: server.port)
+            throw MailFailures.connecting(
+                error, host: server.host, port: server.port, preferred: addresses.first)
         }
         let slots = slots
         end.channel.closeFuture.whenComplete { _ in slots.leave(slot) }

@@ -11,11 +11,15 @@ enum MailFailures {
         .connection, "no response yet, and a newer email needs the connection")
 
     /// Why no connection was established. Source: Go net.OpError, net.DNSError.
-    static func connecting(_ error: any Error, host: String, port: String) -> TransportFailure {
+    /// - Parameter preferred: The address whose error is reported if several have failed.
+    static func connecting(_ error: any Error, host: String, port: String, preferred: IPAddress?)
+        -> TransportFailure
+    {
         let place = host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
         switch error {
         case let error as NIOConnectionError:
-            if let attempt = error.connectionErrors.last {
+            let first = error.connectionErrors.first { IPAddress($0.target.ipAddress ?? "") == preferred }
+            if let attempt = first ?? error.connectionErrors.last {
                 let address = shown(attempt.target) ?? place
                 let inner = cause(attempt.error)
                 return TransportFailure(inner.kind, "dial tcp \(address): \(inner.text)")

@@ -52,8 +52,9 @@ struct ClientTLSContext: Sendable {
     /// The TLS handler of one connection.
     /// - Parameter name: The name or address that the server's certificate must have.
     func layer(on channel: any Channel, expecting name: String) throws -> NIOSSLClientHandler {
-        // Send no SNI for an IP address, because SNI allows only host names.
-        let sent = IPAddress(name) == nil ? name : nil
+        // SNI allows neither an IP address nor a final dot (RFC 6066, section 3).
+        let bare: String = name.hasSuffix(".") ? String(name.dropLast()) : name
+        let sent = IPAddress(bare) == nil && !bare.isEmpty ? bare : nil
         let authorities: CertificateAuthorities
         switch trust {
         case .anyCertificate: return try NIOSSLClientHandler(context: context, serverHostname: sent)

@@ -72,7 +72,8 @@ package struct WebSocketClient: Sendable {
                     channel.eventLoop.makeCompletedFuture { try prepare(channel) }.map { channel }
                 }
         } catch {
-            throw MailFailures.connecting(error, host: place.host, port: place.port)
+            throw MailFailures.connecting(
+                error, host: place.host, port: place.port, preferred: addresses.first)
         }
     }
 }

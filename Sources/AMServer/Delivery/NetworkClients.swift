@@ -17,7 +17,8 @@ struct NetworkClients: Sendable {
     /// descriptor budget.
     init(environment: [String: String], budget: DescriptorBudget = .current()) {
         http = HTTPClient(limits: budget.clientLimits, environment: environment)
-        mail = MailClient(environment: environment, connections: budget.mails, files: http.files)
+        mail = MailClient(
+            environment: environment, connections: budget.mails, files: http.files, names: http.names)
         sockets = WebSocketClient(beside: mail, environment: environment)
     }
 
@@ -53,7 +54,7 @@ struct NetworkClients: Sendable {
     /// Returns the object through which integrations connect to mail servers.
     func mailConnector(_ zone: Zone) -> MailConnector {
         let (mail, http) = (mail, http)
-        var connector = MailConnector(hostname: ExternalURL.hostName(), zone: zone) { server in
+        var connector = MailConnector(hostname: HostName.current(), zone: zone) { server in
             do throws(TransportFailure) {
                 return .success(try await mail.connect(server))
             } catch {

@@ -36,7 +36,7 @@ final class EventRecorder: Sendable {
         self.log = log
         var system = SystemRandomNumberGenerator()
         context = OutputContext(
-            schema: EventSchema(instance: ExternalURL.hostName(), seed: system.next()), client: client,
+            schema: EventSchema(instance: HostName.current(), seed: system.next()), client: client,
             environment: ProcessEnvironment.trust)
         let workers = OutputSettings.all(in: settings).map(start)
         let startup = QueuedEvent(.alertmanagerStartupEvent, at: SystemClock.wall(), position: 0)

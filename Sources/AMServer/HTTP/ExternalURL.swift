@@ -1,5 +1,5 @@
+import AMSystem
 import AMText
-import Glibc
 
 /// The URL under which users reach this server.
 enum ExternalURL {
@@ -12,7 +12,7 @@ enum ExternalURL {
         if text.isEmpty {
             let port =
                 listen.split(separator: ":", omittingEmptySubsequences: false).last.map(String.init) ?? ""
-            text = "http://\(hostName()):\(port)/"
+            text = "http://\(HostName.current()):\(port)/"
         }
         var url: GoURL
         do throws(URLError) {
@@ -43,16 +43,5 @@ enum ExternalURL {
                 "--web.ack-url must be an http or https URL without a query, not \(Quote.quote(given))")
         }
         return try determine(given, listen: "").url
-    }
-
-    /// The host name; `localhost` if there is none.
-    static func hostName() -> String {
-        var bytes = [UInt8](repeating: 0, count: 256)
-        let failed = bytes.withUnsafeMutableBytes { raw in
-            raw.withMemoryRebound(to: CChar.self) { name in
-                name.baseAddress.map { gethostname($0, 255) } ?? -1
-            }
-        }
-        return failed == 0 ? String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self) : "localhost"
     }
 }

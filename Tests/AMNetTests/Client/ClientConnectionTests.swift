@@ -82,7 +82,7 @@ import Testing
         let free = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         let closed = LoopbackServer.bindToAnyPort(free)
         close(free)
-        let client = HTTPClient()
+        let client = HTTPClient(names: .withoutHosts)
         let requests: [(name: String, url: String, milliseconds: Int)] = [
             ("a", server.url(), 20_000), ("a", server.url(), 20_000), ("a", server.url("/late"), 200),
             ("b", "http://127.0.0.1:\(closed)/", 20_000), ("c", "http://nope.invalid/", 20_000),

@@ -216,10 +216,11 @@ import Testing
         let server = LoopbackServer { _ in .silence }
         let release = Latch()
         let loopback = try #require(IPAddress("127.0.0.1"))
-        let client = MailClient { name in
+        let names = NameResolver { name in
             if name == "hangs.test" { release.wait() }
             return .addresses([loopback])
         }
+        let client = MailClient(names: names)
         let name = await #expect(throws: TransportFailure.self) {
             try await client.connect(Self.mail("hangs.test", server.port, of: "a", within: 1))
         }

@@ -165,7 +165,7 @@ import Testing
         let server = Self.failingServer()
         var limits = ClientLimits()
         limits.headerBytes = 50_000
-        let client = HTTPClient(limits: limits)
+        let client = HTTPClient(limits: limits, names: .withoutHosts)
         let free = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         let closed = LoopbackServer.bindToAnyPort(free)
         close(free)

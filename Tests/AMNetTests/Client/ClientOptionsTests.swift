@@ -70,9 +70,10 @@ import Testing
 
     @Test func `a plain request through a proxy has the complete URL as its target`() async throws {
         let proxy = LoopbackServer { _ in .answer(200) }
-        let client = HTTPClient(environment: [
-            "HTTP_PROXY": "me:pw@127.0.0.1:\(proxy.port)", "NO_PROXY": "b.test",
-        ])
+        let client = HTTPClient(
+            environment: [
+                "HTTP_PROXY": "me:pw@127.0.0.1:\(proxy.port)", "NO_PROXY": "b.test",
+            ], names: .withoutHosts)
         let options: [(inout HTTPClientOptions) -> Void] = [
             { $0.proxy = .url("http://127.0.0.1:\(proxy.port)", noProxy: "") },
             { $0.proxy = .environment },

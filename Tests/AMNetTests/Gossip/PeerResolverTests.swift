@@ -1,5 +1,6 @@
 import AMBytes
 import AMGossip
+import AMHTTPClient
 import AMNet
 import AMTesting
 import Synchronization
@@ -12,7 +13,7 @@ import Testing
         return (try? GossipAddresses(listen: "127.0.0.1:1", advertise: text))?.configured
     }
 
-    private static func found(_ addresses: String...) -> PeerResolver.Found {
+    private static func found(_ addresses: String...) -> NameLookup.Found {
         .addresses(addresses.compactMap { endpoint($0, 0)?.address })
     }
 
