@@ -124,7 +124,10 @@ jobs:
   libcurls:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    container: swift:6.3-bookworm
+    container:
+      image: swift:6.3-bookworm
+      # The table of names runs in a network namespace.
+      options: --privileged
     env:
       LIBCURLS: all
     steps:
@@ -137,7 +140,7 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - name: Notify over HTTPS with the libcurl of each supported distribution
-        run: make conform ARGS=https
+        run: make conform ARGS="https names"
       - name: Repeat the HTTP client's tests with each of them
         if: ${{ !cancelled() }}
         run: make setup && scripts/swift.sh debug build --build-tests && make conform ARGS=libcurls

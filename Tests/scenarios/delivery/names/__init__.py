@@ -1,0 +1,1 @@
+"""How HTTP, email and WebSockets get from a name to a connection."""
