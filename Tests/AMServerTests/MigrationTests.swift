@@ -109,7 +109,9 @@ import Testing
         let nowhere = export(target.path + "/none")
         let silences = try ClusterCodec.decodeSilences(target.read("silences")).map(\.comment)
         let facts = [
-            running.code == 1, running.problem == "\(data) is in use by another process (pid \(getpid()))",
+            running.code == 1,
+            running.problem
+                == "\(data) is in use by another process (pid \(getpid()) on host \(HostName.current()))",
             stopped.code == 0, silences == ["exported"],
             String(decoding: stopped.out, as: UTF8.self).hasPrefix("\(target.path)/silences: 1 records, "),
             nowhere.problem == "open \(target.path)/none/amserver.db: no such file or directory",

@@ -1,5 +1,6 @@
 import AMCore
 import AMStore
+import AMSystem
 import AMTesting
 import AMText
 import CSQLite
@@ -79,8 +80,24 @@ import Testing
         let journal = try folder.open()
         let text = Self.rejection(of: folder.path)
         journal.close()
-        #expect(text == "\(folder.path) is in use by another process (pid \(getpid()))")
+        #expect(
+            text
+                == "\(folder.path) is in use by another process (pid \(getpid()) on host \(HostName.current()))"
+        )
         #expect(Self.rejection(of: folder.path) == nil)
+    }
+
+    @Test(arguments: [
+        ("772\nnode-a\n", " (pid 772 on host node-a)"),
+        ("772\r\nnode-a\u{1B}[0m", " (pid 772 on host node-a)"),
+        ("772\n", " (pid 772)"), ("", ""), ("node-a\n", ""),
+    ])
+    func `the error names the holder as far as the lock file does`(content: String, holder: String) throws {
+        let folder = TestFolder()
+        let journal = try folder.open()
+        defer { journal.close() }
+        folder.write("amserver.lock", Array(content.utf8))
+        #expect(Self.rejection(of: folder.path) == "\(folder.path) is in use by another process\(holder)")
     }
 
     @Test func `a file of a newer version is refused and left alone`() throws {

@@ -1,5 +1,6 @@
 import AMCore
 import AMStore
+import AMSystem
 import AMTesting
 import AMText
 import CSQLite
@@ -143,7 +144,8 @@ import Testing
             _ = try SQLiteJournal.start(directory: folder.path + "/amserver.db/x", at: .epoch)
         }
         let facts = [
-            inUse == "\(folder.path) is in use by another process (pid \(getpid()))",
+            inUse
+                == "\(folder.path) is in use by another process (pid \(getpid()) on host \(HostName.current()))",
             second == "\(folder.path) is in use by another process",
             newer == "\(folder.path)/amserver.db was written by a newer version of AMServer "
                 + "(format 8, this one knows 7)",

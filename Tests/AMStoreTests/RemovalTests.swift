@@ -159,7 +159,10 @@ import Testing
         journal.close()
         let state = try other.load()
         other.close()
-        let inUse = texts.filter { $0 == "\(folder.path) is in use by another process (pid \(getpid()))" }
+        let inUse = texts.filter {
+            $0
+                == "\(folder.path) is in use by another process (pid \(getpid()) on host \(HostName.current()))"
+        }
         #expect(
             texts.count == 6 && inUse.count == 4 && state == JournalContents([.alive(.epoch)]), "\(texts)")
     }

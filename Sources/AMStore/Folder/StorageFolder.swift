@@ -94,7 +94,7 @@ final class StorageFolder {
 
     private static func isFolder(_ status: stat) -> Bool { status.st_mode & S_IFMT == S_IFDIR }
 
-    /// Locks the lock file with `flock` and writes the process ID into it. The file is never removed.
+    /// Locks the lock file with `flock` and writes the `LockHolder` into it. The file is never removed.
     ///
     /// If the file cannot be created, this throws, and the server runs from memory. The directory itself is
     /// locked in that case, so that a second server still cannot start on it.
@@ -120,12 +120,12 @@ final class StorageFolder {
         throw .failed(JournalFailure(call: "open \(name)", reason))
     }
 
-    /// Writes the id of this process into the lock file. It is only for the error message of other processes:
-    /// the lock works without it.
+    /// Names this process and its host in the lock file. That is only for the error message of other
+    /// processes: the lock works without it.
     func writeProcessID() {
         let file = open(path + "/" + Self.lockName, O_WRONLY | O_CLOEXEC)
         guard file >= 0 else { return }
-        let holder = Array("\(getpid())\n".utf8)
+        let holder = LockHolder.thisProcess
         _ = ftruncate(file, 0)
         _ = pwrite(file, holder, holder.count, 0)
         close(file)
@@ -141,21 +141,13 @@ final class StorageFolder {
             lockFailure = JournalFailure(call: "flock \(name)", reason)
             return
         }
-        let holder = Self.firstNumber(of: file)
+        let holder = LockHolder.description(in: file)
         close(file)
         guard reason == EWOULDBLOCK else {
             throw .failed(JournalFailure(call: "flock \(name)", reason))
         }
-        let process = holder.map { " (pid \($0))" } ?? ""
+        let process = holder.map { " (\($0))" } ?? ""
         throw .refused(JournalFailure(text: "\(path) is in use by another process\(process)"))
-    }
-
-    /// The number at the beginning of a lock file.
-    private static func firstNumber(of file: CInt) -> Int? {
-        var bytes = [UInt8](repeating: 0, count: 20)
-        let count = pread(file, &bytes, bytes.count, 0)
-        guard count > 0 else { return nil }
-        return Int(String(decoding: bytes[..<count].prefix { $0 >= 0x30 && $0 <= 0x39 }, as: UTF8.self))
     }
 }
 
