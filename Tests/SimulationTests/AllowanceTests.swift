@@ -274,8 +274,8 @@ struct AllowanceTests {
     @Test(arguments: [(1_330.0, true), (1_350, false)])
     func `an end is excused only if the node has missed all its repeats`(end: Double, isExcused: Bool) {
         let plan = Self.plan(Trouble(kind: .stop, machine: 0, span: 500..<2_000))
-        #expect(plan.disruptedTimes(of: [Self.timeline(100...end)]).contains(2_900) == isExcused)
-        #expect(!plan.disruptedTimes(of: [Self.timeline(100...end)]).contains(2_902))
+        #expect(plan.disruptedTimes(of: [Self.timeline(100...end)]).contains(3_200) == isExcused)
+        #expect(!plan.disruptedTimes(of: [Self.timeline(100...end)]).contains(3_202))
     }
 
     @Test
