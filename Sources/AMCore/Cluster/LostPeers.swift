@@ -22,11 +22,11 @@ struct LostPeers: Sendable {
     /// The peers that have vanished and were not replaced, which follow from `changes`.
     private var vanished: [Change] = []
     /// When each live peer joined or last answered a ping. Shadows are left out, because they notify nobody.
-    private var lastSeen: [NodeName: Now] = [:]
+    private var lastSeenAt: [NodeName: Now] = [:]
     /// The latest addresses at which a node has answered, the oldest first.
     private var answered: [Endpoint] = []
     /// The configured addresses that have never answered, each with the time of its first failed join.
-    private var unanswered: [(endpoint: Endpoint, since: Now?)] = []
+    private var unanswered: [(endpoint: Endpoint, failedAt: Now?)] = []
 
     init(_ settings: ClusterSettings, maxCount: Int) {
         self.settings = settings
@@ -35,7 +35,7 @@ struct LostPeers: Sendable {
 
     /// The lost peers, the oldest first. Each is listed for at most `--cluster.reconnect-timeout`.
     func all(at now: SteadyTime) -> [ClusterView.LostPeer] {
-        let silent = unanswered.compactMap { one in one.since.map { (endpoint: one.endpoint, since: $0) } }
+        let silent = unanswered.compactMap { one in one.failedAt.map { (endpoint: one.endpoint, since: $0) } }
         return (vanished.map { (endpoint: $0.endpoint, since: $0.at) } + silent)
             .filter {
                 settings.reconnectTimeout <= .zero || now - $0.since.steady < settings.reconnectTimeout
@@ -51,18 +51,18 @@ struct LostPeers: Sendable {
             guard member.name != settings.gossip.name,
                 !member.name.description.hasPrefix(ShadowOptions.namePrefix)
             else { return }
-            lastSeen[member.name] = now
+            lastSeenAt[member.name] = now
             add(.joined, of: member, at: now)
         case .gone(let member):
             // A killed pod's replacement can join before the pod is declared dead, so date the departure back.
-            guard let seenAt = lastSeen.removeValue(forKey: member.name) else { return }
+            guard let seenAt = lastSeenAt.removeValue(forKey: member.name) else { return }
             add(member.state == .left ? .left : .vanished, of: member, at: seenAt)
-        case .pinged(let name, _), .pingedIndirectly(let name): lastSeen[name]? = now
-        case .pingedOnlyOnStream(let member): lastSeen[member.name]? = now
+        case .pinged(let name, _), .pingedIndirectly(let name): lastSeenAt[name]? = now
+        case .pingedOnlyOnStream(let member): lastSeenAt[member.name]? = now
         case .joinEnded(let endpoint, let failure):
             guard let i = unanswered.firstIndex(where: { $0.endpoint == endpoint }) else { return }
             if failure == nil { return markAnswered(endpoint) }
-            unanswered[i].since = unanswered[i].since ?? now
+            unanswered[i].failedAt = unanswered[i].failedAt ?? now
         default: break
         }
     }
