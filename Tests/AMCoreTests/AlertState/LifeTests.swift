@@ -19,7 +19,7 @@ import Testing
     enum Neighbour: CaseIterable { case absent, fires, flaps }
 
     private struct Outcome: Equatable {
-        /// At 700 and at 1,500.
+        /// At 700 and at 1,800.
         var lives: [Life] = []
         var messages: [String] = []
     }
@@ -50,7 +50,7 @@ import Testing
             scene.resolve("B", at: 700)
             scene.fire("B", at: 800)
         }
-        outcome.lives.append(scene.lifeOfFirst(at: 1500))
+        outcome.lives.append(scene.lifeOfFirst(at: 1800))
         outcome.messages = scene.notifications.map(\.notification.names)
         return outcome
     }
@@ -85,12 +85,12 @@ import Testing
         scene.advance(to: 60)
         while scene.notifications.count < 2, scene.seconds < 5000 {
             scene.miss(200, by: kind)
-            scene.advance(to: scene.seconds + 50)
+            scene.advance(to: scene.seconds + 60)
         }
-        #expect(scene.notifications.map(\.at) == [1, 260 + 2 * 900])
+        #expect(scene.notifications.map(\.at) == [1, 260 + 2 * 1200])
     }
 
-    @Test(arguments: [(240.0, 900.0), (1800, 1800), (7200, 3600)])
+    @Test(arguments: [(240.0, 1200.0), (1800, 1800), (7200, 3600)])
     func `a sender with a long interval gets its own time, up to an hour`(life: Double, wait: Double) {
         var scene = EngineScene(.simple())
         scene.post(["alertname": "A"], until: life)

@@ -76,9 +76,9 @@ import Testing
         scene.post(["alertname": "A"], until: 50)
         scene.advance(to: 10)
         scene.restart(after: 100)
-        scene.advance(to: 1100)
+        scene.advance(to: 1400)
         #expect(scene.sent.count == 2 && scene.sent.last?.hasSuffix("all alerts resolved") == true)
-        #expect((1010...1021).contains(scene.notifications.last?.at ?? 0))
+        #expect((1310...1321).contains(scene.notifications.last?.at ?? 0))
     }
 
     @Test func `the pause after a slow failure counts from its end, and the log names the receiver`() throws {
