@@ -90,6 +90,8 @@ extension IntegrationSection {
 /// One kind of integration: how its entries are decoded, and how an integration is created from them.
 package final class IntegrationKind<Integration: Sendable>: Sendable {
     package let name: String
+    /// The key of its list in a receiver, such as `slack_configs`.
+    var key: String { name + "_configs" }
     let isOwn: Bool
     /// The keys of an entry. In the order of printing.
     package let keys: @Sendable () -> [String]
@@ -119,9 +121,14 @@ package final class IntegrationKind<Integration: Sendable>: Sendable {
         nullError = Entry.nullError
         globalFields = Entry.globalFields
         checkGlobal = { (global) throws(ConfigError) in try Entry.check(global) }
-        let declared = LazyValue { Self.declared(Entry.self) }
-        empty = { declared.value.entry.zero }
-        settingsHash = { declared.value.hasURLFile($0) ? nil : UInt64(truncatingIfNeeded: $0.hashValue) }
+        empty = { Written(base: Entry.section.zero) }
+        let urlFiles = LazyValue<[Int]> {
+            Entry.section.fields.indices.filter { Entry.section.fields[$0].key.hasSuffix("url_file") }
+        }
+        settingsHash = { section in
+            if urlFiles.value.contains(where: section.isSet) { return nil }
+            return UInt64(truncatingIfNeeded: section.hashValue)
+        }
         self.make = { (section, resources) throws(ConfigError) in
             guard var written = section as? Written else { preconditionFailure("an entry has another kind") }
             // The loader completes only the entries of receivers that a route uses. `test-receiver` can test
@@ -129,40 +136,24 @@ package final class IntegrationKind<Integration: Sendable>: Sendable {
             written.completeForUse()
             return try make(written.base, resources)
         }
-        list = .deferred(declared.value.list)
+        list = .deferred(Self.list(of: Entry.self))
     }
 
-    /// The keys of a kind, as the type of one entry and of a list of entries.
-    private struct Declared: Sendable {
-        var entry: FieldType<any ReceiverEntry>
-        var list: FieldType<[(any ReceiverEntry)?]>
-        /// Whether an entry reads its URL from a file.
-        var hasURLFile: @Sendable (any ReceiverEntry) -> Bool
-    }
-
-    private static func declared<Entry: IntegrationSection>(_ type: Entry.Type) -> Declared {
+    private static func list<Entry: IntegrationSection>(
+        of type: Entry.Type
+    ) -> FieldType<[(any ReceiverEntry)?]> {
         typealias Written = SharedKeys<Entry>
-        let section = Written.section
-        let entry = section.type
-        let urlFiles = section.fields.filter { $0.key.hasSuffix("url_file") }
+        let entry = Written.section.type
         let erased = FieldType<any ReceiverEntry>(
             name: entry.name, zero: entry.zero, isEmpty: { _ in false },
             print: { section in (section as? Written).map(entry.print) ?? .null },
             decode: { (index, value, decoding) throws(ConfigError) in
-                var decoded = value as? Written ?? entry.zero
+                var decoded = entry.zero
                 let good = try entry.decode(index, &decoded, decoding)
                 value = decoded
                 return good
             })
-        let walk = entry.templates
-        let walked = erased.walked { (section, texts) in
-            if let written = section as? Written { walk?(written, &texts) }
-        }
-        return Declared(entry: walked, list: .list(.optional(walked), named: "[]*" + Entry.typeName)) {
-            section in
-            guard !urlFiles.isEmpty, let written = section as? Written else { return false }
-            return urlFiles.contains { !$0.isEmpty(written) }
-        }
+        return .list(.optional(erased), named: "[]*" + Entry.typeName)
     }
 }
 

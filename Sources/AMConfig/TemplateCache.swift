@@ -1,9 +1,8 @@
 package import AMTemplate
 internal import Synchronization
 
-/// Caches the templates that are compiled while one configuration is loaded, so each is compiled once,
-/// however many receivers use it. The cache never evicts, so code that compiles templates after loading must
-/// use `set` directly.
+/// Caches the templates of one configuration, so each is compiled once, however many receivers use it. The
+/// cache never evicts, so text from any other source must be compiled with `set` directly.
 package final class TemplateCache: Sendable {
     package let set: TemplateSet
     private let linker: Mutex<TemplateLinker>

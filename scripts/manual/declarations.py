@@ -148,6 +148,10 @@ class Declarations:
                 rows.append((key, (name, prefix + path) if prefix else (found, path), kind))
         return rows
 
+    def marked_own(self, key: str, member: Member) -> set[tuple[str, str]]:
+        """The entries of `own` for a field, which either its section or the type of its property declares."""
+        return self.own & {(member[0], key), (self.owner(*member)[0], key)}
+
     def is_own_kind(self, name: str) -> bool:
         """Whether Alertmanager lacks an integration: its type, or a protocol of it, sets `isOwn`."""
         types = [name, *self.protocols.get(name, [])]

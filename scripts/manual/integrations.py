@@ -150,7 +150,7 @@ class Tables:
                 text, default = text.removesuffix(" Required."), "required"
             section = self.section(kind, name)
             row = Row([prefix + setting], shown_type(kind, section), default, with_folders(text))
-            row.is_own = is_own or (declared[0], setting) in self.declarations.own
+            row.is_own = is_own or bool(self.declarations.marked_own(setting, owner))
             rows.append(row)
             if section and section not in SHARED:
                 inner = self.rows(section, row.names[0] + ("[]." if row.type == "list" else "."), row.is_own)

@@ -58,7 +58,7 @@ ALIASES = {
     "clientTypes": "string",
     "clockRange": "ClockRange.type",
     "lazy": "RouteSettings.type",
-    "receiver.type": "ReceiverSettings.type",
+    "receiver": "ReceiverSettings.type",
     "interval.type": "NamedIntervalSettings.type",
     "muteInterval.type": "NamedIntervalSettings.type",
 }

@@ -97,9 +97,9 @@ def own_settings(declarations: Declarations) -> set[tuple[str, str]]:
             own.add(("receiver", f"{kind}_configs"))
             continue
         for key, member, _ in declarations.rows(name):
-            if (declared := (declarations.owner(*member)[0], key)) in declarations.own:
+            if declared := declarations.marked_own(key, member):
                 own.add((f"`{kind}_configs`", key))
-                placed.add(declared)
+                placed |= declared
     return own | {(PLACES.get(name, name), key) for name, key in declarations.own - placed}
 
 

@@ -94,7 +94,7 @@ package final class Decoding {
             }
             return try decode(target, into: &value, as: type)
         }
-        if document.nodes[Int(index)].isNull {
+        if document.nodes[Int(index)].role == .null {
             _ = try YAMLScalar(node(index))
             value = type.zero
             return true
@@ -105,6 +105,16 @@ package final class Decoding {
             if invalidNode == nil { invalidNode = index }
             throw error
         }
+    }
+
+    /// Decodes a key of a section, or returns nil if a type error was recorded.
+    func key(at index: Int32) throws(ConfigError) -> String? {
+        if document.nodes[Int(index)].role == .text {
+            try count()
+            return document.nodes[Int(index)].value
+        }
+        var name: String = ""
+        return try decode(index, into: &name, as: .string) ? name : nil
     }
 
     /// Counts one decoding step, and rejects a small document that aliases expand into a huge one.
@@ -207,7 +217,7 @@ extension Decoding {
             let key = children[index]
             let value = children[index + 1]
             index += 2
-            if document.nodes[Int(key)].isMergeKey {
+            if document.nodes[Int(key)].role == .mergeKey {
                 try self.merge(value, merge)
             } else {
                 try pair(key, value)
@@ -240,24 +250,6 @@ extension Decoding {
 
     private static var noMapping: ConfigError {
         .yaml("map merge requires map or sequence of maps as the value")
-    }
-}
-
-extension YAMLNode {
-    // Both are inlined, because a call would copy the node.
-    var isNull: Bool {
-        @inline(always) get {
-            guard kind == .scalar else { return false }
-            if tag.isEmpty { return isImplicit && (value.isEmpty || value == "~" || value == "null") }
-            return tag == YAMLScalar.longPrefix + "null"
-        }
-    }
-
-    /// Whether the node is the merge key, `<<`.
-    var isMergeKey: Bool {
-        @inline(always) get {
-            kind == .scalar && value == "<<" && (isImplicit || tag == YAMLScalar.longPrefix + "merge")
-        }
     }
 }
 

@@ -100,13 +100,14 @@ struct MatcherKeys: Sendable {
     var equal: [String: String] = [:]
     /// Deprecated: names to expressions.
     var regexps: [String: WholeRegexp?] = [:]
-    /// Matchers in the current syntax.
+    /// Matchers in the current syntax, sorted.
     var matchers: [Matcher] = []
 
     var isEmpty: Bool { equal.isEmpty && regexps.isEmpty && matchers.isEmpty }
 
     /// Returns the matchers of all three keys, sorted.
     func combined() throws(ConfigError) -> [Matcher] {
+        if equal.isEmpty && regexps.isEmpty { return matchers }
         var all = matchers
         do throws(RegexpError) {
             for (name, value) in equal { all.append(try Matcher(name: name, op: .equal, value: value)) }

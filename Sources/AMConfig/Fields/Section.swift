@@ -20,7 +20,7 @@ package final class Section<Value: Sendable>: Sendable {
     /// Whether the section has its own defaults and check. False for a `bare` section.
     private let hasDefaultsAndCheck: Bool
     /// Collects the templates of a value, or nil if no field has any.
-    private let templateWalk: FieldType<Value>.TemplateWalk?
+    let templateWalk: FieldType<Value>.TemplateWalk?
 
     /// Creates a section. Decoding starts from `defaults`, or from the existing value if that is nil, and
     /// ends with `check`.
@@ -37,16 +37,13 @@ package final class Section<Value: Sendable>: Sendable {
         Section(typeName, zero, nil, fields, nil, hasDefaultsAndCheck: false)
     }
 
-    /// - Parameter base: Describes the embedded section if `extended` creates this one. `count` is the number
-    ///   of its fields, which come first in `fields`. `templates` collects their templates in one call, so
-    ///   that the embedded value is not copied once per field.
     private init(
         _ typeName: String, _ zero: Value, _ defaults: Value?, _ fields: [Field<Value>], _ check: Check?,
-        hasDefaultsAndCheck: Bool, base: (count: Int, templates: FieldType<Value>.TemplateWalk?) = (0, nil)
+        hasDefaultsAndCheck: Bool
     ) {
         precondition(fields.count <= UInt128.bitWidth, "A section has a bit for each of its fields.")
-        var walk = base.templates
-        for field in fields.dropFirst(base.count) {
+        var walk: FieldType<Value>.TemplateWalk?
+        for field in fields {
             guard let next = field.templates else { continue }
             // Chain the closures instead of storing them in an array: in unspecialised generic code, the loop
             // over an array would cost more than most of the closures do.
@@ -85,8 +82,7 @@ package final class Section<Value: Sendable>: Sendable {
         return Section<Outer>(
             typeName, zero, outerDefaults, fields.map { Field<Outer>($0, in: path) } + more,
             { (outer, decoding) throws(ConfigError) in try check?(&outer[keyPath: path], decoding) },
-            hasDefaultsAndCheck: hasDefaultsAndCheck,
-            base: (fields.count, { self.templateWalk?($0[keyPath: path], &$1) }))
+            hasDefaultsAndCheck: hasDefaultsAndCheck)
     }
 
     /// The section as a field type.
@@ -134,8 +130,7 @@ package final class Section<Value: Sendable>: Sendable {
                 name: self.typeName, zero: zero, isEmpty: isEmpty, print: print, decode: decodeFields)
             _ = try decoding.decode(merged, into: &value, as: merging)
         } pair: { (key, child) throws(ConfigError) in
-            var name = ""
-            guard try decoding.decode(key, into: &name, as: .string) else { return }
+            guard let name = try decoding.key(at: key) else { return }
             guard let position = self.index[name] else {
                 return decoding.addUnknownKey(name, at: decoding.node(key), in: typeName)
             }
@@ -222,8 +217,12 @@ package final class Field<Owner: Sendable>: Sendable {
         _ type: FieldType<Value>,
         print printing: Printing = .whenSet
     ) {
-        self.init(key, type, print: printing) {
-            $0[keyPath: path]
+        let offset: Int? = MemoryLayout<Owner>.offset(of: path)
+        self.init(key, type, print: printing) { owner in
+            // Each load reads every template of every receiver, and a key path looks up type metadata at
+            // each use. Only stored properties have an offset.
+            guard let offset else { return owner[keyPath: path] }
+            return withUnsafeBytes(of: owner) { $0.load(fromByteOffset: offset, as: Value.self) }
         } decode: { (index, owner, decoding) throws(ConfigError) in
             _ = try decoding.decode(index, into: &owner[keyPath: path], as: type)
         }
@@ -276,11 +275,14 @@ package final class Field<Owner: Sendable>: Sendable {
         }
     }
 
-    /// The same field, which is searched for templates only if `isSet` returns true.
+    /// Returns the same field, printed from the result of `change`.
     @_semantics("optimize.sil.specialize.generic.never")
-    func walked(if isSet: @escaping @Sendable (Owner) -> Bool) -> Field {
-        guard let walk = templates else { return self }
-        return Field(self, isOwn: isOwn) { owner, texts in if isSet(owner) { walk(owner, &texts) } }
+    package func printed(after change: @escaping @Sendable (Owner) -> Owner) -> Field {
+        let field = Field(key, decode: decode) { owner in
+            let shown: Owner = change(owner)
+            return self.isEmpty(shown) ? nil : self.print(shown)
+        }
+        return Field(field, isOwn: isOwn, templates: templates)
     }
 
     /// A field of a nested value, as a field of the section.

@@ -49,23 +49,20 @@ package struct Configuration<Integration: Sendable>: Sendable {
 
 /// A receiver with its integrations.
 package struct ConfiguredReceiver<Integration: Sendable>: Sendable {
-    package struct Entry: Sendable {
-        package let reference: IntegrationRef
-        /// Creates the integration.
-        let make: @Sendable (IntegrationResources) throws(ConfigError) -> Integration
-        /// Computes `IntegrationRef.settingsHash`.
-        package let settingsHash: @Sendable () -> UInt64?
-    }
-
     /// An integration that is ready to send notifications.
     package struct Ready: Sendable {
         package let reference: IntegrationRef
         package let integration: Integration
+        /// The value for `IntegrationRef.settingsHash`.
+        package let settingsHash: UInt64?
     }
 
     package let name: String
-    /// The same order as in `Receiver.integrations`.
-    package let integrations: [Entry]
+    /// The same as `Receiver.integrations`.
+    package let integrations: [IntegrationRef]
+    /// The settings of `integrations`, in the same order.
+    let entries: [ReceiverSettings.Entry]
+    let kinds: [IntegrationKind<Integration>]
 
     /// Creates the integrations; done at each load for the receivers that a route uses.
     /// Source: config/receiver BuildReceiverIntegrations.
@@ -73,9 +70,14 @@ package struct ConfiguredReceiver<Integration: Sendable>: Sendable {
     package func build(_ resources: IntegrationResources) throws(ConfigError) -> [Ready] {
         var ready: [Ready] = []
         var errors: [String] = []
-        for entry in integrations {
+        for (reference, entry) in zip(integrations, entries) {
+            guard let settings = entry.settings else { preconditionFailure("Loading rejects null entries.") }
+            let kind: IntegrationKind<Integration> = kinds[entry.kind]
             do throws(ConfigError) {
-                ready.append(Ready(reference: entry.reference, integration: try entry.make(resources)))
+                ready.append(
+                    Ready(
+                        reference: reference, integration: try kind.make(settings, resources),
+                        settingsHash: kind.settingsHash(settings)))
             } catch {
                 errors.append(error.text)
             }
@@ -115,8 +117,10 @@ extension Configuration {
         _ route: Route, parentKey: LazyValue<String>?, _ visit: (Route, () -> String) -> Void
     ) {
         let matchers: [Matcher] = route.matchers
-        let key = LazyValue<String> { GroupKey.routeKey(parent: parentKey?.value, matchers: matchers) }
-        visit(route) { key.value }
-        for child in route.children { walk(child, parentKey: key, visit) }
+        @Sendable func key() -> String { GroupKey.routeKey(parent: parentKey?.value, matchers: matchers) }
+        visit(route, key)
+        guard !route.children.isEmpty else { return }
+        let cached = LazyValue<String>(key)
+        for child in route.children { walk(child, parentKey: cached, visit) }
     }
 }

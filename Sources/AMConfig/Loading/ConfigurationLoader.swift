@@ -115,20 +115,26 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         settings.heartbeats = document.heartbeats.map(\.heartbeat)
         settings.receiversWithUser = Set(document.receivers.lazy.filter { !$0.user.isEmpty }.map(\.name))
         settings.stepsByReceiver = document.stepsByReceiver
-        var used: Set<String> = []
+        var used = Set<String>(minimumCapacity: references.count)
         for top in [route] + settings.implicitRoutes {
             Self.collectReceivers(of: top, schedules, into: &used)
         }
         used.formUnion(references.reachedByHandovers(of: schedules).map(\.name))
-        for index in document.receivers.indices where used.contains(document.receivers[index].name) {
+        var usedInOrder: [String] = []
+        for index in references.indices where used.contains(references[index].name) {
             document.receivers[index].completeForUse()
+            usedInOrder.append(references[index].name)
         }
-        let receivers = document.receivers.map(configured)
+        let receivers = references.indices.map { index in
+            ConfiguredReceiver(
+                name: references[index].name, integrations: references[index].integrations,
+                entries: document.receivers[index].entries(in: catalogue.building), kinds: catalogue.kinds)
+        }
         let places = SourceLocations(decoding.document)
         let unused = document.added.unused(document.receivers, used: used, places)
         return Configuration(
             settings: settings, receivers: receivers,
-            usedReceivers: document.receivers.map(\.name).filter(used.contains),
+            usedReceivers: usedInOrder,
             templates: document.templates,
             printed: LazyValue { [document] in printed(document, hiding: secrets) },
             source: sources.content, warnings: decoding.warnings + unused.map(\.logLine),
@@ -148,7 +154,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
     private func receiver(_ written: ReceiverSettings) -> Receiver {
         Receiver(
             name: written.name,
-            labels: LabelSet(written.labels.filter { $0.key != "name" }.map { Label($0.key, $0.value) }),
+            labels: LabelSet(written.labels.map { Label($0.key, $0.value) }),
             integrations: written.references(in: catalogue.building))
     }
 
@@ -171,22 +177,6 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             for each in document.receivers.dropFirst() { whole += text(of: .list([receiver.print(each)])) }
         }
         return whole
-    }
-
-    private func configured(_ receiver: ReceiverSettings) -> ConfiguredReceiver<Integration> {
-        var entries: [ConfiguredReceiver<Integration>.Entry] = []
-        for place in catalogue.building where !receiver.entries[place].isEmpty {
-            let kind = catalogue.kinds[place]
-            for (index, section) in receiver.entries[place].enumerated() {
-                guard let section else { continue }
-                entries.append(
-                    ConfiguredReceiver.Entry(
-                        reference: section.reference(index: index),
-                        make: { (resources) throws(ConfigError) in try kind.make(section, resources) },
-                        settingsHash: { kind.settingsHash(section) }))
-            }
-        }
-        return ConfiguredReceiver(name: receiver.name, integrations: entries)
     }
 
     private static func collectReceivers(

@@ -23,7 +23,7 @@ struct DocumentSettings: Sendable {
     static func section<Integration>(_ catalogue: IntegrationCatalogue<Integration>) -> Section<
         DocumentSettings
     > {
-        let receiver = ReceiverSettings.section(catalogue)
+        let receiver = ReceiverSettings.type(catalogue)
         let interval = NamedIntervalSettings.section("time interval")
         let muteInterval = NamedIntervalSettings.section("mute time interval")
         return Section(
@@ -34,7 +34,7 @@ struct DocumentSettings: Sendable {
                 Field(
                     "inhibit_rules", \.inhibitRules,
                     .deferred(.list(InhibitRuleSettings.section.type, named: "[]common.InhibitRule"))),
-                Field("receivers", \.receivers, .list(receiver.type, named: "[]config.Receiver")),
+                Field("receivers", \.receivers, .list(receiver, named: "[]config.Receiver")),
                 Field("templates", \.templates, .list(.string), print: .always),
                 Field(
                     "mute_time_intervals", \.muteTimeIntervals,
@@ -65,7 +65,7 @@ struct DocumentSettings: Sendable {
     {
         var global = self.global ?? .standard
         try Self.within(ConfigPath().key("global")) { () throws(ConfigError) in try global.check(catalogue) }
-        var names: Set<String> = []
+        var names = Set<String>(minimumCapacity: receivers.count)
         for index in receivers.indices {
             let name = receivers[index].name
             var path: ConfigPath { ConfigPath().key("receivers").index(index) }

@@ -37,7 +37,7 @@ extension ConfigReview {
     mutating func reviewBackups() {
         var services: [String: Set<Service>] = [:]
         for receiver in written.document.receivers {
-            let entries = receiver.entries.joined().compactMap { $0 }
+            let entries = receiver.entries.compactMap(\.settings)
             services[receiver.name] = Set(entries.map { Service(kind: type(of: $0).kind, server: $0.server) })
         }
         var reported = Set<[String]>()

@@ -56,10 +56,9 @@ extension WrittenConfiguration {
     fileprivate var placedEntries: [PlacedEntry] {
         var all: [PlacedEntry] = []
         for (place, receiver) in document.receivers.enumerated() {
-            for kind in receiver.entries.indices where !receiver.entries[kind].isEmpty {
-                for case (let index, let entry?) in receiver.entries[kind].enumerated() {
-                    all.append(PlacedEntry(entry: entry, receiver: place, index: index))
-                }
+            for entry in receiver.entries {
+                guard let settings = entry.settings else { continue }
+                all.append(PlacedEntry(entry: settings, receiver: place, index: entry.index))
             }
         }
         return all

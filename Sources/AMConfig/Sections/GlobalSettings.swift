@@ -6,6 +6,8 @@ package struct GlobalSettings: Sendable {
     package var http: HTTPClientSettings?
     /// The values of the integrations' keys that are set, by the identity of the key.
     private var values: [ObjectIdentifier: any Sendable] = [:]
+    /// The results of `derived`, by type.
+    private var derivedValues: [ObjectIdentifier: any Sendable] = [:]
     /// Whether a key that is not set reads as its default. If false, it reads as the empty value of its type.
     private var hasDefaults = false
 
@@ -26,7 +28,21 @@ package struct GlobalSettings: Sendable {
             }
             return key.cast(value)
         }
-        set { values.updateValue(newValue, forKey: ObjectIdentifier(key)) }
+        set {
+            values.updateValue(newValue, forKey: ObjectIdentifier(key))
+            derivedValues = [:]
+        }
+    }
+
+    /// Returns a value that depends only on the integrations' keys. It is computed once for each type, so
+    /// that all entries can share it.
+    package mutating func derived<Value: Sendable>(_ make: (GlobalSettings) -> Value) -> Value {
+        if let known = derivedValues[ObjectIdentifier(Value.self)], let value = known as? Value {
+            return value
+        }
+        let value: Value = make(self)
+        derivedValues[ObjectIdentifier(Value.self)] = value
+        return value
     }
 
     /// Inherits a secret and its `_file` variant from `global`. An entry that sets either key inherits
@@ -43,6 +59,7 @@ package struct GlobalSettings: Sendable {
     /// Resolves relative paths against the directory of the configuration file. Those in `smtp_tls_config`
     /// stay relative to the working directory.
     mutating func resolvePaths(in folder: String) {
+        derivedValues = [:]
         http?.resolvePaths(in: folder)
         for (key, value) in values {
             guard var login = value as? OAuth2Settings else { continue }

@@ -25,12 +25,12 @@ struct RotationSettings: Sendable {
         ])
 
     /// - Parameter isOnCall: For each receiver of the file, whether it has rotations.
-    fileprivate func check(isOnCall: [[UInt8]: Bool], intervals: Set<String>, isLast: Bool)
+    fileprivate func check(isOnCall: [ByteKey: Bool], intervals: Set<String>, isLast: Bool)
         throws(ConfigError)
     {
         if receivers.isEmpty { throw ConfigError("missing receivers in rotation") }
-        for (index, name) in receivers.enumerated() where isOnCall[Array(name.utf8)] != false {
-            let problem = isOnCall[Array(name.utf8)] == nil ? "undefined" : "on-call"
+        for (index, name) in receivers.enumerated() where isOnCall[ByteKey(name)] != false {
+            let problem = isOnCall[ByteKey(name)] == nil ? "undefined" : "on-call"
             throw ConfigError(
                 "\(problem) receiver \(Quote.quote(name)) used in rotation",
                 at: ConfigPath().key("receivers").index(index))
@@ -105,10 +105,10 @@ extension EscalationStep {
         value = condition
     }
 
-    fileprivate func check(_ receivers: [[UInt8]: Bool], own: String) throws(ConfigError) {
+    fileprivate func check(_ receivers: [ByteKey: Bool], own: String) throws(ConfigError) {
         if receiver.isEmpty { throw ConfigError("missing receiver in escalation step") }
         let (name, path) = (Quote.quote(receiver), ConfigPath().key("receiver"))
-        if receivers[Array(receiver.utf8)] == nil {
+        if receivers[ByteKey(receiver)] == nil {
             throw ConfigError("undefined receiver \(name) used in escalation step", at: path)
         }
         if receiver.sameBytes(as: own) {
@@ -121,7 +121,7 @@ extension EscalationStep {
 extension DocumentSettings {
     /// Checks the rotations of all receivers and the escalation steps of all receivers and routes.
     func checkOnCall(intervals: Set<String>) throws(ConfigError) {
-        let isOnCall = Dictionary(receivers.map { (Array($0.name.utf8), $0.rotations != nil) }) { first, _ in
+        let isOnCall = Dictionary(receivers.map { (ByteKey($0.name), $0.rotations != nil) }) { first, _ in
             first
         }
         for (place, receiver) in receivers.enumerated() {
@@ -143,7 +143,7 @@ extension DocumentSettings {
             }
             guard let rotations = receiver.rotations else { continue }
             let path = ConfigPath().key("receivers").index(place).key("on_call")
-            if receiver.entries.contains(where: { !$0.isEmpty }) {
+            if !receiver.entries.isEmpty {
                 throw ConfigError("a receiver cannot have both on_call and integrations", at: path)
             }
             if rotations.isEmpty { throw ConfigError("on_call needs at least one rotation", at: path) }
@@ -181,10 +181,10 @@ extension ReceiverSettings {
         }
     }
 
-    fileprivate func checkAnnounce(_ isOnCall: [[UInt8]: Bool]) throws(ConfigError) {
+    fileprivate func checkAnnounce(_ isOnCall: [ByteKey: Bool]) throws(ConfigError) {
         if rotations == nil, !announce.isEmpty { throw ConfigError("announce needs a receiver with on_call") }
-        for (index, name) in announce.enumerated() where isOnCall[Array(name.utf8)] != false {
-            let problem = isOnCall[Array(name.utf8)] == nil ? "undefined" : "on-call"
+        for (index, name) in announce.enumerated() where isOnCall[ByteKey(name)] != false {
+            let problem = isOnCall[ByteKey(name)] == nil ? "undefined" : "on-call"
             throw ConfigError(
                 "\(problem) receiver \(Quote.quote(name)) used in announce", at: ConfigPath().index(index))
         }
@@ -192,7 +192,7 @@ extension ReceiverSettings {
 }
 
 extension RouteSettings {
-    fileprivate func checkSteps(_ receivers: [[UInt8]: Bool], inherited: String) throws(ConfigError) {
+    fileprivate func checkSteps(_ receivers: [ByteKey: Bool], inherited: String) throws(ConfigError) {
         let own = receiver.isEmpty ? inherited : receiver
         for (index, step) in (escalation ?? []).enumerated() {
             try DocumentSettings.within(ConfigPath().key("escalate").index(index)) { () throws(ConfigError) in

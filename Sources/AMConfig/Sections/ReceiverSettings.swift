@@ -3,11 +3,21 @@ internal import AMText
 
 /// An entry of `receivers` as it is written.
 struct ReceiverSettings: Sendable {
+    /// The settings of one integration.
+    struct Entry: Sendable {
+        /// An index of `IntegrationCatalogue.kinds`.
+        let kind: Int
+        /// Its position among the receiver's entries of its kind.
+        let index: Int
+        /// Nil for a YAML null, which `inherit` rejects.
+        var settings: (any ReceiverEntry)?
+    }
+
     var name = ""
+    /// Without the label `name`, which always has the receiver's name.
     var labels: [String: String] = [:]
-    /// The settings of the receiver's integrations: one list for each kind (Slack, email, …), in the order of
-    /// `IntegrationCatalogue.kinds`.
-    var entries: [[(any ReceiverEntry)?]] = []
+    /// Sorted by kind and index.
+    private(set) var entries: [Entry] = []
     /// `user`: the login name of the receiver's owner, or empty if it is the same as the receiver's name.
     var user = ""
     /// `on_call`, or nil for an ordinary receiver.
@@ -25,23 +35,20 @@ struct ReceiverSettings: Sendable {
     static func section<Integration>(_ catalogue: IntegrationCatalogue<Integration>) -> Section<
         ReceiverSettings
     > {
-        var zero = ReceiverSettings()
-        zero.entries = catalogue.kinds.map { _ in [] }
         let fields = catalogue.printing.map { place in
             let kind = catalogue.kinds[place]
-            // Use closures, because a key path with a subscript is slow, and these fields are read for every
-            // receiver.
-            let field = Field<ReceiverSettings>(kind.name + "_configs", kind.list, print: .whenSet) {
-                $0.entries[place]
+            let field = Field<ReceiverSettings>(kind.key, kind.list, print: .whenSet) {
+                $0[kind: place]
             } decode: { (index, receiver, decoding) throws(ConfigError) in
-                _ = try decoding.decode(index, into: &receiver.entries[place], as: kind.list)
+                _ = try decoding.decode(index, into: &receiver[kind: place], as: kind.list)
             }
-            return (kind.isOwn ? field.own() : field).walked { !$0.entries[place].isEmpty }
+            return kind.isOwn ? field.own() : field
         }
         return Section(
-            "config.plain", zero: zero,
+            "config.plain", zero: ReceiverSettings(),
             fields: [
-                Field("name", \.name, .string, print: .always), Field("labels", \.labels, .map(.string)),
+                Field("name", \.name, .string, print: .always),
+                Field("labels", \.labels, .map(.string)).printed { $0.withNameLabel },
                 Field("user", \.user, .string).own(),
                 Field("on_call", \.rotations, .deferred(.nullableList(RotationSettings.section.type))).own(),
                 Field("announce", \.announce, .list(.string)).own(),
@@ -55,79 +62,100 @@ struct ReceiverSettings: Sendable {
         }
     }
 
+    /// The section as a field type. Only the entries have templates, so the other keys are not searched.
+    static func type<Integration>(_ catalogue: IntegrationCatalogue<Integration>) -> FieldType<Self> {
+        let keys: [String] = catalogue.kinds.map(\.key)
+        return section(catalogue).type.walked { [order = catalogue.printing] receiver, texts in
+            for entry in receiver.entries(in: order) {
+                texts.below(.key(keys[entry.kind])) { texts in
+                    texts.below(.index(entry.index)) { entry.settings?.collectTemplates(&$0) }
+                }
+            }
+        }
+    }
+
+    /// Alertmanager prints the receiver's name among its labels.
+    private var withNameLabel: Self {
+        var receiver: Self = self
+        if !name.isEmpty { receiver.labels["name"] = name }
+        return receiver
+    }
+
+    /// The list of one kind, such as `slack_configs`.
+    private subscript(kind kind: Int) -> [(any ReceiverEntry)?] {
+        get { entries.filter { $0.kind == kind }.map(\.settings) }
+        set {
+            let added: [Entry] = newValue.indices.map { Entry(kind: kind, index: $0, settings: newValue[$0]) }
+            entries.removeAll { $0.kind == kind }
+            entries.insert(contentsOf: added, at: entries.count { $0.kind < kind })
+        }
+    }
+
     /// Source: config.Receiver.UnmarshalYAML.
     private mutating func check() throws(ConfigError) {
         if name.isEmpty { throw ConfigError("missing name in receiver") }
-        if let label = labels["name"], label != name {
+        if let label = labels.removeValue(forKey: "name"), label != name {
             let names = "receiver name \(Quote.quote(name)), got \(Quote.quote(label))"
             throw ConfigError("receiver label \"name\" must match \(names)")
         }
-        labels["name"] = name
     }
 
     /// Lets all entries inherit from `global`, kind by kind.
     mutating func inherit<Integration>(
         from global: inout GlobalSettings, _ catalogue: IntegrationCatalogue<Integration>
     ) throws(ConfigError) {
-        for place in entries.indices where !entries[place].isEmpty {
-            let kind = catalogue.kinds[place]
-            for index in entries[place].indices {
-                do throws(ConfigError) {
-                    try inherit(kind, entry: index, of: place, from: &global)
-                } catch {
-                    throw error.within(ConfigPath().key(kind.name + "_configs").index(index))
+        for place in entries.indices {
+            do throws(ConfigError) {
+                if try entries[place].settings?.inherit(from: &global) == nil {
+                    try rejectNull(of: catalogue.kinds[entries[place].kind], &global)
                 }
+            } catch {
+                let entry: Entry = entries[place]
+                throw error.within(ConfigPath().key(catalogue.kinds[entry.kind].key).index(entry.index))
             }
         }
         try checkDelays()
     }
 
-    /// The entries as the engine sees them.
     /// - Parameter order: Indices of the catalogue's kinds.
+    func entries(in order: [Int]) -> [Entry] {
+        guard entries.count > 1 else { return entries }
+        return order.flatMap { kind in entries.filter { $0.kind == kind } }
+    }
+
+    /// The entries as the engine sees them.
     func references(in order: [Int]) -> [IntegrationRef] {
-        var all: [IntegrationRef] = []
-        for place in order where !entries[place].isEmpty {
-            for (index, entry) in entries[place].enumerated() {
-                if let entry { all.append(entry.reference(index: index)) }
-            }
-        }
-        return all
+        entries(in: order).compactMap { $0.settings?.reference(index: $0.index) }
     }
 
     /// Rejects a receiver whose integrations all have `after`. The delay is measured from the first immediate
     /// notification, so there must be one.
     private func checkDelays() throws(ConfigError) {
-        guard !entries.contains(where: { $0.contains { ($0?.after ?? .zero) <= .zero } }),
-            let first = references(in: Array(entries.indices)).first
+        guard entries.allSatisfy({ ($0.settings?.after ?? .zero) > .zero }),
+            let first = entries.first?.settings?.reference(index: 0)
         else { return }
         throw ConfigError(
             "every integration of receiver \(Quote.quote(name)) has after: at least one must notify at once",
             at: ConfigPath().key(first.kind + "_configs").index(0).key("after"))
     }
 
-    private mutating func inherit<Integration>(
-        _ kind: IntegrationKind<Integration>, entry index: Int, of place: Int,
-        from global: inout GlobalSettings
+    private func rejectNull<Integration>(
+        of kind: IntegrationKind<Integration>, _ global: inout GlobalSettings
     ) throws(ConfigError) {
-        if try entries[place][index]?.inherit(from: &global) != nil { return }
         if let text = kind.nullError { throw ConfigError(text) }
         var empty = kind.empty()
         try empty.inherit(from: &global)
         // Alertmanager crashes on such a null entry, so this message is AMServer's own.
-        throw ConfigError("receiver \(Quote.quote(name)): an entry of \(kind.name)_configs is null")
+        throw ConfigError("receiver \(Quote.quote(name)): an entry of \(kind.key) is null")
     }
 
     /// Resolves the relative paths of all entries.
     mutating func resolvePaths(in folder: String) {
-        for place in entries.indices {
-            for index in entries[place].indices { entries[place][index]?.resolvePaths(in: folder) }
-        }
+        for place in entries.indices { entries[place].settings?.resolvePaths(in: folder) }
     }
 
     /// Completes the entries of a receiver that a route uses.
     mutating func completeForUse() {
-        for place in entries.indices {
-            for index in entries[place].indices { entries[place][index]?.completeForUse() }
-        }
+        for place in entries.indices { entries[place].settings?.completeForUse() }
     }
 }

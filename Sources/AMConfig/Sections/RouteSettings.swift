@@ -96,7 +96,9 @@ extension RouteSettings {
         route.activeTimeIntervals = activeTimeIntervals
         route.labels = LabelSet(
             (parent?.labels.labels ?? []) + labels.map { Label($0.key, $0.value) })
-        let parent = route.childless
+        if routes.isEmpty { return route }
+        let parent: Route = route
+        route.children.reserveCapacity(routes.count)
         try eachChild { (child) throws(ConfigError) in
             // Alertmanager crashes on a null route, so this message is AMServer's own.
             guard let child else { throw ConfigError("routes: an entry is null") }
@@ -109,9 +111,9 @@ extension RouteSettings {
     func eachChild(
         _ body: (RouteSettings?) throws(ConfigError) -> Void
     ) throws(ConfigError) {
-        for (index, child) in routes.enumerated() {
+        for index in routes.indices {
             do throws(ConfigError) {
-                try body(child)
+                try body(routes[index])
             } catch {
                 throw error.within(ConfigPath().key("routes").index(index))
             }
@@ -154,14 +156,5 @@ extension RouteSettings {
         }
         if !muteTimeIntervals.isEmpty { try reject("mute_time_intervals", "mute time intervals") }
         if !activeTimeIntervals.isEmpty { try reject("active_time_intervals", "active time intervals") }
-    }
-}
-
-extension Route {
-    /// The route without its children, which inherit from it.
-    fileprivate var childless: Route {
-        var copy = self
-        copy.children = []
-        return copy
     }
 }

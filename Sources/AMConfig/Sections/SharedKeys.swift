@@ -7,6 +7,9 @@ protocol ReceiverEntry: IntegrationSection {
     /// The entry as the engine sees it.
     /// - Parameter index: Its position among the receiver's entries of its kind.
     func reference(index: Int) -> IntegrationRef
+    func collectTemplates(_ texts: inout ConfiguredTemplates)
+    /// - Parameter field: An index of the fields of its kind.
+    func isSet(_ field: Int) -> Bool
 }
 
 /// An entry of a receiver, together with the keys that AMServer adds to every kind of integration. They are
@@ -101,6 +104,10 @@ extension SharedKeys: IntegrationSection {
 }
 
 extension SharedKeys: ReceiverEntry {
+    func collectTemplates(_ texts: inout ConfiguredTemplates) { Base.section.templateWalk?(base, &texts) }
+
+    func isSet(_ field: Int) -> Bool { !Base.section.fields[field].isEmpty(base) }
+
     func reference(index: Int) -> IntegrationRef {
         var reference = IntegrationRef(
             kind: Base.kind, index: index, sendResolved: sendResolved, notifyMissed: notifyMissed)

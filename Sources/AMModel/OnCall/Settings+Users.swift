@@ -1,7 +1,7 @@
 /// Finds the receiver of a person.
 extension Settings {
     /// - Parameter name: A login name, or the name of a token.
-    package func receiver(ofUser name: String) -> String? { receiversByUser[Array(name.utf8)] }
+    package func receiver(ofUser name: String) -> String? { receiversByUser[ByteKey(name)] }
 
     /// - Parameter author: A name as the API records it: a user name, `token:NAME`, or `PERSON (token:NAME)`
     ///   for a token that names a person. The token's own receiver takes precedence.

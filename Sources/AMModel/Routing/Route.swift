@@ -171,7 +171,7 @@ package struct Settings: Sendable {
     /// In file order, with unique names.
     package var heartbeats: [Heartbeat] = []
     /// The receiver of each user, by the bytes of the user's name.
-    package var receiversByUser: [[UInt8]: String] = [:]
+    package var receiversByUser: [ByteKey: String] = [:]
     /// The receivers that have the setting `user`.
     package var receiversWithUser: Set<String> = []
     /// The setting `escalate` of the receivers that have one. The routes in the tree already contain these steps.

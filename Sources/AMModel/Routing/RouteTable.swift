@@ -69,7 +69,8 @@ package struct RouteTable: Sendable {
     /// Flattens the routing tree of a configuration.
     /// - Precondition: The receiver of every route exists.
     package init(_ settings: Settings) {
-        let receivers = Dictionary(settings.receivers.map { (ByteKey($0.name), $0) }) { first, _ in first }
+        var receivers = [ByteKey: Receiver](minimumCapacity: settings.receivers.count)
+        for receiver in settings.receivers.reversed() { receivers[ByteKey(receiver.name)] = receiver }
         var seen = [ByteKey: Int](minimumCapacity: settings.route.children.count + 1)
         entries.reserveCapacity(settings.route.children.count + 1)
         add(settings.route, parent: nil, receivers: receivers, seen: &seen)
@@ -118,7 +119,8 @@ package struct RouteTable: Sendable {
                     names.append(name)
                 }
             }
-            entries[i].recipients = names.compactMap { receivers[ByteKey($0)] }
+            entries[i].recipients =
+                names.count == 1 ? [entries[i].receiver] : names.compactMap { receivers[ByteKey($0)] }
             entries[i].hasDelays = entries[i].recipients.contains {
                 $0.integrations.contains { $0.after > .zero }
             }
@@ -145,11 +147,32 @@ package struct RouteTable: Sendable {
     /// Whether both trees route every alert to the same receivers and groups.
     package func routesAlike(_ other: RouteTable) -> Bool {
         entries.count == other.entries.count
-            && zip(entries, other.entries).allSatisfy { a, b in
-                a.identity.sameBytes(as: b.identity) && a.children == b.children
-                    && a.route.continues == b.route.continues && a.route.matchers == b.route.matchers
-                    && a.route.groupBy == b.route.groupBy
+            && entries.indices.allSatisfy { i in
+                entries[i].identity.sameBytes(as: other.entries[i].identity)
+                    && entries[i].children == other.entries[i].children
+                    && entries[i].route.continues == other.entries[i].route.continues
+                    && entries[i].route.matchers == other.entries[i].route.matchers
+                    && entries[i].route.groupBy == other.entries[i].route.groupBy
             }
+    }
+
+    /// `Entry.identity` without its counter.
+    private static func identity(of route: Route, key: String) -> String {
+        var text: [UInt8] = []
+        text.reserveCapacity(256)
+        text += key.utf8
+        text.append(UInt8(ascii: "|"))
+        Quote.append(route.receiver, to: &text)
+        text.append(UInt8(ascii: "|"))
+        switch route.groupBy {
+        case .all: text += "...".utf8
+        case .names(let names):
+            for (index, name) in names.sorted().enumerated() {
+                if index > 0 { text.append(UInt8(ascii: ",")) }
+                Quote.append(name, to: &text)
+            }
+        }
+        return String(decoding: text, as: UTF8.self)
     }
 
     @discardableResult
@@ -161,14 +184,9 @@ package struct RouteTable: Sendable {
             preconditionFailure("a route names the receiver \(route.receiver), which the configuration lacks")
         }
         let key = GroupKey.routeKey(parent: parent.map { entries[$0.position].key }, matchers: route.matchers)
-        let grouping =
-            switch route.groupBy {
-            case .all: "..."
-            case .names(let names): names.sorted().map { Quote.quote($0) }.joined(separator: ",")
-            }
-        let base = [key, Quote.quote(route.receiver), grouping].joined(separator: "|")
-        let nth = seen[ByteKey(base), default: 0]
-        seen[ByteKey(base)] = nth + 1
+        let base: String = Self.identity(of: route, key: key)
+        let nth: Int = seen.updateValue(1, forKey: ByteKey(base)) ?? 0
+        if nth > 0 { seen[ByteKey(base)] = nth + 1 }
         var bare = route
         bare.children = []
         let at = entries.count
@@ -176,8 +194,8 @@ package struct RouteTable: Sendable {
             Entry(
                 route: bare, key: key, parent: parent, identity: base + "|\(nth)", children: [],
                 receiver: receiver))
-        for (i, child) in route.children.enumerated() {
-            let c = add(child, parent: (at, i), receivers: receivers, seen: &seen)
+        for i in route.children.indices {
+            let c = add(route.children[i], parent: (at, i), receivers: receivers, seen: &seen)
             entries[at].children.append(c)
         }
         return at

@@ -28,10 +28,10 @@ extension EmailSection {
                 "to", "\(Quote.quote(to)): \(failure.text)",
                 "Separate addresses with commas, as in a@example.org, b@example.org.")
         }
-        if !MailConversation.isOneLine(hello) {
+        if !MailConversation.isOneLine(smtp.hello) {
             report("hello", "hello contains a line break", "Write a host name on one line.")
         }
-        if let port = smarthost?.port, MailServer.portNumber(of: port) == nil {
+        if let port = smtp.smarthost?.port, MailServer.portNumber(of: port) == nil {
             report(
                 "smarthost", "the smarthost has the unknown port \(Quote.quote(port))",
                 "Write a number from 1 to 65535, or smtp, submission or submissions.")

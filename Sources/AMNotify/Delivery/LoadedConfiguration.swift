@@ -57,11 +57,9 @@ package final class LoadedConfiguration: Sendable {
         var ackSources = AckSources()
         for (position, receiver) in configuration.receivers.enumerated() where wanted.contains(receiver.name)
         {
-            for (index, entry) in receiver.integrations.enumerated() {
-                settings.receivers[position].integrations[index].settingsHash = entry.settingsHash()
-            }
             do throws(ConfigError) {
-                for ready in try receiver.build(resources) {
+                for (place, ready) in try receiver.build(resources).enumerated() {
+                    settings.receivers[position].integrations[place].settingsHash = ready.settingsHash
                     let (kind, index) = (ready.reference.kind, ready.reference.index)
                     let id = IntegrationID(receiver: receiver.name, kind: kind, index: index)
                     integrations[id] = ready.integration

@@ -57,9 +57,9 @@ enum EndingServices {
     /// Source: Microsoft, "Exchange Online to retire Basic auth for Client Submission (SMTP AUTH)".
     fileprivate static func passwordAtExchangeOnline(_ section: EmailSection) -> [ReviewFinding] {
         let hosts = ["smtp.office365.com", "smtp-legacy.office365.com", "smtp.outlook.office365.com"]
-        let hasPassword = !section.authPassword.isEmpty || !section.authPasswordFile.isEmpty
-        guard let host = section.smarthost?.host.lowercased(), hosts.contains(host), hasPassword,
-            section.authXOAuth2 == nil, !section.authUsername.isEmpty
+        let hasPassword = !section.smtp.authPassword.isEmpty || !section.smtp.authPasswordFile.isEmpty
+        guard let host = section.smtp.smarthost?.host.lowercased(), hosts.contains(host), hasPassword,
+            section.smtp.authXOAuth2 == nil, !section.smtp.authUsername.isEmpty
         else { return [] }
         return ends(
             "smarthost",

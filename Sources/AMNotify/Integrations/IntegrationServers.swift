@@ -17,7 +17,7 @@ extension WebhookSection {
 }
 
 extension EmailSection {
-    package var server: String { smarthost?.host.lowercased() ?? "" }
+    package var server: String { smtp.smarthost?.host.lowercased() ?? "" }
 }
 
 extension SNSSection {

@@ -3,7 +3,7 @@ internal import AMModel
 package import AMTemplate
 package import AMText
 
-/// A configuration string that is a template. It is compiled once, when the configuration is loaded. As in
+/// A configuration string that is a template. It is compiled once for each loaded configuration. As in
 /// Alertmanager, its errors are reported only when it is rendered.
 package struct MessageTemplate: Sendable {
     package let source: String

@@ -14,7 +14,8 @@ struct MissingLibcurl {
         // Only email works without HTTP, unless it has to fetch a token.
         let working: Int = configuration.entries(of: EmailSection.self).count { email in
             guard case .index(let receiver) = email.path.steps[1] else { return false }
-            return used.contains(configuration.receivers[receiver].name) && email.entry.authXOAuth2 == nil
+            return used.contains(configuration.receivers[receiver].name)
+                && email.entry.smtp.authXOAuth2 == nil
         }
         let failing: Int = configuration.usedIntegrationCount - working
         var losses: [String] = []

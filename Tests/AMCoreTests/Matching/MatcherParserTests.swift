@@ -9,6 +9,20 @@ import Testing
         ("classic", .classic), ("utf8", .utf8), ("fallback", .fallback),
     ]
 
+    @Test func `the fallback dialect finds every disagreement in short matchers`() {
+        var inputs = ["a", "a=", "a=\"", " a = "]
+        for _ in 1...4 {
+            inputs = inputs.flatMap { input in ["t", "-", "=", "\"", " ", "\\"].map { input + $0 } }
+            let missed = inputs.filter { input in
+                let results = Self.dialects.map {
+                    try? MatcherParser(dialect: $1).parseList(input, origin: .config).result.get()
+                }
+                return results[2] != (results[0] ?? results[1])
+            }
+            #expect(missed.isEmpty)
+        }
+    }
+
     /// One outcome as text: matchers and their printed list, or the error; then the warning.
     private func outcome(_ result: Result<[Matcher], MatcherError>, _ warning: MatcherWarning?) -> String {
         var lines: [String]

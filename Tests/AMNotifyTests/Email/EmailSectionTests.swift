@@ -9,18 +9,23 @@ import Testing
 /// What an entry of `email_configs` inherits from `global`.
 @Suite struct EmailSectionTests {
     private static func email(_ entry: String, global: String) throws -> Email {
+        try emails([entry], global: global)[0]
+    }
+
+    private static func emails(_ entries: [String], global: String) throws -> [Email] {
+        let list = entries.map { "{to: b@a.test, \($0)}" }.joined(separator: ", ")
         let loader = ConfigurationLoader(
             catalogue: .known,
             environment: DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil }))
         let text =
             "{global: {smtp_smarthost: 'h:25', smtp_from: a@a.test, \(global)}, route: {receiver: a}, "
-            + "receivers: [{name: a, email_configs: [{to: b@a.test, \(entry)}]}]}"
+            + "receivers: [{name: a, email_configs: [\(list)]}]}"
         let configuration = try loader.load(Array(text.utf8), folder: "/etc/am")
         let access = FileAccess(
             read: { (path) throws(FileAccess.Failure) in throw FileAccess.Failure("open \(path)") },
             glob: { (_) throws(FileAccess.Failure) in [] })
         let made = try configuration.receivers[0].build(IntegrationResources(files: access))
-        return try #require(made[0].integration as? Email)
+        return try made.map { try #require($0.integration as? Email) }
     }
 
     @Test func `a secret of the entry wins over the file of global, and the other way round`() throws {
@@ -41,6 +46,36 @@ import Testing
         let inherited = try Self.email("hello: x", global: global).tokens
         #expect(inherited?.grant == .clientCredentials(secret: .file("/etc/am/s")))
         #expect(try Self.email("auth_password: p", global: global).tokens == nil)
+    }
+
+    @Test func `entries that share the settings of global do not take those of a neighbour`() throws {
+        let entries = ["", "hello: own, require_tls: false", "", "smarthost: 'other:465'", "from: c@a.test"]
+        let emails = try Self.emails(entries, global: "smtp_hello: all")
+        #expect(
+            emails.map { "\($0.smtp.hello) \($0.smarthost) \($0.requiresTLS) \($0.from.source)" } == [
+                "all h:25 true a@a.test", "own h:25 false a@a.test", "all h:25 true a@a.test",
+                "all other:465 true a@a.test", "all h:25 true c@a.test",
+            ])
+    }
+
+    @Test func `written headers replace the default ones`() throws {
+        let emails = try Self.emails(["headers: {to: t, subject: s, cc: c}", ""], global: "")
+        #expect(
+            emails[0].headers.map { "\($0.name): \($0.value.source)" }
+                == ["Cc: c", "From: a@a.test", "Subject: s", "To: t"])
+        #expect(emails[1].headers.map(\.name) == ["From", "Subject", "To"])
+    }
+
+    @Test func `the shortcut for plain addresses agrees with the parser`() {
+        var texts = [""]
+        for _ in 1...5 {
+            texts = texts.flatMap { text in ["a", ".", "@", ",", "\u{A0}"].map { text + $0 } }
+            let differing = texts.filter {
+                (try? MailAddressList.addresses(in: $0))
+                    != (try? MailAddressList.mailboxes(in: $0))?.map(\.address)
+            }
+            #expect(differing.isEmpty)
+        }
     }
 
     @Test func `invalid settings for tokens are refused by name`() {

@@ -1,4 +1,5 @@
 internal import AMBytes
+internal import AMConfig
 package import AMModel
 internal import AMText
 
@@ -22,31 +23,15 @@ package struct Email: Integration {
         var value: MessageTemplate
     }
 
-    /// The host and port of the SMTP server (the smarthost).
-    let host: String
-    let port: String
-    let smarthost: String
-    let isImplicitTLS: Bool
-    let requiresTLS: Bool
+    let section: EmailSection
+    /// Templates are looked up for each email, because most of thousands of receivers get none between two
+    /// reloads.
+    let templates: TemplateCache
     let tls: HTTPClientOptions.TLS
-    let hello: String
-    let username: String
-    let identity: String
-    /// `password` is for PLAIN and LOGIN, and `secret` is for CRAM-MD5. A password from a file is trimmed of
-    /// all surrounding whitespace. A secret from a file loses only its trailing line endings.
-    let password: HTTPClientOptions.Secret
-    let secret: HTTPClientOptions.Secret
     /// How tokens for XOAUTH2 are fetched, or nil if it is not used.
     var tokens: OAuth2Options? { indirectTokens?.wrappedValue }
     /// Stored indirectly, because the options are large and few receivers have them.
     let indirectTokens: Indirect<OAuth2Options>?
-    let from: MessageTemplate
-    let to: MessageTemplate
-    /// Sorted by name.
-    let headers: [Header]
-    let text: MessageTemplate
-    let html: MessageTemplate
-    let threading: Threading
 
     /// How long the first attempt waits for the server's greeting, in milliseconds.
     private static let firstGreetingWait = 10_000
@@ -186,8 +171,9 @@ package struct Email: Integration {
         let password = await read(password, without: .whiteSpace, context)
         let secret = await read(secret, without: .lineEnds, context)
         var transport = EmailTransport(
-            smarthost: smarthost, host: host, hello: hello, requiresTLS: requiresTLS, username: username,
-            identity: identity, password: { password }, secret: { secret })
+            smarthost: smarthost, host: host, hello: smtp.hello, requiresTLS: requiresTLS,
+            username: smtp.authUsername,
+            identity: smtp.authIdentity, password: { password }, secret: { secret })
         if let tokens {
             transport.token = {
                 let fetched = await context.mail.token(

@@ -1,5 +1,6 @@
-package import AMBytes
+internal import AMBytes
 package import AMConfig
+internal import AMModel
 
 /// An entry of `email_configs`: alerts are sent by SMTP.
 package struct EmailSection: Sendable {
@@ -9,28 +10,7 @@ package struct EmailSection: Sendable {
     package var to = ""
     /// The sender's address. Default: `smtp_from` of `global`.
     package var from = ""
-    /// The host name for the SMTP greeting. Default: `smtp_hello` of `global`.
-    package var hello = ""
-    /// The SMTP server, as `host:port`. The port is a number, `smtp` (25), `submission` (587), or
-    /// `submissions` or `smtps` (465). Default: `smtp_smarthost` of `global`.
-    package var smarthost: HostPort?
-    /// The user name for SMTP authentication. Without one, the client does not log in. Default:
-    /// `smtp_auth_username` of `global`.
-    package var authUsername = ""
-    /// The password for PLAIN and LOGIN. Default: `smtp_auth_password` of `global`.
-    package var authPassword = Secret()
-    /// A file that contains the password. It is read at each attempt. Default: `smtp_auth_password_file` of
-    /// `global`.
-    package var authPasswordFile = ""
-    /// The secret for CRAM-MD5. Default: `smtp_auth_secret` of `global`.
-    package var authSecret = Secret()
-    /// A file that contains the secret. It is read at each attempt. Default: `smtp_auth_secret_file` of
-    /// `global`.
-    package var authSecretFile = ""
-    /// Logs in with an OAuth 2.0 token (XOAUTH2). Default: `smtp_auth_xoauth2` of `global`.
-    @Indirect package var authXOAuth2: OAuth2Settings? = nil
-    /// The authorization identity for PLAIN. Default: `smtp_auth_identity` of `global`.
-    package var authIdentity = ""
+    @Indirect package var smtp = SMTPSettings()
     /// Additional email headers. `Subject`, `From` and `To` replace the default headers. Default: `Subject:
     /// {{ template "email.default.subject" . }}`.
     package var headers: [String: String] = [:]
@@ -38,16 +18,9 @@ package struct EmailSection: Sendable {
     package var html = ""
     /// The plain text body. If empty, the email has no text part.
     package var text = ""
-    /// Whether to use STARTTLS, and to fail if the server does not offer it. With `false` and without implicit
-    /// TLS, the email and a LOGIN password are sent unencrypted. Default: `smtp_require_tls` of `global`.
-    package var requireTLS: Bool?
-    /// The TLS settings. Default: `smtp_tls_config` of `global`.
-    @Indirect package var tls: TLSClientSettings? = nil
-    /// Whether to use implicit TLS instead of STARTTLS. Default: `smtp_force_implicit_tls` of `global`, else
-    /// only on port 465.
-    package var forceImplicitTLS: Bool?
     /// How email clients group emails into threads.
     package var threading = Threading()
+    private var isUsed: Bool = false
 
     /// How emails are joined to threads.
     package struct Threading: Sendable, Hashable {
@@ -58,7 +31,7 @@ package struct EmailSection: Sendable {
         package var byDate = ""
     }
 
-    private init() {}
+    private init() { _smtp = Self.unsetSMTP }
 }
 
 extension EmailSection.Threading {
@@ -73,9 +46,10 @@ extension EmailSection.Threading {
 extension EmailSection: IntegrationSection {
     package static let kind = "email"
     package static let typeName = "config.EmailConfig"
-    package static var globalFields: [Field<GlobalSettings>] { Global.fields }
+    package static var globalFields: [Field<GlobalSettings>] { SMTPGlobal.fields }
 
-    private static let defaultSubject = BuiltIn.call("email.default.subject")
+    private static let defaultHeaders: [String: String] = ["Subject": BuiltIn.call("email.default.subject")]
+    private static let unsetSMTP = Indirect<SMTPSettings>(wrappedValue: SMTPSettings())
 
     private static var standard: EmailSection {
         var section = EmailSection()
@@ -90,27 +64,27 @@ extension EmailSection: IntegrationSection {
             Field("send_resolved", \.sendResolved, .bool, print: .always),
             Field("to", \.to, .template),
             Field("from", \.from, .template),
-            Field("hello", \.hello, .string),
-            Field("smarthost", \.smarthost, .hostPort),
-            Field("auth_username", \.authUsername, .string),
-            Field("auth_password", \.authPassword, .secret),
-            Field("auth_password_file", \.authPasswordFile, .string),
-            Field("auth_secret", \.authSecret, .secret),
-            Field("auth_secret_file", \.authSecretFile, .string),
-            Field("auth_identity", \.authIdentity, .string),
-            Field("auth_xoauth2", \.authXOAuth2, .deferred(.optional(OAuth2Settings.section.type))).own(),
-            Field("headers", \.headers, .map(.template)),
+            Field("hello", \.smtp.hello, .string),
+            Field("smarthost", \.smtp.smarthost, .hostPort),
+            Field("auth_username", \.smtp.authUsername, .string),
+            Field("auth_password", \.smtp.authPassword, .secret),
+            Field("auth_password_file", \.smtp.authPasswordFile, .string),
+            Field("auth_secret", \.smtp.authSecret, .secret),
+            Field("auth_secret_file", \.smtp.authSecretFile, .string),
+            Field("auth_identity", \.smtp.authIdentity, .string),
+            Field("auth_xoauth2", \.smtp.authXOAuth2, .optional(OAuth2Settings.section.type)).own(),
+            Field("headers", \.headers, .map(.template)).printed { $0.withAllHeaders },
             Field("html", \.html, .htmlTemplate),
             Field("text", \.text, .template),
-            Field("require_tls", \.requireTLS, .optional(.bool)),
-            Field("tls_config", \.tls, .optional(TLSClientSettings.section.type)),
-            Field("force_implicit_tls", \.forceImplicitTLS, .optional(.bool)),
+            Field("require_tls", \.smtp.requireTLS, .optional(.bool)),
+            Field("tls_config", \.smtp.tls, .optional(TLSClientSettings.section.type)),
+            Field("force_implicit_tls", \.smtp.forceImplicitTLS, .optional(.bool)),
             Field("threading", \.threading, Threading.section.type),
         ]
     ) { (email, _) throws(ConfigError) in
         if email.to.isEmpty { throw ConfigError("missing to address in email config") }
         email.headers = try canonical(email.headers)
-        try email.authXOAuth2?.check()
+        try email.smtp.authXOAuth2?.check()
         try email.checkThreading()
     }
 
@@ -138,64 +112,45 @@ extension EmailSection: IntegrationSection {
     }
 
     package mutating func inherit(from global: inout GlobalSettings) throws(ConfigError) {
-        let hasOwnLogin =
-            !authPassword.isEmpty || !authPasswordFile.isEmpty || !authSecret.isEmpty
-            || !authSecretFile.isEmpty
-        tls = tls ?? global[Global.tls]
-        if smarthost == nil {
-            guard let other = global[Global.smarthost] else {
-                throw ConfigError("no global SMTP smarthost set")
-            }
-            smarthost = other
+        if _smtp == Self.unsetSMTP {
+            _smtp = global.derived { Indirect(wrappedValue: SMTPSettings().inheriting(from: $0)) }
+        } else {
+            smtp = smtp.inheriting(from: global)
         }
-        if from.isEmpty { from = global[Global.from] }
+        if smtp.smarthost == nil { throw ConfigError("no global SMTP smarthost set") }
+        if from.isEmpty { from = global[SMTPGlobal.from] }
         if from.isEmpty { throw ConfigError("no global SMTP from set") }
-        if hello.isEmpty { hello = global[Global.hello] }
-        if authUsername.isEmpty { authUsername = global[Global.authUsername] }
-        global.supply(
-            &authPassword, file: &authPasswordFile, from: Global.authPassword, Global.authPasswordFile)
-        global.supply(&authSecret, file: &authSecretFile, from: Global.authSecret, Global.authSecretFile)
-        if authIdentity.isEmpty { authIdentity = global[Global.authIdentity] }
-        // A password or secret in the entry takes precedence over the XOAUTH2 settings in `global`.
-        if authXOAuth2 == nil && !hasOwnLogin { authXOAuth2 = global[Global.authXOAuth2] }
-        if authXOAuth2 != nil && authUsername.isEmpty {
+        if smtp.authXOAuth2 != nil && smtp.authUsername.isEmpty {
             throw ConfigError("auth_xoauth2 needs auth_username, the mailbox that sends")
         }
-        requireTLS = requireTLS ?? global[Global.requireTLS]
-        forceImplicitTLS = forceImplicitTLS ?? global[Global.forceImplicitTLS]
     }
 
     /// The files of `tls_config` in an email entry are relative to the working directory.
-    package mutating func resolvePaths(in folder: String) { authXOAuth2?.resolvePaths(in: folder) }
+    package mutating func resolvePaths(in folder: String) {
+        // Even a change that does nothing would copy the shared settings.
+        if smtp.authXOAuth2 != nil { smtp.authXOAuth2?.resolvePaths(in: folder) }
+    }
 
     package mutating func completeForUse() {
-        if headers.isEmpty { headers.reserveCapacity(3) }
-        if headers["Subject"] == nil { headers["Subject"] = Self.defaultSubject }
-        if headers["To"] == nil { headers["To"] = to }
-        if headers["From"] == nil { headers["From"] = from }
+        guard !isUsed else { return }
+        isUsed = true
+        headers =
+            headers.isEmpty ? Self.defaultHeaders : headers.merging(Self.defaultHeaders) { own, _ in own }
     }
-}
 
-/// The keys of `global` for email.
-private enum Global {
-    static let from = GlobalKey("smtp_from", .string)
-    static let hello = GlobalKey("smtp_hello", .string, default: "localhost")
-    static let smarthost = GlobalKey("smtp_smarthost", .hostPort)
-    static let authUsername = GlobalKey("smtp_auth_username", .string)
-    static let authPassword = GlobalKey("smtp_auth_password", .secret)
-    static let authPasswordFile = GlobalKey("smtp_auth_password_file", .string)
-    static let authSecret = GlobalKey("smtp_auth_secret", .secret)
-    static let authSecretFile = GlobalKey("smtp_auth_secret_file", .string)
-    static let authIdentity = GlobalKey("smtp_auth_identity", .string)
-    static let authXOAuth2 = GlobalKey("smtp_auth_xoauth2", .deferred(.optional(OAuth2Settings.section.type)))
-    static let requireTLS = GlobalKey("smtp_require_tls", .bool, default: true)
-    static let tls = GlobalKey(
-        "smtp_tls_config", .optional(TLSClientSettings.section.type), default: TLSClientSettings())
-    static let forceImplicitTLS = GlobalKey("smtp_force_implicit_tls", .optional(.bool))
+    /// All headers, sorted by name. Those that are not set default to the envelope's addresses.
+    var allHeaders: [(key: String, value: String)] {
+        var all: [(key: String, value: String)] = [("From", from), ("To", to)]
+        all.removeAll { headers[$0.key] != nil }
+        for header in headers { all.append(header) }
+        all.sort { $0.key.precedesByBytes($1.key) }
+        return all
+    }
 
-    static let fields = [
-        Field(from), Field(hello), Field(smarthost), Field(authUsername), Field(authPassword),
-        Field(authPasswordFile), Field(authSecret), Field(authSecretFile), Field(authIdentity),
-        Field(authXOAuth2).own(), Field(requireTLS, print: .always), Field(tls), Field(forceImplicitTLS),
-    ]
+    /// Alertmanager prints the default headers of the receivers that a route uses.
+    private var withAllHeaders: EmailSection {
+        var shown: EmailSection = self
+        if isUsed { for (name, value) in allHeaders { shown.headers[name] = value } }
+        return shown
+    }
 }
