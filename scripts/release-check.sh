@@ -6,7 +6,7 @@ set -u -o pipefail
 cd "$(dirname "$0")/.."
 unset ONLY FILTER AM_TESTS AM_LONG_TESTS
 
-steps=(comparisons mesh kill9 health upgrade code-order swift-test)
+steps=(comparisons mesh kill9 health upgrade packaging code-order swift-test)
 for step in "$@"; do
     [[ " ${steps[*]} " == *" $step "* ]] && continue
     echo "release-check: there is no step $step; the steps are: ${steps[*]}" >&2
@@ -24,12 +24,18 @@ plain_swift_test() {
     return $status
 }
 
+# $1: the step. $2: a class in Tests/Release.
+release_tests() {
+    if [ "$(id -u)" = 0 ]; then check "$1" Tests/Release/run.sh "$2"; else skip "$1" "needs root"; fi
+}
+
 run_step() {
     case $1 in
     comparisons) run_tests "$1" scenarios api notify amtool ;;
     mesh | kill9 | health) run_tests "$1" scenarios "$1" ;;
     upgrade) run_tests "$1" scenarios procedures ;;
-    code-order) if [ "$(id -u)" = 0 ]; then check "$1" Tests/Release/run.sh Memory; else skip "$1" "needs root"; fi ;;
+    packaging) release_tests "$1" Packaging ;;
+    code-order) release_tests "$1" Memory ;;
     swift-test) check "$1" plain_swift_test ;;
     esac
 }

@@ -23,6 +23,9 @@ precompile_headers() {
     [ -z "$header" ] || options+=(-Xcxx -include-pch -Xcxx "$header")
 }
 
+# The compiler's checks of its own intermediate code take a fifth of a debug build's time. The release build keeps them.
+unverified=(-Xswiftc -Xfrontend -Xswiftc -sil-verify-none -Xswiftc -Xfrontend -Xswiftc -disable-llvm-verify)
+
 case $kind in
 debug)
     # An editor builds in .build, with other options.
@@ -30,8 +33,7 @@ debug)
     # SwiftPM builds no test program without an index of the tests, but it never reads that of the libraries.
     options+=(-Xswiftc -index-ignore-system-modules -Xswiftc -index-ignore-clang-modules)
     precompile_headers .build-debug -O0
-    # The compiler's checks of its own intermediate code take a fifth of the time. The release build keeps them.
-    options+=(-Xswiftc -Xfrontend -Xswiftc -sil-verify-none -Xswiftc -Xfrontend -Xswiftc -disable-llvm-verify)
+    options+=("${unverified[@]}")
     # One compiler process for each module takes less CPU time, but any change recompiles its module.
     # Without -num-threads, the compiler would write one object file where SwiftPM expects one for each source file.
     if [ "${AM_WHOLE_MODULES:-}" = 1 ]; then
@@ -56,7 +58,7 @@ release)
     ;;
 optimized)
     # For tests that mostly compute. They cannot use the release build, because Swift Testing has no static library.
-    options+=(-c release --scratch-path .build-optimized -Xswiftc -enable-testing)
+    options+=(-c release --scratch-path .build-optimized -Xswiftc -enable-testing "${unverified[@]}")
     ;;
 *)
     echo "swift.sh: the kind of build is debug, release or optimized, not $kind" >&2

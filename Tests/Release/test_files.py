@@ -7,6 +7,7 @@ import socket
 import sys
 import tarfile
 
+import pytest
 from cyclonedx.schema import SchemaVersion
 from cyclonedx.validation.json import JsonStrictValidator
 from support import CACHE, DIST, PATIENCE, ROOT, VERSION, Case, artifact, documented, run
@@ -16,11 +17,6 @@ class Files(Case):
     def test_every_artifact_has_its_checksum(self) -> None:
         checked = run("env", "--chdir", DIST, "LC_ALL=C", "sha256sum", "--check", "SHA256SUMS").splitlines()
         self.assertCountEqual(checked, [f"{path.name}: OK" for path in DIST.glob("*-*") if path.is_file()])
-
-    def test_packing_again_gives_the_same_bytes(self) -> None:
-        sums = (DIST / "SHA256SUMS").read_text()
-        run("sh", "-c", "umask 077; TZ=Asia/Tokyo COLUMNS=40 python3 packaging/release")
-        self.assertEqual((DIST / "SHA256SUMS").read_text(), sums)
 
     def test_no_file_has_the_path_of_the_checkout(self) -> None:
         paths = re.compile(re.escape(bytes(ROOT)) + rb"/(?:Sources|\.build)[ -~]*")
@@ -67,11 +63,6 @@ class Files(Case):
         with tarfile.open(artifact("*.tar.gz")) as archive:
             self.assertLessEqual(names, set(re.findall(r"/licenses/(.+)/", "\n".join(archive.getnames()))))
 
-    def test_lintian_finds_no_error_in_the_package_but_the_libraries_linked_in(self) -> None:
-        options = ["--no-cfg", "--allow-root", "--no-override", "--suppress-tags=embedded-library"]
-        report = run("lintian", *options, "--fail-on=error", artifact("*.deb"))
-        self.assertNotIn("md5sums", report)
-
     def test_the_table_of_symbols_is_read_only(self) -> None:
         headers = run("readelf", "--segments", "--dynamic", artifact("*/amserver"))
         self.assertIn("GNU_RELRO", headers)
@@ -113,6 +104,29 @@ class Files(Case):
         types = ["--strict", "--no-site-packages", "--ignore-missing-imports", f"--cache-dir={CACHE}/mypy"]
         run(sys.executable, "-m", "mypy", *types, *folders)
 
+    def test_amclient_and_amtool_need_no_other_package(self) -> None:
+        work = self.folder()
+        options = [f"--package-path={ROOT}", *(f"--{name}-path={work}" for name in ("scratch", "cache"))]
+        chosen = os.environ | {"AM_TESTS": "AMClient,amtool"}
+        package = json.loads(run("swift", "package", *options, "dump-package", env=chosen))
+        self.assertIn("AMHTTPClient", [target["name"] for target in package["targets"]])
+        needs = [need for target in package["targets"] for need in target["dependencies"]]
+        self.assertEqual([need for need in needs if "byName" not in need], [])
+
+
+# These take minutes together, and few changes can break them. `make release-check` runs them.
+@pytest.mark.weekly
+class Packaging(Case):
+    def test_packing_again_gives_the_same_bytes(self) -> None:
+        sums = (DIST / "SHA256SUMS").read_text()
+        run("sh", "-c", "umask 077; TZ=Asia/Tokyo COLUMNS=40 python3 packaging/release")
+        self.assertEqual((DIST / "SHA256SUMS").read_text(), sums)
+
+    def test_lintian_finds_no_error_in_the_package_but_the_libraries_linked_in(self) -> None:
+        options = ["--no-cfg", "--allow-root", "--no-override", "--suppress-tags=embedded-library"]
+        report = run("lintian", *options, "--fail-on=error", artifact("*.deb"))
+        self.assertNotIn("md5sums", report)
+
     def test_amclient_resolves_beside_a_newer_swift_nio(self) -> None:
         work = self.folder()
         run("git", "clone", "--bare", "--shared", ROOT, work / "amserver.git")
@@ -144,12 +158,3 @@ class Files(Case):
         graph = run("swift", "package", *private, "show-dependencies", env=environment)
         self.assertIn("amserver.git@", graph)
         self.assertIn("swift-nio.git@2.999.0", graph)
-
-    def test_amclient_and_amtool_need_no_other_package(self) -> None:
-        work = self.folder()
-        options = [f"--package-path={ROOT}", *(f"--{name}-path={work}" for name in ("scratch", "cache"))]
-        chosen = os.environ | {"AM_TESTS": "AMClient,amtool"}
-        package = json.loads(run("swift", "package", *options, "dump-package", env=chosen))
-        self.assertIn("AMHTTPClient", [target["name"] for target in package["targets"]])
-        needs = [need for target in package["targets"] for need in target["dependencies"]]
-        self.assertEqual([need for need in needs if "byName" not in need], [])
