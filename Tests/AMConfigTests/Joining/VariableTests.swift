@@ -23,14 +23,14 @@ struct VariableTests {
     ])
     func `a variable is replaced once, inside its value`(written: String, value: String) throws {
         let loaded = try Self.receiver("labels:\n    ${KEY}: " + written).load()
-        #expect(loaded.written.document.receivers[0].labels == ["name": "all", "${KEY}": value])
+        #expect(loaded.written.document.receivers[0].labels == ["${KEY}": value])
     }
 
     @Test(arguments: ["a\nb\n", "a\nb\r\n", "a\nb\n\n"])
     func `line ends after a value are dropped`(value: String) throws {
         let loaded = try Self.receiver("labels: {x: '<${A}>', y: '${END:-d}'}", ["A": value, "END": "\n"])
             .load()
-        #expect(loaded.written.document.receivers[0].labels == ["name": "all", "x": "<a\nb>", "y": "d"])
+        #expect(loaded.written.document.receivers[0].labels == ["x": "<a\nb>", "y": "d"])
     }
 
     @Test func `without the flag a variable is text`() throws {
