@@ -101,6 +101,15 @@ struct TypeErrorTests {
         #expect(wrong == [])
     }
 
+    @Test(arguments: [
+        ("'nope'", "nope"), ("0x10", "0x10"), ("yes", "yes"), ("~", ""), ("null", ""), ("Null", ""),
+        ("NULL", ""), ("'null'", "null"), ("nulls", "nulls"), ("'<<'", "<<"), ("!!binary bm9wZQ==", "nope"),
+    ])
+    func `a key is its text, unless it is null or has a tag`(key: String, name: String) {
+        let expected = Self.types("line 1: field \(name) not found in type config.plain")
+        #expect(Loading.rejection("route: {\(key): a}\n")?.text == expected)
+    }
+
     @Test func `tracing is on only if the file has the section`() throws {
         let traced = try Loading.load(Self.head + "tracing: {endpoint: x}\n")
         #expect(traced.tracing?.endpoint == "x" && traced.tracing?.clientType == "grpc")

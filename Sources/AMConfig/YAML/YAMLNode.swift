@@ -66,6 +66,7 @@ extension YAMLNode {
             if kind != .scalar {
                 self = .other
             } else if tag.isEmpty && value.utf8.count > 4 {
+                // Longer than `null`, the longest text that is compared below.
                 self = .text
             } else if tag.isEmpty
                 ? isImplicit && (value.isEmpty || value == "~" || value == "null")
