@@ -239,16 +239,25 @@ private struct LoggedAlerts {
             AckLink.hash(receiver: $0.key.receiver) == link.receiverHash && $0.key.isOfGroup
         }
         receiver = entries.first?.key.receiver
-        isCurrent = entries.contains { $0.timestamp >= link.sentAt }
-        newSince =
-            entries.filter { $0.timestamp >= link.sentAt }.min { $0.timestamp < $1.timestamp }?.newSince
-        for entry in entries where !isCurrent || entry.timestamp >= link.sentAt {
+        let current = entries.filter { Self.isCurrent($0, for: link) }
+        isCurrent = !current.isEmpty
+        newSince = current.min { $0.timestamp < $1.timestamp }?.newSince
+        for entry in isCurrent ? current : entries {
             // Use the open alerts that the entry's author has published, not those that this node has
             // computed (`stillOpen`). A peer may have reported the latter as resolved while this node was
             // down.
             open.formUnion(entry.firing + entry.publishedOpen)
             resolved.formUnion(entry.resolved)
         }
+    }
+
+    /// Whether an entry is of the link's notification or a later one.
+    ///
+    /// A link stores whole seconds. With `group_wait: 0s`, a group can be reported as resolved and fire again
+    /// within one. The first of these entries has no open alert, so it cannot be that of the link.
+    private static func isCurrent(_ entry: LogEntry, for link: AckLink) -> Bool {
+        guard entry.timestamp.seconds == link.sentAt.seconds else { return entry.timestamp > link.sentAt }
+        return !entry.firing.isEmpty || !entry.publishedOpen.isEmpty
     }
 
     /// The alerts of the group, and the logged ones that a reload has moved to other groups.

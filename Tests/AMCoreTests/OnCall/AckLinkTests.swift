@@ -105,11 +105,14 @@ struct AckLinkTests {
         #expect(scene.held == ["A web1", "A web2"])
     }
 
-    @Test func `when its alerts are over, a link does not fall back on one that was always muted`() throws {
+    @Test(arguments: [20.0, 300])
+    func `when its alerts are over, a link does not fall back on one that was always muted`(at: Double) throws
+    {
         var scene = Self.scene("web1", "web2")
         scene.silence(host: "web2", 0...900)
         scene.advance(to: 20)
         scene.post(["alertname": "A", "host": "web1"], until: 20)
+        scene.advance(to: at)
         #expect(try scene.linked().absence == .othersFire)
     }
 
@@ -118,6 +121,38 @@ struct AckLinkTests {
         scene.answer = { _ in .failed(text: "timeout", retry: false, reason: .other) }
         try scene.press(0, 20...900)
         #expect(scene.held == ["A web1", "A web2"])
+    }
+
+    /// The group is reported as resolved at 100, and fires again with the same alert or another one.
+    @Test(arguments: ["web1", "web2"], [100.5, 101.5])
+    func `the end of the previous incident is not taken for a link's message`(host: String, start: Double)
+        throws
+    {
+        for (sendsResolved, isConfirmed) in [(true, true), (true, false), (false, true), (false, false)] {
+            let settings = Settings.onCall(
+                integration: { $0.sendResolved = sendsResolved }, route: { $0.groupWait = .zero })
+            var scene = Self.scene("web1", settings: settings)
+            scene.advance(to: 20)
+            scene.post(["alertname": "A", "host": "web1"], until: 20)
+            scene.advance(to: start)
+            if !isConfirmed { scene.answer = { _ in nil } }
+            scene.fire(on: host, from: start)
+            scene.advance(to: 105)
+            #expect(scene.notifications.last?.0 == start)
+            #expect(try scene.linked(0).absence == .othersFire)
+            try scene.press(scene.notifications.count - 1, 105...900)
+            #expect(scene.held == ["A \(host)"])
+        }
+    }
+
+    @Test func `alerts are resolved if their end is reported in the second of the link`() throws {
+        let settings = Settings.onCall(route: { $0.groupInterval = .milliseconds(500) })
+        var scene = Self.scene("web1", settings: settings)
+        scene.advance(to: 10.25)
+        scene.post(["alertname": "A", "host": "web1"], until: 10.25)
+        scene.advance(to: 20)
+        #expect(scene.notifications.map(\.0) == [10, 10.5])
+        #expect(try scene.linked().absence == .resolved)
     }
 
     @Test func `a second press adds what was notified meanwhile`() throws {
