@@ -84,7 +84,8 @@ def test_a_person_ends_an_alert_whose_recovery_is_lost(server, twilio, amtool):
     link = fail(2)
     server.request("POST", old, "action=resolve", FORM)
     assert len(get(server, "alerts")) == 1, "the link of one incident has ended the next"
-    assert 'href="?resolve=' in server.request("GET", link)[2]
+    # The page lists an alert only once Twilio's response has confirmed its delivery.
+    until("the button", lambda: 'href="?resolve=' in server.request("GET", link)[2])
     page = server.request("POST", link, "action=resolve&createdBy=backup", FORM)[2]
     assert "Resolved by backup" in page
     fail(3)
