@@ -44,8 +44,7 @@ final class DialTally: Sendable {
 final class ClientDial {
     private enum State { case dialling, established, over }
 
-    /// The open sockets of this attempt.
-    private(set) var sockets: [Int32] = []
+    private var openedSockets: [OpenedSocket] = []
     private let name: String
     private let tally: DialTally
     private var state = State.dialling
@@ -57,17 +56,20 @@ final class ClientDial {
         tally.add(name) { $0.attempted += 1 }
     }
 
+    /// The open sockets of this attempt.
+    var sockets: [Int32] { openedSockets.filter(\.isOpen).map(\.fd) }
+
     /// The address that one of the open sockets is connected to.
     var peer: IPAddress? { sockets.compactMap(SocketAddress.peer).first }
 
     /// Whether a TCP connect has succeeded, even if libcurl has not reported it.
     var hasConnected: Bool { wasConnected || peer != nil }
 
-    func opened(_ socket: Int32) { sockets.append(socket) }
+    func opened(_ socket: OpenedSocket) { openedSockets.append(socket) }
 
     func closed(_ socket: Int32) {
         wasConnected = hasConnected
-        sockets.removeAll { $0 == socket }
+        openedSockets.removeAll { $0.fd == socket }
         endIfClosed()
     }
 

@@ -12,8 +12,8 @@ import Glibc
 /// of its resolver, are removed as soon as libcurl stops waiting for them.
 final class SocketTable {
     private struct Slot {
-        /// Opened by `open` and not closed yet.
-        var isOwn = false
+        /// Set from `open` until `close`.
+        var own: OpenedSocket?
         /// The events registered with epoll, or 0 if the socket is not in the set.
         var registered: UInt32 = 0
         /// The events that libcurl waits for now.
@@ -54,7 +54,7 @@ final class SocketTable {
         slots[Int(fd)].wanted = mask
         if mask != 0 {
             register(mask, on: fd)
-        } else if !slots[Int(fd)].isOwn {
+        } else if slots[Int(fd)].own == nil {
             register(0, on: fd)
         }
     }
@@ -65,8 +65,9 @@ final class SocketTable {
             address.family, address.socktype | Int32(SOCK_CLOEXEC.rawValue), address.`protocol`)
         if fd >= 0 {
             grow(to: fd)
-            slots[Int(fd)] = Slot(isOwn: true, dial: dial)
-            dial.opened(fd)
+            let socket: OpenedSocket = OpenedSocket(fd)
+            slots[Int(fd)] = Slot(own: socket, dial: dial)
+            dial.opened(socket)
             // Without this limit, a connection to a server that has vanished would stay open for a quarter of
             // an hour.
             setsockopt(
@@ -85,7 +86,7 @@ final class SocketTable {
     }
 
     /// Whether this table opened the socket and it is still open.
-    func isOpen(_ fd: Int32) -> Bool { Int(fd) < slots.count && slots[Int(fd)].isOwn }
+    func isOpen(_ fd: Int32) -> Bool { Int(fd) < slots.count && slots[Int(fd)].own?.isOpen == true }
 
     func markHTTP1(_ fd: Int32) { slots[Int(fd)].isHTTP1 = true }
 
@@ -94,7 +95,7 @@ final class SocketTable {
 
     /// Whether `distrust` has marked the socket. False if it was closed since, even if a new socket has the
     /// same number.
-    func isDistrusted(_ fd: Int32) -> Bool { slots[Int(fd)].isDistrusted }
+    func isDistrusted(_ fd: Int32) -> Bool { slots[Int(fd)].isDistrusted && isOpen(fd) }
 
     /// Shuts a socket down if `distrust` has marked it.
     func end(_ fd: Int32) {
@@ -127,9 +128,9 @@ final class SocketTable {
 
     /// The socket with this local address, `ip:port`.
     func find(local: String) -> Int32? {
-        for fd in slots.indices where slots[fd].isOwn {
+        for fd in slots.indices where slots[fd].own != nil {
             if slots[fd].local.isEmpty { slots[fd].local = SocketAddress.local(of: Int32(fd)) }
-            if slots[fd].local == local { return Int32(fd) }
+            if slots[fd].local == local, isOpen(Int32(fd)) { return Int32(fd) }
         }
         return nil
     }
