@@ -1,3 +1,4 @@
+import AMTesting
 import CCurl
 import Glibc
 import Testing
@@ -5,7 +6,7 @@ import Testing
 @testable import AMHTTPClient
 
 /// libcurl 7.88 closes a socket that has not connected without calling the close callback.
-final class SocketTableTests {
+@Suite(.exclusive) final class SocketTableTests {
     private let table = SocketTable(wakeEvent: -1)
     private let tally = DialTally()
     private var pair: [Int32] = [-1, -1]
