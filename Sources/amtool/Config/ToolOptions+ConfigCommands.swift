@@ -28,8 +28,8 @@ extension ToolOptions {
         leaf(
             "diff",
             """
-            Compare two configurations, and show what the new one changes for the shifts of on-call receivers \
-            and for alerts: those of a file, those of the server, or else examples made for each route. Exit \
+            Compare two configurations: show what the new one changes for the shifts of on-call receivers \
+            and for alerts (those of a file, those of the server, or else examples made for each route). Exit \
             codes: 0 if nothing changes, 1 if something does, 2 if a file cannot be read.
             """,
             flags: [

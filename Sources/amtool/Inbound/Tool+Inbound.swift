@@ -114,7 +114,7 @@ extension ToolOptions {
                 leaf(
                     "test",
                     """
-                    Print the alerts that a body becomes, and their receivers, without a server. Exit code 1: \
+                    Print the alerts that a body becomes, and their receivers. Needs no server. Exit code 1: \
                     the body cannot be parsed, or the server would reject it.
                     """,
                     flags: [.string("config.file", \.configFile, help: "The configuration.").required()]
@@ -128,7 +128,7 @@ extension ToolOptions {
                 leaf(
                     "url",
                     """
-                    Print the signed URL of an inbound webhook, for services that cannot set headers. \
+                    Print the signed URL of an inbound webhook. It is for services that cannot set headers. \
                     Whoever has it can send alerts through this webhook.
                     """, arguments: [name]),
             ])

@@ -45,7 +45,7 @@ extension ToolOptions {
         leaf(
             "escalate",
             help(
-                "Notify the next escalation step of the matching alerts now, also after an acknowledgement.",
+                "Notify the next escalation step of the matching alerts now. Also if acknowledged.",
                 matchersOf: "alert escalate"),
             flags: [
                 .string("author", \.author, help: "Who escalates. Default: the current user.").short("a")

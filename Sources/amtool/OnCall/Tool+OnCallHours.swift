@@ -100,7 +100,7 @@ extension OutputFormats {
 extension ToolOptions {
     static var onCallHours: ToolCommand {
         leaf(
-            "hours", "Show how long each person was on call in a month, as the server has recorded it.",
+            "hours", "Show each person's recorded on-call hours in a month.",
             flags: [
                 .string(
                     "month", \.month, help: "The month in local time: 2006-01. Default: this one, until now.")

@@ -169,7 +169,7 @@ extension ToolOptions {
         leaf(
             "page",
             """
-            Page whoever is on call for a schedule, or a person, and print the ID of the page.
+            Page whoever is on call for a schedule, or a person. Prints the ID of the page.
 
                 amtool page db --summary='Checkout cannot write orders' --link=https://status.example.org/42
                 amtool page --status=ID

@@ -56,7 +56,7 @@ extension ToolOptions {
         leaf(
             "swap",
             """
-            Let two people exchange the shifts that they have in a range of time, and print the ID.
+            Let two people exchange their shifts in a range of time. Prints the ID.
 
                 amtool oncall swap phone-1 phone-2 -r on-call --start='2026-05-04 09:00' --end='2026-05-18 09:00'
 

@@ -41,7 +41,7 @@ extension ToolOptions {
         leaf(
             "shadow",
             """
-            Show where a server that runs with --shadow differs from its cluster. Exit with 1 if you must act \
+            Show where a server with --shadow differs from its cluster. Exit with 1 if you must act \
             on that, and with 2 if it has compared nothing.
             """)
     }
