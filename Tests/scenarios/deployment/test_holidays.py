@@ -113,7 +113,9 @@ class TestOneNode:
             assert summary.startswith("Override created by db-2. db-3 takes db from db-2: ")
             message = twilio.awaited("POST", "Messages").fields["Body"]
             assert message == "[ON CALL CHANGE] db-3 (db) " + summary
-            assert "Shift change. Override created by" in twilio.awaited("POST", "Calls").fields["Twiml"]
+            # The first call is for a handover.
+            tool("oncall", "override", "db-3", "--receiver=db", "--duration=1h")
+            assert "Override created" not in twilio.awaited("POST", "Calls").fields["Twiml"]
 
 
 @pytest.mark.weekly
