@@ -41,8 +41,7 @@ def test_a_peer_and_a_rollback_have_the_same_calendar(
 
     def calendar(node: tuple[str, str]) -> object:
         text = machine.run(*node, "oncall", f"--start={day(2)}", f"--end={day(40)}", "--output=json")
-        # Releases before 0.8.0 do not report conflicts.
-        return [schedule | {"conflicts": None} for schedule in json.loads(text)]
+        return json.loads(text)
 
     peer = f"127.0.0.1:{free_port()}"
     new = start("new", amserver, f"--cluster.listen-address={peer}")
