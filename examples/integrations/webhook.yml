@@ -1,6 +1,6 @@
 # Webhook
 #
-# Posts JSON to a URL, or [a custom request for another service](#webhooks).
+# Posts JSON to a URL, or [a custom request for another service](delivery.md#webhooks).
 route:
   receiver: webhook
 receivers:

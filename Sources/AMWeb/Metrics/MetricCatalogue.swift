@@ -39,9 +39,9 @@ enum MetricCatalogue {
     // Notifications.
     /// By `integration`.
     static let notifications = counter("alertmanager_notifications_total", "Notifications attempted.")
-    /// By `integration`. `reason` is `authError`, `clientError`, `contextCanceled`, `contextDeadlineExceeded`,
-    /// `rateLimited`, `serverError` or `other`. PagerDuty also has `configError`, `fileReadError`,
-    /// `requestError` and `templateError`.
+    /// By `integration`. `reason` is `authError`, `clientError`, `contextCanceled`,
+    /// `contextDeadlineExceeded`, `rateLimited`, `serverError` or `other`. PagerDuty also has `configError`,
+    /// `fileReadError`, `requestError` and `templateError`.
     static let notificationsFailed = counter(
         "alertmanager_notifications_failed_total", "Notifications that failed.")
     /// By `integration`.
@@ -50,7 +50,8 @@ enum MetricCatalogue {
     /// By `integration`.
     static let requestsFailed = counter(
         "alertmanager_notification_requests_failed_total", "Notification requests that failed.")
-    /// By `integration`. See [template errors](integrations.md#template-errors-and-long-messages).
+    /// AMServer only. By `integration`. See [template
+    /// errors](delivery.md#template-errors-and-long-messages).
     static let templateFallbacks = counter(
         "alertmanager_notification_template_fallbacks_total",
         "Message fields that were replaced or omitted because their template failed.")

@@ -8,7 +8,7 @@ import Testing
 @Suite struct EmailSessionTests {
     /// The configuration below a heading of the manual.
     private static func example(_ heading: String) throws -> MailRig {
-        let page = try VectorFile.text("../../docs/reference/integrations.md")
+        let page = try VectorFile.text("../../docs/reference/delivery.md")
         let section = try #require(page.components(by: "### \(heading)\n").dropFirst().first)
         let code = try #require(section.components(by: "```yaml\n").dropFirst().first)
         return try MailRig(configuration: code.components(by: "```")[0])

@@ -113,7 +113,7 @@ import Testing
     }
 
     @Test func `the examples of the manual have no findings`() throws {
-        let page = try VectorFile.text("../../docs/reference/integrations.md")
+        let page = try VectorFile.text("../../docs/reference/delivery.md")
         let recipes = try #require(page.split(separator: "\n## ").first { $0.hasPrefix("Webhooks\n") })
         let examples =
             recipes.split(separator: "```yaml\n").dropFirst().map { String($0.prefix { $0 != "`" }) }

@@ -8,7 +8,7 @@ struct ChatKeys: Sendable, Hashable {
     var http: HTTPClientSettings?
     /// The title, as one line of plain text. At most 200 characters are sent.
     var title = ""
-    /// The message, in the [markup of the service](#chats).
+    /// The message, in the [markup of the service](delivery.md#chats).
     var message = ""
 
     static let fields: [Field<ChatKeys>] = [

@@ -8,7 +8,7 @@ struct DingTalkSection: ChatSection {
     var secret = Secret()
     /// A file that contains the secret. It is read at each attempt.
     var secretFile = ""
-    /// Whom to [mention](#mentions), separated by commas: user IDs, phone numbers or `all`.
+    /// Whom to [mention](delivery.md#mentions), separated by commas: user IDs, phone numbers or `all`.
     var mentions = ""
 
     static let kind = "dingtalk"

@@ -8,7 +8,7 @@ struct FeishuSection: ChatSection {
     var secret = Secret()
     /// A file that contains the secret. It is read at each attempt.
     var secretFile = ""
-    /// Whom to [mention](#mentions), separated by commas: open IDs, user IDs or `all`.
+    /// Whom to [mention](delivery.md#mentions), separated by commas: open IDs, user IDs or `all`.
     var mentions = ""
 
     static let kind = "feishu"

@@ -6,7 +6,7 @@ struct GoogleChatSection: ChatSection {
     var robot = BotWebhookKeys()
     /// Whether the messages of a group form one thread.
     var threading = false
-    /// Whom to [mention](#mentions), separated by commas: user IDs or `all`.
+    /// Whom to [mention](delivery.md#mentions), separated by commas: user IDs or `all`.
     var mentions = ""
 
     static let kind = "googlechat"

@@ -14,7 +14,7 @@ struct MatrixSection: ChatSection {
     /// The HTML that clients show instead of the title and message. It is left out if the request would be
     /// too large.
     var html = ""
-    /// Whom to [mention](#mentions), separated by commas: `@user:server` or `all`.
+    /// Whom to [mention](delivery.md#mentions), separated by commas: `@user:server` or `all`.
     var mentions = ""
 
     static let kind = "matrix"

@@ -36,8 +36,8 @@ package struct SlackSection: Sendable {
     package var text = ""
     /// The text of the message itself, besides its attachment.
     package var messageText = ""
-    /// [Block Kit](#blocks-in-slack) blocks that replace the attachment: a list whose strings are templates,
-    /// or one template that renders the list as JSON.
+    /// [Block Kit](delivery.md#blocks-in-slack) blocks that replace the attachment: a list whose strings are
+    /// templates, or one template that renders the list as JSON.
     var blocks = YAMLValue.null
     /// Fields of the attachment, shown as a table. Nil stands for a `null` in the YAML list, which is
     /// skipped.

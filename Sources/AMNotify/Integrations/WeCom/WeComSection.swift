@@ -7,7 +7,8 @@ struct WeComSection: ChatSection {
     var robot = BotWebhookKeys()
     /// `markdown` or `text`. With `text`, the default message is `wecom.default.text`.
     var messageType = "markdown"
-    /// Whom to [mention](#mentions), separated by commas: user IDs; with `text` also phone numbers or `all`.
+    /// Whom to [mention](delivery.md#mentions), separated by commas: user IDs; with `text` also phone numbers
+    /// or `all`.
     var mentions = ""
 
     static let kind = "wecom"

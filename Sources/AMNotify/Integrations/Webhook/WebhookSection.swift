@@ -18,7 +18,7 @@ package struct WebhookSection: Sendable {
     /// The time limit of one attempt. 0: what remains of `group_interval`.
     package var timeout = GoDuration.zero
     /// JSON that replaces the default body. All strings in it are templates, and their results are [parsed as
-    /// YAML](#payload).
+    /// YAML](delivery.md#payload).
     package var payload = YAMLValue.null
     /// Whether the strings in `payload` stay strings. Default: `false`.
     var payloadAsText: Bool?
@@ -30,9 +30,10 @@ package struct WebhookSection: Sendable {
     var contentType = ""
     /// The fields of a form that replaces the default body. The server encodes them.
     var form: [String: String] = [:]
-    /// A regular expression that must [match](#errors-with-status-200) somewhere in the body of a response.
+    /// A regular expression that must [match](delivery.md#errors-with-status-200) somewhere in the body of a
+    /// response.
     var successPattern = ""
-    /// The secret that [signs](#signatures) each attempt: `whsec_` followed by Base64.
+    /// The secret that [signs](delivery.md#signatures) each attempt: `whsec_` followed by Base64.
     var signingSecret = Secret()
     /// A file that contains the secret. It is read at each attempt.
     var signingSecretFile = ""
