@@ -12,9 +12,10 @@ import Testing
 
 @testable import AMServer
 
-/// docs/reference/limits.md agrees with the code.
+/// The limits in the manual agree with the code.
 @Suite(.exclusive) struct LimitsPageTests {
-    private static let lines = text("docs/reference/limits.md").split(separator: "\n")
+    private static let lines = ["docs/reference/limits.md", "docs/internals/http-client.md"]
+        .flatMap { text($0).split(separator: "\n") }
 
     /// A file of the project.
     private static func text(_ path: String) -> String {
