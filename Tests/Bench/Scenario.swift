@@ -4,7 +4,7 @@ struct Scenario: Sendable {
     let name: String
     let run: @Sendable (Settings, _ command: String) throws(BenchError) -> Figures
 
-    /// Whether the comparison shows it. The others run only by name, and benchmarks.md lists them.
+    /// Whether the comparison shows it. The others run only by name, and CONTRIBUTING.md lists them.
     var hasRows: Bool { Row.all.contains { $0.scenario == name } }
 
     /// In the order of execution.

@@ -17,7 +17,7 @@ WRITTEN = [
     ("RouteSettings", "reference/configuration.md", "## Routes"),
     ("RotationSettings", "reference/on-call-rules.md", "## Schedules"),
     ("HeartbeatSettings", "reference/on-call-rules.md", "## Heartbeats"),
-    ("InboundWebhookSettings", "guides/inbound-webhooks.md", "## Settings"),
+    ("InboundWebhookSettings", "reference/inbound.md", "## Settings"),
     ("SilencePolicy", "reference/security.md", "### The silence policy"),
     ("TracingSettings", "reference/tracing.md", "# Tracing"),
 ]
