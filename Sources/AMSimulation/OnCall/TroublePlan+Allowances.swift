@@ -3,6 +3,29 @@ internal import AMText
 
 /// The exceptions that the checks must allow because of a run's troubles, such as late or duplicate
 /// notifications after a crash. All times are in seconds of the run.
+///
+/// The checks also accept these cases, whose causes are listed in
+/// docs/reference/on-call-rules.md#late-and-repeated-notifications:
+/// - A killed node that returns under a new name holds two positions until the old name is declared dead.
+/// - If two nodes send different notifications at the same time, a third notification may follow. Of two
+///   concurrent acknowledgements, the later one wins.
+/// - A node that starts after the alerts of a call have resolved may call again within the `pause`.
+/// - A node that restarts after a failed attempt may retry within the `pause`.
+/// - Alertmanagers drop a log entry after two repeat intervals, and do not record resolutions during a mute.
+///   So if the only AMServer node among them rejoins, it may page for a resolved alert, omit a resolved
+///   notification, or mistake a new incident for a repeat.
+/// - A page that is interrupted before its response is recorded does not clear an earlier failure, so a step
+///   with `if: failed` may follow.
+/// - An alert that resolves while all nodes are down gets no resolved notification if the group's next
+///   message comes from a node that never had the alert. Without shared alerts, that notification may also be
+///   missing if one node received the resolution before the shutdown, and another node lists the alert as
+///   firing afterwards.
+/// - Without shared alerts, a node that is restored from a backup may keep the start time of an earlier
+///   incident. An acknowledgement made on that node then does not cover the alert on its peers.
+/// - If all nodes are replaced by empty nodes while a service is down, `notify_missed` and the time to the
+///   next step are lost.
+/// - While two senders report different start times, a rejoining node or a pending retry may page for an
+///   acknowledged alert, or repeat a step.
 extension TroublePlan {
     /// The time in which a node that has started finds its peers.
     static let joining = 15.0
