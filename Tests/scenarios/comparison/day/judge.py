@@ -34,6 +34,7 @@ LOST_VOLUME = "(false resolved: lost volume)"
 OTHER_CAUSE = "false resolved: other"
 CAUSES = (OTHER_CAUSE, LONE_RESTART, LONG_FOR, LOST_VOLUME)  # The strictest first.
 FALSE_RESOLVED = "(false resolved)"  # Their sum.
+DROPS = "(drops what lasts)"  # The opposite error of "(lists what was over)".
 
 
 class Page(NamedTuple):
@@ -74,7 +75,7 @@ class Score:
             # The stated price of waiting for an alert, after a restart or in the grace.
             **counts("(lost ends: resolved late)", "(lost ends: still waiting)", "lost ends: never resolved"),
             "(lost ends: worst delay s)": max(self.lost_end_delays, default=0),
-            **counts("(lost ends: pages)", "(lists what was over)"),
+            **counts("(lost ends: pages)", "(lists what was over)", DROPS),
         }
 
 
@@ -129,6 +130,18 @@ class Judge:
             return LONE_RESTART
         return LONG_FOR if at > expiry.restart.at + OPERATIONS["joint"] + RESTART_WAIT else OTHER_CAUSE
 
+    def dropped(self, message: Message) -> list[Alert]:
+        """The lasting, unmuted incidents that are open at the destination, and that the message omits or
+        resolves."""
+        truth, at, destination = self.truth, message.at, message.destination
+        return [
+            alert
+            for alert in sorted(self.open[destination, message.group] - set(message.firing))
+            if truth.surely_fires(alert, at)
+            and not self.is_news(message, alert, True)
+            and all(truth.is_wanted(alert, destination, moment) for moment in truth.lately(at))
+        ]
+
     def read(self, message: Message) -> None:
         truth, at, destination = self.truth, message.at, message.destination
         group = (destination, message.group)
@@ -155,6 +168,7 @@ class Judge:
             "pages for what was over": [alert for alert in over if not truth.is_end_lost(alert, at)],
             "(lost ends: pages)": [alert for alert in over if truth.is_end_lost(alert, at)],
             "(lists what was over)": [alert for alert in message.firing if truth.surely_over(alert, at)],
+            DROPS: self.dropped(message),
             "pages for what was muted": [
                 alert for alert in new if all(truth.is_muted(alert, moment) for moment in truth.lately(at))
             ],

@@ -5,6 +5,7 @@ import random
 import pytest
 
 from scenarios.comparison.day.judge import (
+    DROPS,
     FALSE_RESOLVED,
     LONE_RESTART,
     LONG_FOR,
@@ -13,7 +14,7 @@ from scenarios.comparison.day.judge import (
     score_days,
 )
 from scenarios.comparison.day.record import Day, Diary, Message, Post
-from scenarios.comparison.day.report import worse_figures
+from scenarios.comparison.day.report import report, worse_figures
 from scenarios.comparison.day.script import (
     ALL_RULES,
     GROUP_INTERVAL,
@@ -24,6 +25,7 @@ from scenarios.comparison.day.script import (
     Alert,
     Incident,
     Operation,
+    Silence,
     draw_operations,
 )
 
@@ -44,13 +46,13 @@ def resolution(at):
     return Message(at, "pager", "group", "node", [], [ALERT])
 
 
-def figures(posts, messages, restart=None, incidents=((0, 9000),), length=2100, grace=0):
+def figures(posts, messages, restart=None, incidents=((0, 9000),), length=2100, grace=0, silences=()):
     """Scores one alert. The operation that `restart` names is at 600, so the alert expires at 800."""
     day = Day(
         length,
         [Incident(ALERT, *times) for times in incidents],
         [Operation(600, restart, 0, 0)] if restart else [],
-        {"ours": Diary(messages=messages, resolve_grace=grace)},
+        {"ours": Diary(silences=list(silences), messages=messages, resolve_grace=grace)},
         posts,
     )
     return score_days([day])["ours"].figures()
@@ -108,6 +110,42 @@ class TestFalseResolved:
     )
     def test_a_lost_volume_explains_only_what_a_single_node_has_not_listed_since(self, messages, cause):
         assert figures(firing_posts(20, 2100), messages, "empty")[cause] == 1
+
+
+class TestDroppedIncidents:
+    POSTS = firing_posts(20, 2100)
+    OMITTING = page(900)._replace(firing=[ALERT._replace(pod="other")])
+
+    @pytest.mark.parametrize(
+        ("messages", "count"),
+        [
+            pytest.param([page(50), OMITTING], 1, id="omitted"),
+            pytest.param([page(50), OMITTING, OMITTING._replace(at=1200)], 2, id="omitted-twice"),
+            pytest.param([page(50), resolution(900)], 1, id="resolved"),
+            pytest.param([page(50), resolution(600), OMITTING], 1, id="already-closed"),
+            pytest.param([page(50), page(900)], 0, id="listed"),
+            pytest.param([OMITTING], 0, id="never-notified"),
+            pytest.param([page(50), OMITTING._replace(group="other")], 0, id="another-group"),
+        ],
+    )
+    def test_each_message_that_drops_an_open_incident_counts(self, messages, count):
+        assert figures(self.POSTS, messages)[DROPS] == count
+
+    @pytest.mark.parametrize(
+        "facts",
+        [
+            pytest.param({"incidents": [(0, 620)]}, id="ended"),
+            pytest.param({"incidents": [(0, 300), (600, 9000)]}, id="recurred-and-not-notified"),
+            pytest.param({"silences": [Silence("ProbeFailed", "ns0", 600, 1200, False)]}, id="muted"),
+        ],
+    )
+    def test_other_omissions_do_not_count(self, facts):
+        assert figures(self.POSTS, [page(50), self.OMITTING], **facts)[DROPS] == 0
+
+    def test_the_table_has_the_count_of_each_program(self, capsys):
+        diaries = {"ours": Diary(messages=[page(50)]), "original": Diary(messages=[page(50), self.OMITTING])}
+        report([Day(2100, [Incident(ALERT, 0, 9000)], [], diaries, self.POSTS, loads=[0])], is_verbose=False)
+        assert f"{DROPS} 0 1 " in " ".join(capsys.readouterr().out.split())
 
 
 class TestLostEnds:
