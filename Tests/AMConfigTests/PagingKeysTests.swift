@@ -113,6 +113,20 @@ struct PagingKeysTests {
         (complete.replacing("receiver: a", with: "receiver: a, escalate: [{after: 6m, receiver: c}]"), []),
     ]
 
+    @Test(arguments: [([true], ["change-tells-nobody"]), ([false], []), ([true, false], [])])
+    func `a call reminds, but tells of no change`(calls: [Bool], codes: [String]) throws {
+        let phones = calls.map { "{to: '+15550101', call: \($0), notify_handover: true}" }
+        let text =
+            "global: {twilio_account_sid: AC1, twilio_auth_token: secret, twilio_from: '+15550100'}\n"
+            + Self.file([
+                "name: a, on_call: [{receivers: [b]}], notify_changes: true, remind_before: 1d",
+                "name: b, twilio_configs: [\(phones.joined(separator: ", "))]",
+            ])
+        let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
+        let found = try Loading.load(text).review(ReviewOptions(looksForFiles: false), files: files)
+        #expect(found.map(\.code).filter { $0.hasSuffix("tells-nobody") } == codes)
+    }
+
     @Test(arguments: reviewed) func `the review finds what has no effect, or comes too late`(
         text: String, codes: [String]
     ) throws {

@@ -29,20 +29,26 @@ extension ConfigReview {
     mutating func reviewNotices() {
         for (place, receiver) in settings.receivers.enumerated() {
             if let schedule = settings.schedule(named: receiver.name),
-                schedule.remindBefore != nil || schedule.notifiesChanges,
-                !settings.receivers.contains(where: {
-                    schedule.hasParticipant($0.name) && !$0.handoverIntegrations.isEmpty
-                })
+                schedule.remindBefore != nil || schedule.notifiesChanges
             {
+                let integrations: [IntegrationRef] = settings.receivers
+                    .filter { schedule.hasParticipant($0.name) }.flatMap(\.handoverIntegrations)
+                let remindsNobody: Bool = schedule.remindBefore != nil && integrations.isEmpty
+                let tellsNobody: Bool =
+                    schedule.notifiesChanges && !integrations.contains(where: \.notifiesChanges)
                 let notices = [
-                    (schedule.remindBefore != nil, "remind_before", "reminder-tells-nobody", "is reminded"),
-                    (schedule.notifiesChanges, "notify_changes", "change-tells-nobody", "learns of changes"),
+                    (remindsNobody, "remind_before", "reminder-tells-nobody", "is reminded"),
+                    (tellsNobody, "notify_changes", "change-tells-nobody", "learns of changes"),
                 ]
-                for (isSet, key, code, effect) in notices where isSet {
+                let (cause, target): (String, String) =
+                    integrations.isEmpty
+                    ? ("none has an integration with notify_handover", "one integration")
+                    : ("only calls have notify_handover, and a change places no call", "another integration")
+                for (isFound, key, code, effect) in notices where isFound {
                     add(
                         .warning, code, at: ConfigPath().key("receivers").index(place).key(key),
-                        "no participant of \(Quote.quote(receiver.name)) \(effect): none has an integration with notify_handover",
-                        suggestion: "Set notify_handover: true on one integration of each participant.")
+                        "no participant of \(Quote.quote(receiver.name)) \(effect): \(cause)",
+                        suggestion: "Set notify_handover: true on \(target) of each participant.")
                 }
             }
             for (index, name) in (settings.schedule(named: receiver.name)?.announce ?? []).enumerated()

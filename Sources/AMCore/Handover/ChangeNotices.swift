@@ -21,7 +21,7 @@ struct ChangeNotices: Sendable {
         for var notice in change.notices(settings) {
             notice.since = latest
             for receiver in settings.receivers where receiver.name.sameBytes(as: notice.participant) {
-                for integration in receiver.handoverIntegrations {
+                for integration in receiver.integrations where integration.notifiesChanges {
                     let owed = OwedNotice(notice, to: integration, of: receiver, at: now)
                     waiting.append((owed, now.steady + limits.handoverNotice))
                 }
@@ -40,7 +40,7 @@ struct ChangeNotices: Sendable {
             var entry = entry
             let (notice, id) = (entry.owed.notice, entry.owed.id.integration)
             guard let receiver = receivers[ByteKey(id.receiver)],
-                receiver.integration(id)?.notifyHandover == true,
+                receiver.integration(id)?.notifiesChanges == true,
                 tables.settings.schedule(named: notice.onCall)?.notifiesChanges == true,
                 !notice.hasReached(id, tables.notificationLog)
             else { return nil }

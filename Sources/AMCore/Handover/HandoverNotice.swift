@@ -11,6 +11,9 @@ struct HandoverNotice: Sendable, Equatable {
         case change(summary: String)
     }
 
+    /// The `alertname` of a change.
+    static let changeName: String = "OnCallChange"
+
     var onCall: String
     var participant: String
     /// Empty for a change.
@@ -32,7 +35,7 @@ struct HandoverNotice: Sendable, Equatable {
     }
     var groupLabels: LabelSet {
         [
-            "alertname": isChange ? "OnCallChange" : isReminder ? "OnCallReminder" : "OnCallHandover",
+            "alertname": isChange ? Self.changeName : isReminder ? "OnCallReminder" : "OnCallHandover",
             "on_call": onCall,
         ]
     }

@@ -13,7 +13,8 @@ struct OwedNotice: Sendable {
         delivery = Delivery(receiver: receiver, role: .own, integration: integration, startedAt: now.steady)
         delivery.prepare(Decision.Message(reason: .handover), after: nil)
         delivery.resume(nil, at: now.wall)
-        id = QueueItem.ID(entry: QueueItem.Entry(LogKey(notice.groupKey, delivery.id)), group: nil)
+        let entry: QueueItem.Entry = QueueItem.Entry(LogKey(notice.groupKey, delivery.id))
+        id = QueueItem.ID(entry: entry, group: nil, isLocal: notice.isChange)
     }
 }
 
@@ -89,8 +90,7 @@ struct Handovers: Sendable {
                 times.append(deadline)
                 continue
             }
-            // No other node sends the notice of a change, so there is none to wait for.
-            let wait = owed[i].notice.isChange ? positionWait.map { _ in GoDuration.zero } : positionWait
+            let wait = owed[i].id.isLocal ? positionWait.map { _ in GoDuration.zero } : positionWait
             owed[i].dueAt = wait.map { owed[i].dueAt ?? now.steady + $0 }
             let due = owed[i].dueAt ?? now.steady + limits.reviewDelay
             if due <= now.steady { actions.append(.send(owed[i].id)) } else { times.append(due) }

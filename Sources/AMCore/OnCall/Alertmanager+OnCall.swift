@@ -58,9 +58,7 @@ extension Alertmanager {
 
     private mutating func report(_ failure: String, of status: FinalStatus) {
         let (id, keyHash) = (IntegrationID(status.sent), TextHash.of(status.sent.groupKey))
-        // An unanswered phone call is not a server failure, so it must not trigger alerts on the failure
-        // metric.
-        if !status.isUnanswered { counters[id].failed[.other, default: 0] += 1 }
+        if status.countsAsFailed { counters[id].failed[.other, default: 0] += 1 }
         for group in tables.groups.slots.indices where tables.groups.slots[group]?.keyHash == keyHash {
             tables.groups[group].setLastFailure(
                 of: id, failure, at: now.wall, isUnanswered: status.isUnanswered)

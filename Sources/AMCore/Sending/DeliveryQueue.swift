@@ -234,6 +234,8 @@ struct DeliveryQueue: Sendable {
     private func readyAt(peerWait: GoDuration) -> SteadyTime {
         let always = SteadyTime(nanoseconds: .min)
         let own = retryAt ?? startedAt.map { $0 + interval } ?? always
+        // Skip the interval after a peer's message too, or that peer's next notice could overtake this one.
+        if items.first?.isLocal == true { return own }
         return max(own, peerSentAt.map { $0 + interval + peerWait } ?? always)
     }
 

@@ -15,6 +15,8 @@ struct QueueItem: Sendable {
         /// The group, or nil for a handover notice. Routes with equal matchers share their entries, so
         /// `entry` is not unique.
         var group: GroupIndex?
+        /// Whether only this node has the notification, as with a change notice. It then waits for no peer.
+        var isLocal: Bool = false
 
         var integration: IntegrationID { entry.integration }
     }

@@ -1,3 +1,11 @@
+extension IntegrationRef {
+    /// The `medium` of a phone call.
+    package static let callMedium: String = "call"
+
+    /// Whether it gets the notice of a changed shift. A call would wake its person, and delay the next page.
+    package var notifiesChanges: Bool { notifyHandover && medium != Self.callMedium }
+}
+
 extension Receiver {
     /// The integrations that get the notice of a handover.
     package var handoverIntegrations: [IntegrationRef] { integrations.filter(\.notifyHandover) }

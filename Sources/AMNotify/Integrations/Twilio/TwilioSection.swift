@@ -1,4 +1,5 @@
 import AMConfig
+import AMModel
 import AMText
 
 /// An entry of `twilio_configs`: alerts become SMS or calls to one telephone.
@@ -70,7 +71,7 @@ extension TwilioSection: IntegrationSection {
 
     var sendResolved: Bool { wantsResolved ?? !isCall }
     var ackDuration: GoDuration? { button.ackDuration }
-    var medium: String { isCall ? "call" : "text message" }
+    var medium: String { isCall ? IntegrationRef.callMedium : "text message" }
     var token: SecretKey { SecretKey("auth_token", authToken, file: authTokenFile) }
 
     private func check() throws(ConfigError) {
