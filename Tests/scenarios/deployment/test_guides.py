@@ -61,7 +61,9 @@ def test_getting_started_leads_to_a_notification_and_an_acknowledged_page(reader
     reader.stop()
 
     reader.start(shown("Put two people on call"), ALONE)
-    reader.type(shown("Put two people on call", number=1) + shown("Let a page escalate"))
+    shifts = reader.type(shown("Put two people on call", number=1))
+    assert re.search("engineer-2 .* engineer-1", shifts), "the override changes no shift"
+    reader.type(shown("Let a page escalate"))
     awaits_printed(shown("Let a page escalate", ""))
     assert "acknowledged by engineer-2" in reader.type(shown("Acknowledge it"))
     reader.type(shown("Acknowledge it", number=1))
