@@ -14,14 +14,15 @@ extension ConfigReview {
                 for (place, why) in empty.enumerated() where interval.elements.count > 1 {
                     guard let words = why.words else { continue }
                     add(
-                        .warning, "interval-never", at: path.key("time_intervals").index(place),
+                        why.severity, "interval-never", at: path.key("time_intervals").index(place),
                         "an element of time interval \(Quote.quote(interval.name)) never matches: \(words)")
                 }
                 if empty.allSatisfy({ $0.words != nil }) {
                     never.insert(name)
-                    let words = empty.first?.words ?? "it has no elements"
+                    let why: NeverMatchReason? = empty.max { $0.severity < $1.severity }
+                    let words = why?.words ?? "it has no elements"
                     add(
-                        .warning, "interval-never", at: path,
+                        why?.severity ?? .warning, "interval-never", at: path,
                         "time interval \(Quote.quote(interval.name)) never matches: \(words)")
                 } else if interval.elements.contains(where: \.isEverything) {
                     always.insert(name)
@@ -97,6 +98,7 @@ extension ConfigReview {
     private struct NeverMatchReason {
         /// The reason, or nil if the element can match.
         var words: String?
+        var severity: ReviewFinding.Severity = .warning
 
         init(of element: TimeInterval, in year: Int?) {
             let fields = [
@@ -107,12 +109,14 @@ extension ConfigReview {
                 words = "\(empty.0) is an empty list"
             } else if let months = element.months, months.allSatisfy({ $0.begin > 12 || $0.end < 1 }) {
                 words = "there is no such month"
-            } else if let year, let years = element.years, years.allSatisfy({ $0.end < year }) {
-                words = "its years are past"
             } else if let days = element.daysOfMonth, let months = element.months,
                 !Self.hasDay(days, months)
             {
                 words = "its months have none of its days"
+            } else if let year, let years = element.years, years.allSatisfy({ $0.end < year }) {
+                words = "its years are past"
+                // Last year's holidays are harmless, and must not fail `--strict` on 1 January.
+                severity = .note
             }
         }
 

@@ -71,23 +71,25 @@ extension ConfigReview {
             participants.map { Quote.quote($0) }.joined(separator: ", ")
                 + (participants.count == 1 ? " is" : " are")
         }
-        switch outlook.problem(of: index) {
-        case nil: break
-        case .omits(let participants)?:
+        guard let problem = outlook.problem(of: index) else { return }
+        // Somebody else is on call, so no page is lost, and time alone must not fail `--strict`.
+        let severity: ReviewFinding.Severity = outlook.workedAtFirst(index) ? .note : .warning
+        switch problem {
+        case .omits(let participants):
             add(
-                .warning, "member-never-on-call", at: path.key("receivers"),
+                severity, "member-never-on-call", at: path.key("receivers"),
                 "\(subject(participants)) never on call in this rotation of \(Quote.quote(schedule.name)): shifts are "
                     + "counted also while the rotation does not apply, and all of theirs fall into such times",
                 suggestion:
                     "Change every or the number of participants, and look at the shifts with amtool oncall."
             )
-        case .covered? where index < schedule.rotations.count - 1:
+        case .covered where index < schedule.rotations.count - 1:
             add(
-                .warning, "shift-unreachable", at: path,
+                severity, "shift-unreachable", at: path,
                 "this rotation never applies: whenever its time intervals are active, so are those of a rotation "
                     + "before it",
                 suggestion: "Put it in front of the rotations that it is to replace.")
-        case .covered?:
+        case .covered:
             // The earlier rotations cover all times, so this last one is never in effect. That is no mistake,
             // because a schedule must end with an always-active rotation. Report only the participants who
             // get no shift in any other rotation.

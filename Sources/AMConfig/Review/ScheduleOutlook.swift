@@ -103,6 +103,17 @@ struct ScheduleOutlook {
         return nil
     }
 
+    /// Whether a rotation had no problem in the schedule's first years, such as one whose only effective dates
+    /// are now past. Only a yearly rotation can develop a problem as time passes.
+    func workedAtFirst(_ index: Int) -> Bool {
+        guard case .yearly = schedule.rotations[index].recurrence else { return false }
+        let intervals: [TimeInterval] = schedule.rotations[...index].flatMap { $0.intervals ?? [] }
+        let firstNamed: Int? = intervals.flatMap { $0.years ?? [] }.map(\.begin).min()
+        // Begin a year earlier, because a rotation with years may be what replaces this one.
+        let year: Int? = firstNamed.map { min(max($0, 1), firstYear) - 1 }
+        return ScheduleOutlook(schedule, in: year).problem(of: index) == nil
+    }
+
     /// Returns a time range that is long enough to contain every case that the rotation can produce.
     private func times(of rotation: Rotation) -> (start: Timestamp, end: Timestamp) {
         let start = Self.beginning(of: firstYear)

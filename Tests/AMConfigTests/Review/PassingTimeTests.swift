@@ -1,0 +1,110 @@
+import AMConfig
+import AMCore
+import AMNotify
+import AMTesting
+import AMText
+import Glibc
+import Testing
+
+/// An unchanged file may start to fail `check-config --strict` only if it loses pages.
+struct PassingTimeTests {
+    private static func findings(
+        _ configuration: Configuration<any Integration>, in year: Int,
+        atLeast severity: ReviewFinding.Severity = .note
+    ) -> Set<String> {
+        let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
+        let all: [ReviewFinding] = configuration.review(
+            ReviewOptions(year: year, looksForFiles: false), files: files)
+        return Set(all.filter { $0.severity >= severity }.map { "\($0.severity.word) \($0.code)" })
+    }
+
+    /// The YAML files below a path, and the YAML blocks of its pages.
+    private static func examples(in path: String) throws -> [String] {
+        if path.hasSuffix(".yml") { return [try VectorFile.text("../../" + path)] }
+        if path.hasSuffix(".md") {
+            let parts = try VectorFile.read("../../" + path).split(separator: UInt8(ascii: "`"))
+            return parts.filter { $0.starts(with: "yaml\n".utf8) }.map {
+                String(decoding: $0.dropFirst(5), as: UTF8.self)
+            }
+        }
+        return path.contains(".")
+            ? [] : try VectorFile.list("../../" + path).flatMap { try examples(in: path + "/" + $0) }
+    }
+
+    @Test func `no example has a new warning five years from now`() throws {
+        let year: Int = CivilTime(Timestamp(seconds: Int64(time(nil)))).date.year
+        let texts: [String] = try ["examples", "docs", "README.md"].flatMap(Self.examples)
+        let people: String = ["a", "phone-1", "phone-2", "phone-3"].map { "- {name: \($0)}\n" }.joined()
+        var checked: Int = 0
+        for text in texts {
+            // Complete the fragments of the manual. What still does not load belongs to another kind of file.
+            let routed: String = "route: {receiver: a}\n" + text
+            let forms: [String] = [
+                text, routed + "receivers:\n" + people,
+                routed.replacing("\nreceivers:\n", with: "\nreceivers:\n" + people),
+            ]
+            guard let loaded = forms.compactMap({ try? Loading.load($0) }).first else {
+                #expect(!text.contains("years:"), "an example with years is not checked: \(text)")
+                continue
+            }
+            checked += 1
+            let later: Set<String> = Self.findings(loaded, in: year + 5, atLeast: .warning)
+            #expect(later.subtracting(Self.findings(loaded, in: 2026)) == [], "\(text)")
+        }
+        #expect(checked > 40)
+    }
+
+    private static let past: String = "{years: ['2026'], months: [october]}"
+    private static let never: String = "note interval-never"
+
+    /// Each row has a route's settings, rotations, the elements of the interval `t`, and the findings that the
+    /// file has in 2031 but not in 2026.
+    private static let table: [(String, String, String, Set<String>)] = [
+        ("mute_time_intervals: [t]", "", past, [never]),
+        ("mute_time_intervals: [t]", "", past + ", {years: ['2031'], months: [may]}", [never]),
+        ("mute_time_intervals: [t]", "", "{years: ['2026'], months: [february], days_of_month: ['30']}", []),
+        ("active_time_intervals: [t]", "", past, [never, "warning route-never-tells"]),
+        ("", rotation("b", "t"), past, [never]),
+        ("", rotation("a", "monday") + rotation("b", "monday, t"), past, [never, "note shift-unreachable"]),
+        ("", rotation("a, b, b, b, b, b, b", "monday, t"), past, [never, "note member-never-on-call"]),
+        (
+            "", rotation("a", "t") + rotation("b", "summer"), "{years: ['2028:2099']}",
+            ["note shift-unreachable"]
+        ),
+    ]
+
+    private static func rotation(_ people: String, _ intervals: String) -> String {
+        "{receivers: [\(people)], start: 2026-01-05 00:00, every: 1d, active_time_intervals: [\(intervals)]}, "
+    }
+
+    private static func load(_ route: String, _ rotations: String, _ elements: String) throws
+        -> Configuration<any Integration>
+    {
+        try Loading.load(
+            """
+            route: {receiver: on-call, routes: [{matchers: [x=y], \(route)}]}
+            receivers:
+            - {name: on-call, on_call: [\(rotations){receivers: [a]}]}
+            - {name: a, webhook_configs: [{url: 'http://a/'}]}
+            - {name: b, webhook_configs: [{url: 'http://b/'}]}
+            time_intervals:
+            - {name: t, time_intervals: [\(elements)]}
+            - {name: monday, time_intervals: [{weekdays: [monday]}]}
+            - {name: summer, time_intervals: [{months: ['june:august']}]}
+            """)
+    }
+
+    @Test(arguments: table)
+    func `time adds only notes, unless pages are lost`(
+        route: String, rotations: String, elements: String, added: Set<String>
+    ) throws {
+        let loaded = try Self.load(route, rotations, elements)
+        #expect(Self.findings(loaded, in: 2031).subtracting(Self.findings(loaded, in: 2026)) == added)
+    }
+
+    @Test func `a rotation that never applied stays a warning`() throws {
+        let loaded = try Self.load(
+            "", Self.rotation("a", "summer, t") + Self.rotation("b", "summer"), Self.past)
+        #expect(Self.findings(loaded, in: 2031).contains("warning shift-unreachable"))
+    }
+}
