@@ -3,7 +3,7 @@ internal import AMModel
 import AMTemplate
 package import AMText
 
-/// Checks configuration files for `amtool check-config`. On request, it also lists probable mistakes
+/// Checks configuration files for `check-config`. On request, it also lists probable mistakes
 /// (findings) and when each route notifies.
 package struct ConfigCheck: Sendable {
     package struct Options: Sendable {
@@ -122,7 +122,10 @@ package struct ConfigCheck: Sendable {
             let check = TemplateCheck(set, isComplete: isComplete)
             findings += check.faultsWithSamples(of: configuration).map(\.finding)
             findings += PayloadCheck(set: set).findings(configuration)
-            findings += EscapingCheck(TemplateCache(set)).findings(configuration)
+            let resources = IntegrationResources(files: files, templates: set)
+            findings += EscapingCheck(resources.cache).findings(configuration)
+            findings += BlocksCheck(resources: resources, files: texts.compactMap { $0?.text }).findings(
+                configuration)
         }
         let rejections = set == nil ? [checked.templatesError ?? ""] : nonUnicodeErrors
         findings += rejections.map { rejection in

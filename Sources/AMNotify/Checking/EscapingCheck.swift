@@ -68,16 +68,10 @@ package struct EscapingCheck {
     /// Renders a template for an alert that has every label and annotation that the template may use.
     /// - Returns: The output, or nil if rendering fails, which `TemplateCheck` reports.
     private func rendered(_ source: String, labels: String, annotations: String) -> String? {
-        let words = source.split { !($0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_")) }.map(
-            String.init)
-        let names = Set(words.prefix(Self.maxNames) + ["description", "message", "summary", "instance"])
-            .subtracting(["alertname", "severity"]).sorted()
-        let fixed = [Label("alertname", "HighLatency"), Label("severity", "critical")]
-        let data = SampleNotification.data(
-            labels: LabelSet(fixed + names.map { Label($0, labels) }),
-            annotations: LabelSet(names.map { Label($0, annotations) }))
-        let limits = RenderLimits(steps: 200_000, output: 1 << 20, depth: 1_000)
+        let data = SampleNotification.oneFiring.data(
+            naming: SampleNotification.words(in: source).prefix(Self.maxNames), labels: labels,
+            annotations: annotations)
         return try? templates.compile(source, as: .text)
-            .render(.pointer(data), at: SampleNotification.moment, limits: limits).string
+            .render(.pointer(data), at: SampleNotification.moment, limits: SampleNotification.limits).string
     }
 }

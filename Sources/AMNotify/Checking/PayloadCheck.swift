@@ -33,13 +33,12 @@ struct PayloadCheck {
 
     private func judge(_ string: PayloadString) -> (ReviewFinding.Severity, String)? {
         let compiled = set.compile(string.source, as: .text)
-        let limits = RenderLimits(steps: 200_000, output: 1 << 20, depth: 1_000)
         for sample in SampleNotification.all {
             // Skip a template that fails, which `TemplateCheck` reports. Also skip blank output, which only
             // means that the sample lacks a label.
             guard
                 let text = try? compiled.render(
-                    .pointer(sample.data), at: SampleNotification.moment, limits: limits
+                    .pointer(sample.data), at: SampleNotification.moment, limits: SampleNotification.limits
                 ).string, !text.isBlank,
                 let form = string.unintendedType(text, readAs: TemplatedYAML.read(text))
             else { continue }

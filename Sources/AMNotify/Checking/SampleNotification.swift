@@ -1,4 +1,5 @@
 internal import AMModel
+internal import AMTemplate
 internal import AMText
 
 /// A made-up group of alerts for testing templates.
@@ -7,6 +8,8 @@ struct SampleNotification: Sendable {
     let name: String
     /// The data that templates get.
     let data: TemplateData
+    /// For each alert, whether it is resolved.
+    private let resolved: [Bool]
 
     /// The time at which templates are tried: noon of a Monday.
     static let moment = Timestamp(seconds: 1_767_614_400)
@@ -17,8 +20,15 @@ struct SampleNotification: Sendable {
         SampleNotification("alerts that are all resolved", [true]),
     ]
 
+    static let oneFiring: SampleNotification = SampleNotification("one alert that fires", [false])
+    static let threeFiring: SampleNotification = SampleNotification(
+        "three alerts that fire", [false, false, false])
+
+    static let limits: RenderLimits = RenderLimits(steps: 200_000, output: 1 << 20, depth: 1_000)
+
     private init(_ name: String, _ resolved: [Bool]) {
         self.name = name
+        self.resolved = resolved
         let alerts = resolved.enumerated().map { index, isResolved in
             Self.alert(
                 index,
@@ -36,9 +46,23 @@ struct SampleNotification: Sendable {
         data = Self.data(alerts, groupLabels: LabelSet([Label("alertname", "HighLatency")]))
     }
 
-    /// The data of one firing alert, grouped by all its labels.
-    static func data(labels: LabelSet, annotations: LabelSet) -> TemplateData {
-        data([alert(0, labels: labels, annotations: annotations, isResolved: false)], groupLabels: labels)
+    /// The words in a template's source. Any of them may be the name of a label or an annotation.
+    static func words(in source: String) -> [String] {
+        source.split { !($0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_")) }.map(String.init)
+    }
+
+    /// Returns the data of alerts in the same states that have a label and an annotation for each word, with the
+    /// given values. They are grouped by all labels.
+    func data(naming words: some Sequence<String>, labels: String, annotations: String) -> TemplateData {
+        let names: [String] = Set(words).union(["description", "message", "summary", "instance"])
+            .subtracting(["alertname", "severity"]).sorted()
+        let fixed: [Label] = [Label("alertname", "HighLatency"), Label("severity", "critical")]
+        let labels = LabelSet(fixed + names.map { Label($0, labels) })
+        let annotations = LabelSet(names.map { Label($0, annotations) })
+        let alerts: [NotifiedAlert] = resolved.enumerated().map {
+            Self.alert($0, labels: labels, annotations: annotations, isResolved: $1)
+        }
+        return Self.data(alerts, groupLabels: labels)
     }
 
     private static func alert(_ index: Int, labels: LabelSet, annotations: LabelSet, isResolved: Bool)

@@ -122,9 +122,8 @@ package struct TemplateCheck: Sendable {
         }
         for sample in samples {
             do throws(TemplateError) {
-                let limits = RenderLimits(steps: 200_000, output: 1 << 20, depth: 1_000)
                 _ = try compiled.render(
-                    .pointer(sample.data), at: SampleNotification.moment, limits: limits)
+                    .pointer(sample.data), at: SampleNotification.moment, limits: SampleNotification.limits)
             } catch {
                 return Result(
                     sort: .failing, words: "\(error.message) (with \(sample.name))",

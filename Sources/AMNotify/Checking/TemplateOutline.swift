@@ -3,7 +3,7 @@
 struct TemplateOutline: Sendable {
     /// Labels that are used without a condition.
     private(set) var groupLabels: Set<String> = []
-    /// Labels that are used in a condition: the author knows that they may be missing.
+    /// Labels that are used in a condition or with a default: the author knows that they may be missing.
     private(set) var guardedLabels: Set<String> = []
     private(set) var calls: Set<String> = []
 
@@ -45,7 +45,9 @@ struct TemplateOutline: Sendable {
             calls.insert(name)
         }
         let labels = Self.labels(in: action) + Self.indexed(words)
-        if ["if", "with", "else", "range"].contains(first) || words.contains("or") || words.contains("and") {
+        if ["if", "with", "else", "range"].contains(first)
+            || words.contains(where: ["or", "and", "default"].contains)
+        {
             guardedLabels.formUnion(labels)
         } else {
             groupLabels.formUnion(labels)

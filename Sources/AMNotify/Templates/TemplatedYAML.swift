@@ -27,14 +27,17 @@ package struct TemplatedYAML: Sendable {
 
     /// Renders the whole value.
     /// Maps are sorted by key in byte order.
-    /// - Parameter keepingStrings: Whether rendered output stays a string, instead of being parsed as YAML.
     /// - Throws: `DeliveryFailure` with the error message of a template. It is not retryable.
-    package func rendered(_ rendering: Rendering, keepingStrings: Bool = false) throws(DeliveryFailure)
-        -> JSONValue
-    {
-        let reading: Reading = { text, _, _ in keepingStrings ? .string(text) : Self.read(text) }
-        return try Self.rendered(root, at: ConfigPath(), reading) {
-            (template) throws(DeliveryFailure) in .text(try rendering.text(template))
+    package func rendered(_ rendering: Rendering) throws(DeliveryFailure) -> JSONValue {
+        try rendered(reading: Self.read, rendering.text)
+    }
+
+    /// Renders each template with `render`, and converts its output with `reading`.
+    func rendered(
+        reading: (String) -> JSONValue, _ render: (MessageTemplate) throws(DeliveryFailure) -> String
+    ) throws(DeliveryFailure) -> JSONValue {
+        try Self.rendered(root, at: ConfigPath(), { text, _, _ in reading(text) }) {
+            (template) throws(DeliveryFailure) in .text(try render(template))
         }
     }
 

@@ -59,6 +59,14 @@ struct TemplateCheckTests {
         ("{{ with .GroupLabels.cluster }}{{ . }}{{ end }}", []),
         ("{{ .GroupLabels.SortedPairs.Values | join \" \" }}", []),
         ("{{ .CommonLabels.cluster }}", []),
+        (#"{{ or .GroupLabels.cluster "all" }}"#, []), (#"{{ default "all" .GroupLabels.cluster }}"#, []),
+        (#"{{ .GroupLabels.cluster | default "all" | toUpper }}"#, []),
+        (#"{{ index .GroupLabels "cluster"|default "all" }}"#, []),
+        (#"{{ print .GroupLabels.cluster "default" }}"#, ["9:7 warning template-label-not-grouped"]),
+        (
+            #"{{ .Status | default "all" }}{{ .GroupLabels.default }}"#,
+            ["9:7 warning template-label-not-grouped"]
+        ),
         ("{{ template \"team.link\" . }}", ["9:7 warning template-label-not-grouped"]),
         ("{{ template \"team.words\" }}", ["9:7 warning template-without-dot"]),
         ("{{ template \"team.outer\" . }}", ["9:7 warning template-without-dot"]),

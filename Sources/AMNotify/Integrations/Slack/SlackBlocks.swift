@@ -27,18 +27,24 @@ enum SlackBlocks: Sendable {
     /// Returns the blocks. If they are invalid, reports why and returns none.
     func rendered(_ rendering: Rendering) -> [JSONValue] {
         do throws(DeliveryFailure) {
-            return try Self.blocks(in: try value(rendering))
+            return try Self.blocks(in: try value(rendering.bytes))
         } catch {
             rendering.note(error.text, in: Self.key)
             return []
         }
     }
 
-    private func value(_ rendering: Rendering) throws(DeliveryFailure) -> JSONValue {
+    /// Returns the JSON that the templates produce, which `blocks(in:)` validates.
+    func value(_ render: (MessageTemplate) throws(DeliveryFailure) -> [UInt8]) throws(DeliveryFailure)
+        -> JSONValue
+    {
         switch self {
-        case .list(let list): return try list.rendered(rendering, keepingStrings: true)
+        case .list(let list):
+            return try list.rendered(reading: JSONValue.string) { (template) throws(DeliveryFailure) in
+                GoUTF8.string(try render(template))
+            }
         case .json(let template):
-            let bytes = try rendering.bytes(template)
+            let bytes = try render(template)
             do throws(JSONError) {
                 return try JSONValue(parsing: bytes, maximumDepth: Self.maxJSONDepth)
             } catch {
@@ -47,7 +53,7 @@ enum SlackBlocks: Sendable {
         }
     }
 
-    private static func blocks(in value: JSONValue) throws(DeliveryFailure) -> [JSONValue] {
+    static func blocks(in value: JSONValue) throws(DeliveryFailure) -> [JSONValue] {
         guard let blocks = value.array else {
             throw DeliveryFailure("the JSON must be a list of blocks, in square brackets", mayRetry: false)
         }
