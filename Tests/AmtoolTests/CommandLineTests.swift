@@ -102,6 +102,15 @@ import Testing
         #expect(nothing.out.hasPrefix("usage: amtool [<flags>] <command>") && nothing.code == 0)
     }
 
+    @Test func `the help says in one line what each command does`() async {
+        let help: String = await FakeMachine().run("--help").out
+        let lines = help.split(separator: "\n").drop { $0 != "Commands:" }.dropFirst()
+        #expect(lines.contains("  heartbeat     Send a beat for a heartbeat."))
+        #expect(lines.contains("    explain     Show why alerts notify or not."))
+        #expect(lines.filter { !$0.hasSuffix(".") || $0.count > 80 } == [])
+        #expect(await FakeMachine().run("alert", "--help").out.contains("\n  query*    Show alerts.\n"))
+    }
+
     @Test func `columns are as wide as their widest cell, line by line`() {
         let table = [
             ("a\tb\n", "a  b\n"), ("a\t\nbcd\t\n", "a    \nbcd  \n"), ("ü\tx\t\n", "ü  x  \n"),

@@ -42,8 +42,10 @@ def tables(server: Path) -> str:
     help_text = output(server, "--help")
     of_server = flags(help_text)
     parts = [table(["flag", "meaning"], ([f"`{flag}`", meaning] for flag, meaning in of_server.items()))]
-    # The help names each command as "COMMAND --help".
-    for command in re.findall(r"([a-z-]+)\s--help\b", help_text.partition("\nFlags:")[0]):
+    commands = re.findall(r"^  ([a-z-]+)  ", help_text.partition("\nFlags:")[0], re.MULTILINE)
+    if not commands:
+        raise SystemExit("the server's help lists no commands before its flags")
+    for command in commands:
         text = output(server, command, "--help")
         usage, description = text.split("\n\n")[:2]
         listed = flags(text)

@@ -90,11 +90,14 @@ extension ServerOptions {
         var command = Command<ServerOptions>(
             program,
             help: """
-                Receives alerts, groups and silences them, and sends notifications. With check-config as \
-                its first argument it checks configuration files, with test-receiver it sends a test \
-                notification, with export-state it writes the state for Alertmanager, with backup it copies \
-                the state and the history (see check-config --help, test-receiver --help, export-state \
-                --help, backup --help).
+                Receives alerts, groups and silences them, and sends notifications.
+
+                With a command as its first argument, it starts no server (see COMMAND --help):
+
+                    check-config   Check configuration files and their templates.
+                    test-receiver  Send a test notification to a receiver.
+                    export-state   Write the silences and the notification log for Alertmanager.
+                    backup         Copy the state and the history into a new directory.
                 """)
         command.flags =
             stateFlags + historyFlags + webFlags + interfaceFlags + clusterFlags + shadowFlags + logFlags

@@ -36,7 +36,7 @@ package struct Command<Options> {
     }
 
     package let name: String
-    /// The help text. Lists of commands show only its first line.
+    /// The help text. Lists of commands show only its `purpose`.
     package let help: String
     /// Its own flags, which its subcommands accept as well.
     package var flags: [Flag<Options>] = []
@@ -52,6 +52,15 @@ package struct Command<Options> {
     package init(_ name: String, help: String = "") {
         self.name = name
         self.help = help
+    }
+
+    /// The help up to the end of its first sentence, or to a colon in it.
+    var purpose: String {
+        let words: [Substring] = help.prefix { $0 != "\n" }.split(separator: " ")
+        guard let last = words.firstIndex(where: { $0.last == "." || $0.last == ":" }) else {
+            return words.joined(separator: " ")
+        }
+        return String(words[...last].joined(separator: " ").dropLast()) + "."
     }
 
     func command(_ name: String) -> Command? { commands.first { $0.name == name } }

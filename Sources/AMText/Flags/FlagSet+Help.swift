@@ -16,7 +16,7 @@ extension FlagSet {
         if !command.arguments.isEmpty {
             out += "\nArgs:\n" + columns(command.arguments.map { ($0.usage, $0.help) }, width)
         }
-        if !command.commands.isEmpty { out += "\nCommands:\n" + commandTree(path) }
+        if !command.commands.isEmpty { out += "\nCommands:\n" + columns(commandRows(path), width) }
         return out + "\n"
     }
 
@@ -68,18 +68,17 @@ extension FlagSet {
     }
 
     /// The subcommands of the last command in `path`, indented by level.
-    private func commandTree(_ path: [Command<Options>]) -> String {
-        if path.count == 1 { return "  help [<command>...]\n" + tree(program.commands, 1) }
-        let names = path.dropFirst().map(\.name).joined(separator: " ")
-        return "  \(names)\n" + tree(path[path.count - 1].commands, 2)
+    private func commandRows(_ path: [Command<Options>]) -> [(String, String)] {
+        let help: [(String, String)] =
+            path.count == 1 ? [("help", "Show the flags and arguments of a command.")] : []
+        return help + tree(path[path.count - 1].commands, indent: "")
     }
 
-    private func tree(_ commands: [Command<Options>], _ depth: Int) -> String {
-        commands.map { command in
-            let line = command.name + (command.isDefault ? "*" : "")
-            let shown = line + signature([command], hasFlags: hasFlags(command))
-            return String(repeating: "  ", count: depth) + shown + "\n" + tree(command.commands, depth + 1)
-        }.joined()
+    private func tree(_ commands: [Command<Options>], indent: String) -> [(String, String)] {
+        commands.flatMap { command -> [(String, String)] in
+            let name: String = indent + command.name + (command.isDefault ? "*" : "")
+            return [(name, command.purpose)] + tree(command.commands, indent: indent + "  ")
+        }
     }
 
     /// The paths to all commands without subcommands.
