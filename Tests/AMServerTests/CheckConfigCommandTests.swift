@@ -1,5 +1,6 @@
 import AMConfig
 import AMCore
+import AMNotify
 import AMTesting
 import AMText
 import Testing
@@ -25,7 +26,7 @@ import Testing
         "/secret": "http://h/s3cret/{{ .Status | serviceEscape }}\n",
     ]
 
-    private static func environment(_ input: String?) -> CheckConfigCommand.Environment {
+    private static func environment(_ input: String?) -> CheckConfigRun.Environment {
         let files = FileAccess(
             read: { (path) throws(FileAccess.Failure) in
                 guard let text = contents[path] else {
@@ -37,8 +38,8 @@ import Testing
                 contents.keys.filter { $0 == pattern || pattern == "teams/*" && $0.hasPrefix("teams/") }
                     .sorted()
             })
-        return CheckConfigCommand.Environment(
-            files: files, zones: ZoneDatabase { _ in nil }, year: 2026,
+        return CheckConfigRun.Environment(
+            files: files, zones: ZoneDatabase { _ in nil }, year: 2026, address: { _ in nil },
             isFolder: { $0 == "folder" ? true : contents[$0] == nil ? nil : false },
             standardInput: { input.map { Array($0.utf8) } })
     }

@@ -85,10 +85,4 @@ extension CheckedConfig {
         }
         return text.isEmpty ? "" : text + "\n"
     }
-
-    /// Returns the command's error message for all files, or nil if none failed.
-    package static func result(on files: [CheckedConfig]) -> String? {
-        let failed = files.count(where: \.isFailed)
-        return failed == 0 ? nil : "failed to validate \(failed) file(s)"
-    }
 }

@@ -1,15 +1,18 @@
+import AMBytes
 import AMConfig
 import AMCore
+import AMNotify
 import AMSystem
 import AMText
 import Glibc
 
-extension CheckConfigCommand.Environment {
-    static func system() -> CheckConfigCommand.Environment {
+extension CheckConfigRun.Environment {
+    static func system() -> CheckConfigRun.Environment {
         let zones = ZoneFiles.database()
-        return CheckConfigCommand.Environment(
+        return CheckConfigRun.Environment(
             files: .system, zones: zones,
             year: CivilTime(SystemClock.now().wall).date.year,
+            address: { IPAddress(literal: $0) },
             isFolder: { path in
                 var status = stat()
                 guard stat(path, &status) == 0 else { return nil }

@@ -1,31 +1,25 @@
+import AMBytes
 import AMConfig
 import AMNotify
+import AMSystem
 import AMText
 
 // `amtool check-config`.
 extension Tool {
-    /// Source: cli/check_config.go.
     func checkConfig() throws(ToolError) {
-        for path in options.arguments { try checkFile(path) }
-        let year = CivilTime(system.now()).date.year
-        let check = ConfigCheck(
-            ConfigCheck.Options(
-                environment: decoding, explains: options.explainsConfig, review: ReviewOptions(year: year)),
-            adding: additions, files: system.files)
-        var checked: [CheckedConfig] = []
-        if options.arguments.isEmpty {
-            guard system.hasInput(),
-                case .success(let bytes) = system.readWhole(ToolEnvironment.standardInputPath)
-            else { throw ToolError("Failed to read from standard input", hasBlankLine: false) }
-            checked.append(check.check(bytes, path: ToolEnvironment.standardInputPath))
-        } else {
-            checked = options.arguments.map { check.check(path: $0) }
+        let environment = CheckConfigRun.Environment(
+            files: system.files, zones: system.zones(), year: CivilTime(system.now()).date.year,
+            address: { IPAddress(literal: $0) },
+            isFolder: system.isFolder,
+            standardInput: {
+                system.hasInput() ? try? system.readWhole(ToolEnvironment.standardInputPath).get() : nil
+            })
+        do throws(CheckConfigRun.Failure) {
+            try CheckConfigRun(options.check, adding: additions, dialect: features.dialect, in: environment)
+                .report(on: options.arguments, log: log, write: system.out)
+        } catch {
+            throw ToolError(error.text, hasBlankLine: error != .noInput, code: error.exitCode)
         }
-        for file in checked {
-            for line in file.warnings { log(line) }
-            write(file.report + (options.explainsConfig ? file.explanation : ""))
-        }
-        if let error = CheckedConfig.result(on: checked) { throw ToolError(error) }
     }
 
     /// The flags `--config.dir` and `--config.expand-env`, with the environment variables.

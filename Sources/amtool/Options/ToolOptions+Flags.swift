@@ -1,4 +1,5 @@
 import AMCore
+import AMNotify
 import AMText
 
 // The command line.
@@ -286,7 +287,7 @@ extension ToolOptions {
     private static var silenceImport: ToolCommand {
         leaf(
             "import",
-            "Create silences from the JSON of `amtool silence export`, and print their IDs.",
+            "Create silences from the JSON of `amtool silence export`. Prints their IDs.",
             flags: [
                 .toggle("force", \.createsAll, help: "Create new silences, even if the IDs exist.").short(
                     "f"),
@@ -344,17 +345,14 @@ extension ToolOptions {
     private static var checkConfig: ToolCommand {
         leaf(
             "check-config", "Check configuration files and their templates.",
-            flags: additionFlags + [
-                .toggle(
-                    "explain", \.explainsConfig,
-                    help: "Report likely mistakes, and when each route notifies.")
-            ],
+            flags: additionFlags + CheckConfigOptions.reportFlags(\.check)
+                + CheckConfigOptions.serverFlags(\.check),
             arguments: [all("check-files", "The files. Default: standard input.")])
     }
 
     private static var token: ToolCommand {
         leaf(
-            "token", "Print a new token, and then its line for the file of --web.access-file.",
+            "token", "Print a new token, and then its line for --web.access-file.",
             arguments: [.one("name", \.argument, isRequired: true, help: "The name that grants call it by.")])
     }
 

@@ -1,4 +1,5 @@
 import AMConfig
+import AMNotify
 import AMText
 
 /// The values of all flags and arguments, for all commands.
@@ -89,7 +90,7 @@ struct ToolOptions {
     var replaySpan: String?
     var replayFile = ""
     var failsOnUnnotified = false
-    var explainsConfig = false
+    var check = CheckConfigOptions()
 
     // For templates.
     var templateGlobs: [String] = []
