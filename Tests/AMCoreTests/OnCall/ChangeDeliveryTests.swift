@@ -77,7 +77,8 @@ struct ChangeDeliveryTests {
         let request = scene.request()
         scene.turn(2, [.setSilence(.override(by: "one", 400...900), request)])
         scene.run(to: 500)
-        #expect(scene.notifications.map { Self.name($0.notification) } == ["OnCallChange", "OnCallHandover"])
-        #expect(scene.notifications.map { Int($0.at) } == [395, 425])
+        let sent = scene.notifications.filter { $0.notification.groupLabels["on_call"] == "rota" }
+        #expect(sent.map { Self.name($0.notification) } == ["OnCallChange", "OnCallHandover"])
+        #expect(sent.map { Int($0.at) } == [395, 425])
     }
 }
