@@ -9,6 +9,7 @@
 #
 #   make test                     lint, debug build, tests, a few simulations; ends with "N passed, N failed"
 #   make test ONLY=AMCore         only the tests of these modules; FILTER=REGEX selects tests by name
+#   make test REPEAT=10           build once, run the Swift tests ten times, list each one that ever failed
 #   make test-long                make test with the long tests and batches of simulations
 #   make test-ui                  lint and test the web interface, in Chromium too; ARGS="-k NAME" selects tests
 #   make test-release             install and run the release on Debian 12 and 13 (as root); ARGS=NAME selects tests

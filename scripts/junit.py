@@ -8,6 +8,7 @@ junit.py confirm PATH TITLE STATUS    records a failure if PATH has no test, or 
 """
 
 import sys
+from collections import Counter
 from dataclasses import dataclass, field
 from pathlib import Path
 from xml.etree import ElementTree
@@ -44,8 +45,8 @@ def read(path: Path) -> Results:
 def count(path: Path) -> int:
     results = read(path)
     print()
-    for name in results.failed:
-        print("failed:", name)
+    for name, times in Counter(results.failed).items():
+        print("failed:", name if times == 1 else f"{name} ({times} times)")
     if results.skipped:
         print(len(results.skipped), "skipped")
     print(f"{results.passed} passed, {len(results.failed)} failed")

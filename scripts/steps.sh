@@ -54,6 +54,7 @@ start() {
         "$@" || true # It has recorded its own result.
     ) &
     started+=($!)
+    collected[$!]= # After many runs, a process ID may be used again.
 }
 started=()
 collected=()

@@ -28,11 +28,31 @@ without_progress() {
     ' "$1"
 }
 
+# Writes the results of a test program that has crashed or hung, and so has left none: the tests that had failed, and
+# the last one that started. $1: its log. $2: its exit status.
+record_early_end() {
+    local name count=0
+    while read -r name; do
+        junit record "${report%.xml}-failure-$((++count)).xml" "$name" 1
+    done < <(sed -n 's/^✘ Test \(.*\) failed after .*/\1/p' "$1")
+    name=$(sed -nE '/^◇ Test (run|case) /d; s/^◇ Test (.*) started\.$/\1/p' "$1" | tail -1)
+    junit record "$report" "a test program ended early with status $2${name:+, after starting $name}; see $1" 1
+}
+
 # Runs a test program for `run_tests`, and prints what went wrong. `swift test` would lock the build directory against
 # a second run. $1: the name of the log. The rest: the command.
 swift_tests() {
     timeout 3000 "${@:2}" --xunit-output "$report" >"$logs/$1" 2>&1
     local status=$?
     without_progress "$logs/$1" | tail -400
+    # 69: no test matches.
+    [ $status = 69 ] || grep -qs '</testsuites>' "$report" || record_early_end "$logs/$1" $status
     return $status
+}
+
+# Runs all tests of the simulation in an optimized build, which its long tests need. Fails only if the build does.
+test_simulation_optimized() {
+    AM_TESTS=SimulationTests,amsim must "optimized build" scripts/swift.sh optimized build --build-tests || return
+    run_tests "simulation tests" swift_tests simulation-tests \
+        env AM_LONG_TESTS=1 .build-optimized/release/AMServerPackageTests.xctest --testing-library swift-testing || true
 }

@@ -1,6 +1,8 @@
 #!/bin/bash
 # The checks for each change, all in the debug build: lint, tests and a few simulations.
 # AM_LONG_TESTS=1 adds the long tests, and runs those of the simulation and further seeds in an optimized build.
+# If AMSIM names an optimized amsim, that runs the seeds, and the simulation's long tests and their build are left out.
+# REPEAT=N builds once, runs the Swift tests of the debug build N times, and lists each test that ever failed.
 # With ONLY or FILTER it runs only tests:
 #   ONLY=AMCore,amtool    those of these modules
 #   FILTER=REGEX          those whose module, suite, name or file matches, including long ones
@@ -35,9 +37,9 @@ group_of() {
     esac
 }
 
-# $1: the group. The rest: the command.
+# $1: the group. The rest: the command. `run` is the number of a repetition, and is unset in the first run.
 run_group() {
-    run_tests "$1 tests" swift_tests "$1-tests" "${@:2}"
+    run_tests "$1 tests${run:+, run $run}" swift_tests "$1-tests${run:+-$run}" "${@:2}"
     # 69: no test matches. FILTER may select tests of only some groups.
     [ $? -ne 69 ] || [ -z "${FILTER:-}" ] || rm -f "$results/$1"-tests*.xml
 }
@@ -60,17 +62,28 @@ start_tests() {
     done
 }
 
+# Runs the tests of `targets` again, until they have run `repeat` times.
+repeat_tests() {
+    local run
+    for ((run = 2; run <= repeat; run++)); do
+        start_tests
+        collect
+    done
+}
+
 # Runs the simulation's tests and further seeds, which would take too long unoptimized. They only compute, so they
 # leave the CPU to tests that wait.
 check_simulation() {
     renice -n 10 $BASHPID >/dev/null
-    AM_TESTS=SimulationTests,amsim must "optimized build" scripts/swift.sh optimized build --build-tests || return
-    local programs=.build-optimized/release
-    local amsim=$programs/amsim
-    run_group simulation $programs/AMServerPackageTests.xctest --testing-library swift-testing
-    run_tests "simulation: seeds 3 to 40, 2 h each" simulate $amsim 2 3 40
-    run_tests "simulation: on-call seeds 5 to 120" simulate $amsim on-call 5 120
-    run_tests "simulation: storm seeds 1 to 3" simulate $amsim storm 1 3
+    local amsim=${AMSIM:-.build-optimized/release/amsim}
+    if [ -n "${AMSIM:-}" ]; then
+        run_group simulation env -u AM_LONG_TESTS "${program[@]}" --parallel --filter '^SimulationTests[.]'
+    else
+        test_simulation_optimized || return
+    fi
+    run_tests "simulation: seeds 3 to 40, 2 h each" simulate "$amsim" 2 3 40
+    run_tests "simulation: on-call seeds 5 to 120" simulate "$amsim" on-call 5 120
+    run_tests "simulation: storm seeds 1 to 3" simulate "$amsim" storm 1 3
 }
 
 check_selected() {
@@ -80,6 +93,7 @@ check_selected() {
     must "build" scripts/swift.sh debug build --build-tests || return
     start_tests
     collect
+    repeat_tests
     [ -n "$(ls "$results")" ] || echo "test: no test${ONLY:+ of $ONLY} matches FILTER=${FILTER:-}" >&2
 }
 
@@ -98,6 +112,13 @@ check_all() {
     run_tests "simulation: seeds 1 to 2, 2 h each" simulate .build-debug/debug/amsim 2 1 2
     run_tests "simulation: on-call seeds 1 to 4" simulate .build-debug/debug/amsim on-call 1 4
     collect
+    repeat_tests
+}
+
+repeat=${REPEAT:-1}
+[[ $repeat =~ ^[1-9][0-9]{0,3}$ ]] || {
+    echo "test: REPEAT must be a number from 1 to 9999, not $repeat" >&2
+    exit 2
 }
 
 targets=()
@@ -110,7 +131,7 @@ for name in "${names[@]}"; do
     targets+=($found)
 done
 
-unset AM_TESTS
+unset AM_TESTS REPEAT run
 must "setup" scripts/setup.sh python3-venv || finish
 if [ -n "${ONLY:-}${FILTER:-}" ]; then check_selected; else check_all; fi
 finish

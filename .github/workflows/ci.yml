@@ -52,6 +52,9 @@ jobs:
           key: build-${{ runner.arch }}-${{ hashFiles('Package.swift', 'scripts/swift.sh') }}-${{ github.sha }}
           restore-keys: build-${{ runner.arch }}-${{ hashFiles('Package.swift', 'scripts/swift.sh') }}-
       - run: .ci/run
+        env:
+          # Otherwise .ci/run takes a restored build for an incremental one, and compiles it again in that slower mode.
+          AM_WHOLE_MODULES: "1"
       - if: github.ref_type == 'tag'
         uses: actions/upload-artifact@v6
         with:

@@ -163,7 +163,7 @@ jobs:
   # What a new contributor does, as an ordinary user on a minimal system.
   debian-13:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 240
     container: debian:13
     defaults:
       run:
@@ -193,7 +193,7 @@ jobs:
           until curl --fail --silent http://127.0.0.1:9093/-/ready; do kill -0 $!; sleep 5; done
           kill -- -$!
       - run: cd amserver && make demo ARGS=--once
-      - run: cd amserver && make test
+      - run: cd amserver && make test REPEAT=5
       - run: cd amserver && swift build && swift test
 
   newest-swift:
