@@ -217,12 +217,8 @@ package final class Field<Owner: Sendable>: Sendable {
         _ type: FieldType<Value>,
         print printing: Printing = .whenSet
     ) {
-        let offset: Int? = MemoryLayout<Owner>.offset(of: path)
-        self.init(key, type, print: printing) { owner in
-            // Each load reads every template of every receiver, and a key path looks up type metadata at
-            // each use. Only stored properties have an offset.
-            guard let offset else { return owner[keyPath: path] }
-            return withUnsafeBytes(of: owner) { $0.load(fromByteOffset: offset, as: Value.self) }
+        self.init(key, type, print: printing) {
+            $0[keyPath: path]
         } decode: { (index, owner, decoding) throws(ConfigError) in
             _ = try decoding.decode(index, into: &owner[keyPath: path], as: type)
         }

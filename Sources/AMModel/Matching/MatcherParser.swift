@@ -39,7 +39,6 @@ package struct MatcherParser: Sendable {
         let modern = Self.caught { () throws(MatcherError) in try UTF8MatcherParser.list(input) }
         if dialect == .utf8 { return (modern, nil) }
         let known = (try? modern.get()) ?? []
-        if known.count == 1, Self.isUnambiguous(input) { return (modern, nil) }
         let classic = Self.caught { () throws(MatcherError) in
             try ClassicMatcherParser.list(input, known: known)
         }
@@ -70,17 +69,6 @@ package struct MatcherParser: Sendable {
             operators += 1
         }
         return operators > 0
-    }
-
-    /// Whether a matcher has none of the characters that the two parsers read differently, such as escapes and
-    /// commas. That holds for most, as in `team="db"`, and the classic parser then has nothing to add.
-    private static func isUnambiguous(_ input: String) -> Bool {
-        input.utf8.allSatisfy { byte in
-            switch Unicode.Scalar(byte) {
-            case "a"..."z", "A"..."Z", "0"..."9", "_", "-", ".", "=", "\"", " ": true
-            default: false
-            }
-        }
     }
 
     /// The input and its origin.

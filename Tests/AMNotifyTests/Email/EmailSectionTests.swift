@@ -66,18 +66,6 @@ import Testing
         #expect(emails[1].headers.map(\.name) == ["From", "Subject", "To"])
     }
 
-    @Test func `the shortcut for plain addresses agrees with the parser`() {
-        var texts = [""]
-        for _ in 1...5 {
-            texts = texts.flatMap { text in ["a", ".", "@", ",", "\u{A0}"].map { text + $0 } }
-            let differing = texts.filter {
-                (try? MailAddressList.addresses(in: $0))
-                    != (try? MailAddressList.mailboxes(in: $0))?.map(\.address)
-            }
-            #expect(differing.isEmpty)
-        }
-    }
-
     @Test func `invalid settings for tokens are refused by name`() {
         let table = [
             ("auth_xoauth2: {client_id: i, token_url: 'http://t'}", "auth_username"),

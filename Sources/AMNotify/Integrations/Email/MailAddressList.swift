@@ -21,22 +21,7 @@ struct MailAddressList {
 
     /// The bare addresses of a list.
     static func addresses(in text: String) throws(Corruption) -> [String] {
-        isPlainAddress(text) ? [text] : try mailboxes(in: text).map(\.address)
-    }
-
-    /// Whether a text is only `local@domain` in ASCII, as most are. Each load checks all addresses, and this
-    /// test allocates nothing.
-    private static func isPlainAddress(_ text: String) -> Bool {
-        var atSigns: Int = 0
-        var isInWord: Bool = false
-        for byte in text.utf8 {
-            let scalar = Unicode.Scalar(byte)
-            let isSeparator: Bool = scalar == "." || scalar == "@"
-            guard isSeparator ? isInWord : scalar.isASCII && isAtomCharacter(scalar) else { return false }
-            if scalar == "@" { atSigns += 1 }
-            isInWord = !isSeparator
-        }
-        return atSigns == 1 && isInWord
+        try mailboxes(in: text).map(\.address)
     }
 
     /// The mailboxes of a list, including those in groups. Whitespace at both ends is ignored, because
