@@ -128,14 +128,16 @@ import Testing
     @Test func `states are exchanged less often in a large cluster`() throws {
         var random = TestRandom(seed: 2)
         var node = Membership(try Self.settings())
-        _ = node.handle(.start, at: .zero, using: &random)
+        _ = node.handle(.start, at: .zero, using: TestRandom(seed: random.next()))
         var intervals: [Int: Int64] = [:]
         for number in 1...130 {
             let alive = Alive(
                 incarnation: 1, node: NodeName("n\(number)"), address: IPAddress([10, 0, 0, UInt8(number)]),
                 port: 1, metadata: nil, versions: GossipSettings.versions)
             let bytes = Message.alive(alive).encoded(.v2)
-            _ = node.handle(.datagram(from: node.settings.advertised, bytes), at: .zero, using: &random)
+            _ = node.handle(
+                .datagram(from: node.settings.advertised, bytes), at: .zero,
+                using: TestRandom(seed: random.next()))
             intervals[node.members.count] = node.pushPullInterval.count / 60_000_000_000
         }
         node.checkInvariants()
@@ -143,7 +145,7 @@ import Testing
     }
 
     @Test func `a ticker keeps its phase when it misses ticks`() {
-        var random = GossipRandom(seed: 4)
+        var random = TestRandom(seed: 4)
         var ticker = Ticker(every: Nanoseconds(100), from: Nanoseconds(1000), &random)
         let first = ticker.next.count
         ticker.advance(past: Nanoseconds(first + 250))

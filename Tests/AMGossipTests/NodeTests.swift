@@ -18,7 +18,7 @@ import Testing
         }
 
         mutating func handle(_ event: GossipEvent) -> [GossipAction] {
-            let actions = node.handle(event, at: now, using: &random)
+            let actions = node.handle(event, at: now, using: TestRandom(seed: random.next()))
             node.checkInvariants()
             return actions
         }
@@ -363,8 +363,9 @@ import Testing
             let alive = Alive(
                 incarnation: 1, node: NodeName("flood \(number)"), address: endpoint.address, port: 1,
                 metadata: nil, versions: [1, 5, 2, 0, 0, 0])
+            let generator = TestRandom(seed: bench.random.next())
             _ = bench.node.handle(
-                .datagram(from: endpoint, Message.alive(alive).encoded(.v2)), at: .zero, using: &bench.random)
+                .datagram(from: endpoint, Message.alive(alive).encoded(.v2)), at: .zero, using: generator)
         }
         bench.node.checkInvariants()
         #expect(bench.node.members.count == GossipLimits.knownNodes)

@@ -26,9 +26,10 @@ import Testing
             var far = Membership(GossipSettings(name: NodeName(other.name), advertised: endpoint(other.port)))
             var random = SeededRandom(seed: 3)
             let now = Nanoseconds(server.now.steady.nanoseconds)
-            _ = far.handle(.start, at: now, using: &random)
-            var actions = far.handle(.join([endpoint(9094)]), at: now, using: &random)
-            actions += far.handle(.localState([]), at: now, using: &random)
+            _ = far.handle(.start, at: now, using: SeededRandom(seed: random.next()))
+            var actions = far.handle(
+                .join([endpoint(9094)]), at: now, using: SeededRandom(seed: random.next()))
+            actions += far.handle(.localState([]), at: now, using: SeededRandom(seed: random.next()))
             for case .dial(let dial) in actions {
                 server.take(.gossip(.received(.accepted(UInt64(i)), dial.message)))
                 // Its message is merged once the local state is there to be sent back.

@@ -9,16 +9,17 @@ enum Gossip {
         var settings = GossipSettings(name: NodeName("me"), advertised: endpoint(1))
         settings.form.isCompressing = false
         var node = Membership(settings)
-        _ = node.handle(.start, at: .zero, using: &random)
+        _ = node.handle(.start, at: .zero, using: Numbers(state: random.next()))
         for number: UInt8 in 2...5 {
             let place = endpoint(number)
             let alive = Alive(
                 incarnation: 1, node: NodeName("n\(number)"), address: place.address, port: place.port,
                 metadata: nil, versions: [1, 5, 2, 0, 0, 0])
             _ = node.handle(
-                .datagram(from: place, Message.alive(alive).encoded(.v2)), at: .zero, using: &random)
+                .datagram(from: place, Message.alive(alive).encoded(.v2)), at: .zero,
+                using: Numbers(state: random.next()))
         }
-        _ = node.handle(.broadcast([1, 2, 3]), at: .zero, using: &random)
+        _ = node.handle(.broadcast([1, 2, 3]), at: .zero, using: Numbers(state: random.next()))
         return node
     }()
 
@@ -52,11 +53,12 @@ enum Gossip {
         _ = Packet.read(input[...], label: [0x62])
         var node = node
         var random = Numbers(state: 7)
-        _ = node.handle(.datagram(from: endpoint(9), input), at: .seconds(1), using: &random)
+        _ = node.handle(
+            .datagram(from: endpoint(9), input), at: .seconds(1), using: Numbers(state: random.next()))
         node.checkInvariants()
         for _ in 0..<8 {
             guard let wake = node.nextWake else { break }
-            _ = node.handle(.wake, at: wake, using: &random)
+            _ = node.handle(.wake, at: wake, using: Numbers(state: random.next()))
             node.checkInvariants()
         }
     }
@@ -77,8 +79,9 @@ enum Gossip {
         }
         var node = node
         var random = Numbers(state: 8)
-        _ = node.handle(.received(.accepted(1), message), at: .seconds(1), using: &random)
-        _ = node.handle(.localState([4]), at: .seconds(1), using: &random)
+        _ = node.handle(
+            .received(.accepted(1), message), at: .seconds(1), using: Numbers(state: random.next()))
+        _ = node.handle(.localState([4]), at: .seconds(1), using: Numbers(state: random.next()))
         node.checkInvariants()
     }
 

@@ -167,7 +167,8 @@ struct Cluster: Sendable {
         while next < events.count {
             let event = events[next]
             next += 1
-            for action in membership.handle(event, at: Nanoseconds(now.steady), using: &random) {
+            let generator: SeededRandom = SeededRandom(seed: random.next())
+            for action in membership.handle(event, at: Nanoseconds(now.steady), using: generator) {
                 applyGossipAction(action)
             }
         }

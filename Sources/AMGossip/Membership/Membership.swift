@@ -67,16 +67,16 @@ package struct Membership: Sendable {
     /// sending it.
     var leaveMessage: (message: UInt64, deadline: Nanoseconds)?
 
-    var gossipTicker: Ticker
-    var probeTicker: Ticker
-    var pruneTicker: Ticker
+    var gossipTicker = Ticker()
+    var probeTicker = Ticker()
+    var pruneTicker = Ticker()
     var pushPullAt = Nanoseconds(.max)
     private var latest = Nanoseconds(.min)
 
     /// The context of one call of `handle`.
     struct Step {
         let now: Nanoseconds
-        var randomSource: GossipRandom
+        var randomSource: any RandomNumberGenerator
         var actions: [GossipAction] = []
 
         mutating func log(_ level: GossipLogLine.Level, _ text: String) {
@@ -88,22 +88,18 @@ package struct Membership: Sendable {
     package init(_ settings: GossipSettings) {
         self.settings = settings
         awareness = Awareness(ceiling: settings.awarenessCeiling)
-        var random = GossipRandom(seed: 0)
-        gossipTicker = Ticker(every: .zero, from: .zero, &random)
-        probeTicker = gossipTicker
-        pruneTicker = gossipTicker
     }
 
     /// Handles an event, and then everything that is due at this time.
-    /// It is deterministic: the same state, event, time and random number give the same actions. Each call
-    /// takes one number from the generator.
+    /// It is deterministic: the same state, event, time and generator give the same actions.
+    /// - Parameter random: A generator that is seeded for this call.
     package mutating func handle(
-        _ event: GossipEvent, at now: Nanoseconds, using random: inout some RandomNumberGenerator
+        _ event: GossipEvent, at now: Nanoseconds, using random: any RandomNumberGenerator
     ) -> [GossipAction] {
         // Never let time go backwards. Threads that read the clock at the same time may pass their times in
         // the wrong order.
         latest = max(latest, now)
-        var step = Step(now: latest, randomSource: GossipRandom(seed: random.next()))
+        var step = Step(now: latest, randomSource: random)
         if case .start = event {
             start(&step)
         } else {
@@ -141,8 +137,8 @@ package struct Membership: Sendable {
         probeTicker = Ticker(every: settings.probeInterval, from: step.now, &step.randomSource)
         pruneTicker = Ticker(every: settings.pruneInterval, from: step.now, &step.randomSource)
         if settings.pushPullInterval.count > 0 {
-            pushPullAt =
-                step.now + step.randomSource.below(settings.pushPullInterval) + settings.pushPullInterval
+            let phase: Nanoseconds = .random(below: settings.pushPullInterval, using: &step.randomSource)
+            pushPullAt = step.now + phase + settings.pushPullInterval
         }
         incarnation = 1
         let alive = Alive(

@@ -36,10 +36,13 @@ struct Ticker: Sendable {
     private(set) var next: Nanoseconds
     private let interval: Nanoseconds
 
+    /// A ticker that never fires.
+    init() { (next, interval) = (Nanoseconds(.max), .zero) }
+
     /// The first tick comes after a random part of the interval.
-    init(every interval: Nanoseconds, from now: Nanoseconds, _ random: inout GossipRandom) {
+    init(every interval: Nanoseconds, from now: Nanoseconds, _ random: inout some RandomNumberGenerator) {
         self.interval = interval
-        next = interval.count > 0 ? now + random.below(interval) : Nanoseconds(.max)
+        next = interval.count > 0 ? now + .random(below: interval, using: &random) : Nanoseconds(.max)
     }
 
     func isDue(at now: Nanoseconds) -> Bool { next <= now && next.count < .max }

@@ -9,6 +9,11 @@ package struct Nanoseconds: Hashable, Comparable, Sendable {
     package static func seconds(_ count: Int64) -> Nanoseconds { Nanoseconds(1_000_000_000) * count }
     package static let zero = Nanoseconds(0)
 
+    /// - Parameter span: Must be positive.
+    static func random(below span: Nanoseconds, using random: inout some RandomNumberGenerator) -> Self {
+        Nanoseconds(Int64.random(in: 0..<span.count, using: &random))
+    }
+
     package static func < (a: Nanoseconds, b: Nanoseconds) -> Bool { a.count < b.count }
     package static func + (a: Nanoseconds, b: Nanoseconds) -> Nanoseconds {
         let (sum, overflow) = a.count.addingReportingOverflow(b.count)

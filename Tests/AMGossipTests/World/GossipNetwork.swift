@@ -205,7 +205,8 @@ struct GossipNetwork {
         while !events.isEmpty {
             let event = events.removeFirst()
             let clock = nodes[number].clock(now)
-            let actions = nodes[number].membership.handle(event, at: clock, using: &random)
+            let actions = nodes[number].membership.handle(
+                event, at: clock, using: TestRandom(seed: random.next()))
             nodes[number].membership.checkInvariants()
             for action in actions { events += perform(action, number) }
         }
