@@ -19,7 +19,7 @@ package enum SilenceAnnotation {
     /// Set by the server: `Override.copyOf`.
     package static let copyOf = "override_copy_of"
     /// Set by the server on all overrides of a swap: the ID of the swap.
-    static let swap = "override_swap"
+    package static let swap = "override_swap"
     /// Makes the silence end itself. The value is a duration: once the silence has matched a firing alert, it
     /// ends when none has fired for that long.
     package static let untilResolved = "amserver_until_resolved"

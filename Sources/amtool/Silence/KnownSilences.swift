@@ -1,4 +1,5 @@
 import AMClient
+import AMCore
 import AMText
 
 /// The silences that a server has already, so that an interrupted import can be repeated without duplicates.
@@ -15,9 +16,14 @@ struct KnownSilences {
                 [matcher.name, matcher.isEqual ? "=" : "!", matcher.isRegex ? "~" : "=", matcher.value]
             }.sorted { $0.lexicographicallyPrecedes($1) }
             endsAt = KnownSilences.milliseconds(silence.endsAt)
+            // The server drops these annotations from a posted override.
+            let links: [String] =
+                silence.isOverride ? [SilenceAnnotation.copyOf, SilenceAnnotation.swap] : []
             texts =
                 [silence.createdBy, silence.comment]
-                + silence.annotations.pairs.flatMap { [$0.name, $0.value] }
+                + silence.annotations.pairs.filter { !links.contains($0.name) }.flatMap {
+                    [$0.name, $0.value]
+                }
         }
     }
 
@@ -48,9 +54,10 @@ struct KnownSilences {
     mutating func claim(_ wanted: PostableSilence) -> String? {
         let content = Content(wanted)
         guard var same = unclaimed[content] else { return nil }
+        // A copy that the server added during an interrupted import may rank lower than the wanted one.
         let at =
             same.firstIndex { $0.id == wanted.id && isSameStart($0.content, wanted) }
-            ?? same.firstIndex { isSameStart($0.content, wanted) }
+            ?? same.firstIndex { !Self.isCopy($0.content) && isSameStart($0.content, wanted) }
         guard let at else { return nil }
         let id = same.remove(at: at).id
         unclaimed[content] = same
@@ -62,6 +69,10 @@ struct KnownSilences {
     private func isSameStart(_ known: PostableSilence, _ wanted: PostableSilence) -> Bool {
         Self.milliseconds(known.startsAt) == Self.milliseconds(wanted.startsAt)
             || (known.startsAt.moment <= now && wanted.startsAt.moment <= now)
+    }
+
+    private static func isCopy(_ silence: PostableSilence) -> Bool {
+        silence.isOverride && silence.annotations[SilenceAnnotation.copyOf] != nil
     }
 
     private static func milliseconds(_ time: APITime) -> Int64 {

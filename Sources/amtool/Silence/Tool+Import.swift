@@ -33,14 +33,30 @@ extension Tool {
         }
     }
 
-    /// Posts the silences that the server lacks, several at a time, and prints the ids of all.
+    /// Posts the silences that the server lacks, and prints the ids of all.
     /// - Returns: The number of failures.
     private func post(
         _ silences: [PostableSilence], _ known: KnownSilences, over client: AlertmanagerClient
     ) async -> Int {
-        let forgetsIDs = options.createsAll
         var progress = ImportProgress(
             total: silences.count, isShown: system.isTerminal(2), startedAt: system.steady())
+        // The override that is posted last wins, so post them singly, in the order of `Override.yields`.
+        let overrides: [PostableSilence] = silences.filter(\.isOverride).sorted {
+            ($0.startsAt.moment, $0.id) < ($1.startsAt.moment, $1.id)
+        }
+        await post(overrides, workers: 1, known, over: client, &progress)
+        await post(
+            silences.filter { !$0.isOverride }, workers: options.workers, known, over: client, &progress)
+        erase(&progress)
+        if progress.isShown { warn(progress.summary(at: system.steady())) }
+        return progress.failures
+    }
+
+    private func post(
+        _ silences: [PostableSilence], workers: Int, _ known: KnownSilences, over client: AlertmanagerClient,
+        _ progress: inout ImportProgress
+    ) async {
+        let forgetsIDs = options.createsAll
         await withTaskGroup(of: Posted.self) { group in
             var remaining = silences[...]
             var known = known
@@ -58,7 +74,7 @@ extension Tool {
                     return
                 }
             }
-            for _ in 0..<min(options.workers, silences.count) { startNext() }
+            for _ in 0..<min(workers, silences.count) { startNext() }
             while let posted = await group.next() {
                 switch posted.result {
                 case .success(let id):
@@ -79,9 +95,6 @@ extension Tool {
                 startNext()
             }
         }
-        erase(&progress)
-        if progress.isShown { warn(progress.summary(at: system.steady())) }
-        return progress.failures
     }
 
     private func writeLine(_ text: String, _ progress: inout ImportProgress) {
