@@ -51,8 +51,7 @@ struct SimulatedTelephones {
     /// result.
     mutating func ring(_ sent: SimulatedMessage) {
         let call = calls.first { call in
-            call.receiver.text == sent.notification.receiver && call.window.from <= sent.at
-                && sent.at < call.window.to
+            call.receiver.text == sent.notification.receiver && call.window.isActive(at: sent.at)
                 && call.answer.isPossible(inCall: MessageTexts(sent.dryRun).text(at: "Twiml") != .none)
         }
         let ending = Ending(sent: sent, call: call)

@@ -150,8 +150,10 @@ extension Simulation {
         var inputs: [Input] = []
         while let silence = silences.last, silence.window.from <= now.wall {
             silences.removeLast()
+            // An open override ends long after the test, so that nobody is reminded of the shift after it.
+            let end: Timestamp = silence.window.isOpen ? test.end + Schedule.horizon : silence.window.to
             var draft = SilenceDraft(
-                matchers: silence.matchers, startsAt: silence.window.from, endsAt: silence.window.to,
+                matchers: silence.matchers, startsAt: silence.window.from, endsAt: end,
                 createdBy: silence.createdBy, comment: silence.comment, annotations: silence.annotations)
             // A suite's silences are part of the test's setup, so permissions and the silence policy do not
             // apply.
@@ -236,12 +238,11 @@ extension Simulation {
             return posted
         }
         let window = alert.fires[sender.index]
-        let isOpen = window.to == TestSuite.Alert.open
-        let isFiring = isOpen || at < window.to
+        let isFiring = window.isOpen || at < window.to
         posted.startsAt = window.from
         posted.endsAt = isFiring ? at + setup.resend * Self.resendTolerance : window.to
         var next = at + setup.resend
-        if isFiring && !isOpen { next = min(next, window.to) }
+        if isFiring && !window.isOpen { next = min(next, window.to) }
         // An alert that fires again is no longer sent as resolved.
         let begin = sender.index + 1 < alert.fires.count ? alert.fires[sender.index + 1].from : nil
         let isOver = !isFiring && next > window.to + Self.resolvedRetention

@@ -15,6 +15,14 @@ struct SuiteClock {
     struct Window: Equatable {
         var from: Timestamp
         var to: Timestamp
+
+        /// The sentinel end of a period that lasts until the end of its test.
+        static let open: Timestamp = Timestamp(seconds: .min / 4)
+
+        var isOpen: Bool { to == Self.open }
+
+        /// Whether the period has begun and not yet reached its end.
+        func isActive(at moment: Timestamp) -> Bool { from <= moment && (isOpen || moment < to) }
     }
 
     /// The error text for an invalid time, with the valid forms.
@@ -110,8 +118,8 @@ struct SuiteClock {
     // Periods.
 
     /// `TIME to TIME`, `from TIME`, `from TIME to TIME`, `TIME for DURATION`, or one TIME.
-    /// - Parameter end: The end for `from TIME` alone. If nil, that period ends at its start.
-    func window(_ text: String, openEnd end: Timestamp? = nil) throws(InvalidTime) -> Window {
+    /// - Parameter mayBeOpen: Whether `from TIME` alone has an open end. Otherwise it is that one time.
+    func window(_ text: String, mayBeOpen: Bool = false) throws(InvalidTime) -> Window {
         var words = text.split(separator: " ").map(String.init)
         let isOpen = words.first == "from"
         if isOpen { words.removeFirst() }
@@ -130,7 +138,7 @@ struct SuiteClock {
             return Window(from: from, to: from + duration)
         }
         let from = try time(words.joined(separator: " "))
-        return Window(from: from, to: isOpen ? max(from, end ?? from) : from)
+        return Window(from: from, to: isOpen && mayBeOpen ? Window.open : from)
     }
 
     /// The maximum number of times that one `every …` expression may expand to.

@@ -79,11 +79,11 @@ extension TestSuite.Test {
             for window in alert.fires { last = max(last, window.to) }
             for post in alert.posts { last = max(last, max(post.at, post.endsAt ?? post.at)) }
         }
-        for silence in silences { last = max(last, silence.window.to) }
+        for window in silences.map(\.window) + outages.map(\.window) + calls.map(\.window) {
+            last = max(last, window.from, window.to)
+        }
         for press in presses { last = max(last, press.at) }
-        for outage in outages { last = max(last, outage.window.to) }
         for time in beats.flatMap({ $0.times ?? [] }) { last = max(last, time) }
-        for call in calls { last = max(last, call.window.to) }
         for expected in expected { last = max(last, expected.window.to) }
         return last
     }
@@ -93,9 +93,6 @@ extension TestSuite.Alert {
     private static let keys = [
         "labels", "annotations", "generator_url", "fires", "posted", "starts_at", "ends_at",
     ]
-
-    /// The sentinel end time of an alert that fires until the end of its test.
-    static let open = Timestamp(seconds: .min / 4)
 
     static func read(
         _ node: SourceNode, _ clock: SuiteClock, _ reader: inout SuiteReader
@@ -124,7 +121,7 @@ extension TestSuite.Alert {
     private static func windows(
         _ member: SourceNode.Member?, _ clock: SuiteClock, _ reader: inout SuiteReader
     ) -> [SuiteClock.Window] {
-        guard let member else { return [SuiteClock.Window(from: clock.start, to: open)] }
+        guard let member else { return [SuiteClock.Window(from: clock.start, to: SuiteClock.Window.open)] }
         var windows: [SuiteClock.Window] = []
         for node in reader.elements(member) {
             guard let text = reader.text(node, "fires") else { continue }
@@ -134,12 +131,11 @@ extension TestSuite.Alert {
                     node.place, "\(Quote.quote(text)) has no end: write from 5m, 5m to 1h or 5m for 1h")
                 continue
             }
-            let isOpen = !words.contains { $0 == "to" || $0 == "for" }
-            let found = reader.read(node.place) { () throws(SuiteClock.InvalidTime) in try clock.window(text)
+            let found = reader.read(node.place) { () throws(SuiteClock.InvalidTime) in
+                try clock.window(text, mayBeOpen: true)
             }
-            guard var window = found else { continue }
-            if isOpen { window.to = open }
-            if let last = windows.last, last.to == open || window.from <= last.to {
+            guard let window = found else { continue }
+            if let last = windows.last, last.isOpen || window.from <= last.to {
                 reader.addError(node.place, "the alert still fires at \(clock.offset(window.from))")
             }
             windows.append(window)
@@ -248,11 +244,11 @@ extension SuiteReader {
             return nil
         }
         let window = read(active.value.place) { () throws(SuiteClock.InvalidTime) in
-            try clock.window(text)
+            try clock.window(text, mayBeOpen: true)
         }
         guard let window else { return nil }
         if window.from == window.to {
-            addError(active.value.place, "\(Quote.quote(text)) has no length: write 1h to 2h")
+            addError(active.value.place, "\(Quote.quote(text)) has no length: write 1h to 2h, or from 1h")
         }
         return window
     }

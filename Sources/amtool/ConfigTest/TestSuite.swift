@@ -48,7 +48,7 @@ struct TestSuite: Sendable {
         var window: SuiteClock.Window
 
         func hits(_ id: IntegrationID, at moment: Timestamp) -> Bool {
-            receiver.text == id.receiver && window.from <= moment && moment < window.to
+            receiver.text == id.receiver && window.isActive(at: moment)
                 && integration.map { [id.kind, "\(id.kind)[\(id.index)]"].contains($0.text) } ?? true
         }
     }
