@@ -33,6 +33,9 @@ package struct ClientLimits: Sendable {
     package var idleConnections = 256
     /// How long a connection may be idle and still be reused.
     package var idleSeconds = 300
+    /// The shortest time between two replacements of an origin's connections; see `ConnectionGenerations`.
+    /// Without it, the handshakes of retries could keep an overloaded receiver from recovering.
+    package var generationInterval: GoDuration = .seconds(60)
     /// The timeout for connecting, including the TLS handshake.
     package var connectSeconds = 30
     /// The timeout for a TCP connect while the host has untried addresses.

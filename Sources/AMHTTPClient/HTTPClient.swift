@@ -1,5 +1,6 @@
 package import AMBytes
 import AMSystem
+import AMText
 import CCurl
 import Glibc
 import Synchronization
@@ -11,6 +12,8 @@ import Synchronization
 /// Connections are reused for requests with the same options, over HTTP/2 where the server offers it.
 package final class HTTPClient: Sendable {
     package typealias Outcome = Result<IncomingResponse, TransportFailure>
+    /// The clock of the deadlines and queues.
+    typealias Clock = @Sendable () -> SteadyTime
 
     /// Why libcurl cannot be loaded, or nil if it is loaded. If set, every request fails with this message.
     package static let libraryFailure = am_curl_load_failure().map { String(cString: $0) }
@@ -24,15 +27,22 @@ package final class HTTPClient: Sendable {
     private let isStopped = Atomic(false)
     private let tokens: TokenCache
     private let dials = DialTally()
+    private let clock: Clock
+    private var uptime: UInt64 { UInt64(clock().nanoseconds) }
 
     /// Creates a client. `environment` has the environment variables for `proxy_from_environment`
     /// (HTTP_PROXY, HTTPS_PROXY, NO_PROXY, REQUEST_METHOD) and for the trusted CAs (SSL_CERT_FILE,
     /// SSL_CERT_DIR).
-    package init(
+    package convenience init(
         limits: ClientLimits = ClientLimits(), environment: [String: String] = [:],
         names: NameResolver = NameResolver()
     ) {
+        self.init(limits: limits, environment: environment, names: names, clock: { SystemClock.steady() })
+    }
+
+    init(limits: ClientLimits, environment: [String: String], names: NameResolver, clock: @escaping Clock) {
         self.names = names
+        self.clock = clock
         files = SecretFiles()
         tokens = TokenCache(files: files)
         thread = SystemThread { [queue, dials, files] in
@@ -43,7 +53,7 @@ package final class HTTPClient: Sendable {
             curl_global_init(Int(CURL_GLOBAL_ALL))
             let loop = TransferLoop(
                 inbox: queue, limits: limits, environment: environment, dials: dials, files: files,
-                names: names)
+                names: names, clock: clock)
             guard let loop else { SystemError.exit("cannot start libcurl", errno) }
             loop.run()
         }
@@ -95,7 +105,7 @@ package final class HTTPClient: Sendable {
         guard case .oauth2(let options) = request.options.authorization else {
             return try await perform(request)
         }
-        let started = SystemClock.uptime()
+        let started = uptime
         var request = request
         request.options.authorization = .none
         let token: String
@@ -110,7 +120,7 @@ package final class HTTPClient: Sendable {
         request.headers.all.removeAll { $0.name.equalsIgnoringASCIICase("Authorization") }
         request.headers.add("Authorization", token)
         if request.timeoutMilliseconds > 0 {
-            let spent = Int((SystemClock.uptime() - started) / 1_000_000)
+            let spent = Int((uptime - started) / 1_000_000)
             request.timeoutMilliseconds = max(1, request.timeoutMilliseconds - spent)
         }
         let response = try await perform(request)
@@ -138,7 +148,7 @@ package final class HTTPClient: Sendable {
     package func stop(graceMilliseconds: Int) {
         precondition(!thread.isCurrent, "A completion cannot wait for its own thread.")
         if isStopped.exchange(true, ordering: .relaxed) { return }
-        _ = queue.post(.stop(by: SystemClock.uptime() + UInt64(max(0, graceMilliseconds)) * 1_000_000))
+        _ = queue.post(.stop(by: uptime + UInt64(max(0, graceMilliseconds)) * 1_000_000))
         thread.join()
     }
 
@@ -149,7 +159,7 @@ package final class HTTPClient: Sendable {
             return completion(.failure(QueuedRequest.failure(of: request, .setup, cause)))
         }
         let command = TransferCommand.Sending(
-            id: id, request: request, accepted: SystemClock.uptime(), completion: completion)
+            id: id, request: request, accepted: uptime, completion: completion)
         if !queue.post(.send(command)) {
             completion(.failure(TransportFailure(.cancelled, "context canceled")))
         }

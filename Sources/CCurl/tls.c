@@ -23,7 +23,7 @@
     each(X509_get_subject_name) each(X509_NAME_cmp) each(X509_NAME_free) each(X509_STORE_add_cert) \
     each(X509_STORE_CTX_get0_store) each(X509_STORE_CTX_get0_untrusted) each(X509_STORE_free) \
     each(X509_STORE_get_ex_data) each(X509_STORE_new) each(X509_STORE_set_ex_data) each(X509_STORE_set_flags) \
-    each(X509_verify_cert) each(SSL_get_fd) each(SSL_CTX_free) each(SSL_CTX_up_ref) each(OPENSSL_sk_free) \
+    each(X509_verify_cert) each(SSL_CTX_free) each(SSL_CTX_up_ref) each(OPENSSL_sk_free) \
     each(OPENSSL_sk_new_null) each(OPENSSL_sk_push) each(X509_STORE_CTX_free) each(X509_STORE_CTX_get0_cert) \
     each(X509_STORE_CTX_get0_param) each(X509_STORE_CTX_get1_certs) each(X509_STORE_CTX_init) \
     each(X509_STORE_CTX_new) each(X509_STORE_CTX_set0_trusted_stack) each(X509_STORE_CTX_set_error) \
@@ -195,10 +195,4 @@ void am_tls_release(void *context) { ssl.SSL_CTX_free(context); }
 
 bool am_tls_is_established(void *context) {
     return ssl.SSL_CTX_ctrl(context, SSL_CTRL_SESS_CONNECT_GOOD, 0, NULL) > 0;
-}
-
-int am_tls_socket(CURL *easy) {
-    struct curl_tlssessioninfo *session = NULL;
-    if (owner_index < 0 || curl_easy_getinfo(easy, CURLINFO_TLS_SSL_PTR, &session) != CURLE_OK) return -1;
-    return session && session->internals ? ssl.SSL_get_fd(session->internals) : -1;
 }

@@ -1,6 +1,7 @@
 package import AMBytes
 import AMSystem
 import AMText
+import CCurl  // Swift attributes <sys/socket.h> to this module if it is loaded before Glibc.
 import Glibc
 
 /// Asks the system's resolver for the addresses of a host.

@@ -1,24 +1,17 @@
 import AMBytes
+import CCurl  // Swift attributes <sys/socket.h> to this module if it is loaded before Glibc.
 import Glibc
 
 enum SocketAddress {
-    /// The local address of a socket; empty if it has none.
-    static func local(of fd: Int32) -> String { text(read { getsockname(fd, $0, $1) }) }
-
     /// The remote address of a socket, or nil if it is not connected.
-    static func peer(of fd: Int32) -> IPAddress? { read { getpeername(fd, $0, $1) }.withUnsafeBytes(ip) }
-
-    /// Returns the `sockaddr` that a system call writes, or no bytes if it fails.
-    private static func read(
-        _ call: (UnsafeMutablePointer<sockaddr>, UnsafeMutablePointer<socklen_t>) -> Int32
-    ) -> [UInt8] {
+    static func peer(of fd: Int32) -> IPAddress? {
         var storage = sockaddr_storage()
         var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
         return withUnsafeMutablePointer(to: &storage) { pointer in
             let found = pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-                call($0, &length)
+                getpeername(fd, $0, &length)
             }
-            return found == 0 ? Array(UnsafeRawBufferPointer(start: pointer, count: Int(length))) : []
+            return found == 0 ? ip(UnsafeRawBufferPointer(start: pointer, count: Int(length))) : nil
         }
     }
 

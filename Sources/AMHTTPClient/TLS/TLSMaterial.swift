@@ -8,19 +8,8 @@ package struct TLSMaterial: Equatable, Sendable {
     package private(set) var certificate: [UInt8]?
     package private(set) var key: [UInt8]?
 
-    /// Returns Alertmanager's error message if these TLS options cannot be used, otherwise nil. For example,
-    /// a file may be missing, or may contain no certificate.
-    /// Source: prometheus/common config.NewTLSConfigWithContext.
-    package static func problem(_ tls: HTTPClientOptions.TLS) -> String? {
-        do {
-            _ = try load(tls, from: FileContents(readingNow: tls.paths))
-            return nil
-        } catch {
-            return error.text
-        }
-    }
-
-    /// The current CA, certificate and key.
+    /// The current CA, certificate and key. Source: prometheus/common config.NewTLSConfigWithContext.
+    /// - Throws: Alertmanager's error message, for example if a file is missing or has no certificate.
     package static func load(
         _ tls: HTTPClientOptions.TLS, from files: FileContents
     ) throws(SecretFiles.Unreadable) -> TLSMaterial {

@@ -6,60 +6,31 @@ import Glibc
 import Testing
 
 /// When connections are reused, and how they are counted.
-@Suite(.exclusive) struct ClientConnectionTests {
-    private static func status(_ client: HTTPClient, _ request: OutgoingRequest) async -> String {
-        do throws(TransportFailure) {
-            return "\(try await client.send(request).status)"
-        } catch {
-            return "\(error.kind)"
-        }
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct ClientConnectionTests {
+    private let clock = ManualClock()
+
+    /// Sends a request, and lets its timeout expire once the server has it.
+    private func timeOut(_ client: HTTPClient, at server: LoopbackServer) async throws -> String {
+        let before = server.received.count
+        async let status = client.status(of: Self.post(server.url("/late")))
+        try await pollWhile { server.received.count == before }
+        clock.advance(milliseconds: 10)
+        return await status
     }
 
-    @Test(arguments: [1, 3])
-    func `a connection on which a request timed out is not used again`(_ together: Int) async throws {
-        let folder = TestFolder()
-        let own = OpenSSLServer.identity(in: folder, "own", names: "DNS:far.test")
-        // The first connection leads to a server that stops answering after one response, the others to one
-        // each.
-        let servers = try (0..<4).map { number in
-            try #require(HTTP2LoopbackServer(own, answers: number == 0 ? 1 : 100))
-        }
-        let ports = servers.map(\.port)
-        let proxy = LoopbackServer { .tunnel(ports[min($0.connection, ports.count) - 1]) }
-        let client = HTTPClient()
-        func request(_ milliseconds: Int) -> OutgoingRequest {
-            var options = HTTPClientOptions()
-            options.tls.ca = .file(own.certificate)
-            options.proxy = .url("http://127.0.0.1:\(proxy.port)", noProxy: "")
-            return OutgoingRequest(
-                method: "POST", url: "https://far.test/", options: options, timeoutMilliseconds: milliseconds)
-        }
-        let first = await Self.status(client, request(20_000))
-        // Other requests are in progress on the same connection when one times out.
-        let others = (1..<together).map { _ in Task { await Self.status(client, request(20_000)) } }
-        try await pollWhile { servers[0].requests < together }
-        let late = await Self.status(client, request(200))
-        let next = await Self.status(client, request(20_000))
-        let last = await Self.status(client, request(20_000))
-        for task in others { task.cancel() }
-        for task in others { _ = await task.value }
-        let afterwards = await Self.status(client, request(20_000))
-        #expect([first, late, next, last, afterwards] == ["200", "timeout", "200", "200", "200"])
-        #expect(servers[0].requests == together + 1)
-        client.stop(graceMilliseconds: 0)
-        proxy.stop()
-        for server in servers { server.stop() }
+    private static func post(_ url: String, dialer: String = "a") -> OutgoingRequest {
+        var request = OutgoingRequest(method: "POST", url: url, timeoutMilliseconds: 10)
+        request.dialer = dialer
+        return request
     }
 
-    @Test func `connections of HTTP 1 and mail are not reused after a timeout either`() async throws {
+    @Test func `connections of HTTP 1 and mail are not reused after a timeout`() async throws {
         let server = LoopbackServer { $0.connection == 1 && $0.target == "/late" ? .silence : .answer(200) }
-        let client = HTTPClient()
-        var found: [String] = []
-        for (path, milliseconds) in [("/", 20_000), ("/late", 200), ("/late", 20_000), ("/", 20_000)] {
-            let request = OutgoingRequest(
-                method: "POST", url: server.url(path), timeoutMilliseconds: milliseconds)
-            found.append(await Self.status(client, request))
-        }
+        let client = clock.makeClient()
+        let found = try await [
+            client.status(of: Self.post(server.url())), timeOut(client, at: server),
+            client.status(of: Self.post(server.url("/late"))), client.status(of: Self.post(server.url())),
+        ]
         #expect(found == ["200", "timeout", "200", "200"])
         #expect(server.received.map(\.connection) == [1, 1, 2, 2])
         client.stop(graceMilliseconds: 0)
@@ -77,23 +48,18 @@ import Testing
         mailServer.stop()
     }
 
-    @Test func `connections are counted by the dialler's name`() async {
+    @Test func `connections are counted by the dialler's name`() async throws {
         let server = LoopbackServer { $0.target == "/late" ? .silence : .answer(200) }
         let free = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         let closed = LoopbackServer.bindToAnyPort(free)
-        close(free)
-        let client = HTTPClient(names: .withoutHosts)
-        let requests: [(name: String, url: String, milliseconds: Int)] = [
-            ("a", server.url(), 20_000), ("a", server.url(), 20_000), ("a", server.url("/late"), 200),
-            ("b", "http://127.0.0.1:\(closed)/", 20_000), ("c", "http://nope.invalid/", 20_000),
-            ("", server.url(), 20_000),
+        defer { close(free) }
+        let client = clock.makeClient()
+        for _ in 0..<2 { _ = await client.status(of: Self.post(server.url())) }
+        _ = try await timeOut(client, at: server)
+        let others = [
+            ("b", "http://127.0.0.1:\(closed)/"), ("c", "http://nope.invalid/"), ("", server.url()),
         ]
-        for entry in requests {
-            var request = OutgoingRequest(
-                method: "POST", url: entry.url, timeoutMilliseconds: entry.milliseconds)
-            request.dialer = entry.name
-            _ = await Self.status(client, request)
-        }
+        for (name, url) in others { _ = await client.status(of: Self.post(url, dialer: name)) }
         var (a, b, c) = (DialCounts(), DialCounts(), DialCounts())
         (a.attempted, a.established, a.closed) = (1, 1, 1)
         (b.attempted, b.failed) = (1, [.refused: 1, .unknown: 1])

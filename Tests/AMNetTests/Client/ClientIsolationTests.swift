@@ -66,23 +66,28 @@ import Testing
 
     @Test func `the time for a handshake does not run while an HTTPS proxy is asked to connect`() async throws
     {
-        // This server answers nothing but GET.
         let identity = OpenSSLServer.identity(in: folder, "proxy", names: "IP:127.0.0.1")
-        let proxy = try #require(OpenSSLServer(identity))
+        let proxy = try #require(OpenSSLServer(identity, mode: "-no_ticket", isTalking: true))
         defer { proxy.stop() }
         var request = Self.post("https://127.0.0.1:\(proxy.port)/", of: "pager")
         request.options.tls.insecureSkipVerify = true
         request.options.proxy = .url("https://127.0.0.1:\(proxy.port)", noProxy: "")
-        var cause: String?
-        // On a busy machine the handshake itself may need a longer limit.
-        for milliseconds in [200, 1_000, 5_000, 10_000] where cause != "context deadline exceeded" {
-            var limits = ClientLimits()
-            (limits.handshakeMilliseconds, request.timeoutMilliseconds) = (milliseconds, 3 * milliseconds)
-            let client = HTTPClient(limits: limits)
-            cause = await #expect(throws: TransportFailure.self) { try await client.send(request) }?.cause
-            client.stop(graceMilliseconds: 0)
+        var limits = ClientLimits()
+        (limits.handshakeMilliseconds, request.timeoutMilliseconds) = (10, 20)
+        let clock = ManualClock()
+        let client = clock.makeClient(limits: limits)
+        defer { client.stop(graceMilliseconds: 0) }
+        let outcomes = BlockingQueue<HTTPClient.Outcome>()
+        client.send(request) { outcomes.put($0) }
+        var printed = HTTP2LoopbackServer.Bytes(proxy.output)
+        let hasConnect = printed.skip(behind: Array("CONNECT 127.0.0.1".utf8))
+        try #require(hasConnect)
+        for _ in 0..<2 {
+            clock.advance(milliseconds: 10)
+            await client.catchUp()
         }
-        #expect(cause == "context deadline exceeded")
+        let failure = #expect(throws: TransportFailure.self) { try outcomes.take(within: 0)?.get() }
+        #expect(failure?.cause == "context deadline exceeded")
     }
 
     @Test func `an option that libcurl refuses fails its request by name, and no other`() async throws {
@@ -113,7 +118,9 @@ import Testing
     @Test(arguments: uses.indices)
     func `a file that hangs fails its request by name, and no other`(_ index: Int) async throws {
         let server = LoopbackServer { _ in .answer(200) }
-        let client = HTTPClient()
+        var limits = ClientLimits()
+        limits.fileMilliseconds = 3_600_000
+        let client = HTTPClient(limits: limits)
         let path = pipe()
         var request = Self.post(server.url(), of: "files")
         Self.uses[index](&request.options, path)
@@ -199,7 +206,7 @@ import Testing
 
     @Test func `the mails of one owner hang at a server, and those of another pass`() async throws {
         let server = LoopbackServer { _ in .silence }
-        let client = MailClient(connections: 8)
+        let client = MailClient(connections: 8, hungAfter: .hours(1))
         var open: [any MailConnection] = []
         for _ in 0..<2 { open.append(try await client.connect(Self.mail("127.0.0.1", server.port, of: "a"))) }
         let third = await #expect(throws: TransportFailure.self) {

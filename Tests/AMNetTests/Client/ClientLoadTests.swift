@@ -38,7 +38,7 @@ import Testing
         let server = LoopbackServer { _ in .answer(200) }
         var limits = ClientLimits()
         limits.perHost = 8
-        limits.patience = .hours(1)
+        (limits.patience, limits.hungAfter) = (.hours(1), .hours(1))
         let client = HTTPClient(limits: limits)
         var good = 0
         await withTaskGroup(of: Bool.self) { group in
@@ -58,7 +58,7 @@ import Testing
         let fast = LoopbackServer { _ in .answer(200) }
         var limits = ClientLimits()
         limits.perHost = 4
-        limits.patience = .hours(1)
+        (limits.patience, limits.hungAfter) = (.hours(1), .hours(1))
         limits.total = 8
         let client = HTTPClient(limits: limits)
         let hung = Task {
@@ -93,7 +93,7 @@ import Testing
     {
         let server = LoopbackServer { _ in .silence }
         var limits = ClientLimits()
-        (limits.perHost, limits.total) = (2, 12)
+        (limits.perHost, limits.total, limits.hungAfter) = (2, 12, .hours(1))
         let client = HTTPClient(limits: limits)
         for _ in 0..<20 { _ = client.send(Self.post(server.url())) { _ in } }
         try await pollWhile { server.received.count < 8 }
@@ -106,7 +106,7 @@ import Testing
         let server = LoopbackServer { _ in .silence }
         var limits = ClientLimits()
         limits.perHost = 1
-        limits.patience = .hours(1)
+        (limits.patience, limits.hungAfter) = (.hours(1), .hours(1))
         let client = HTTPClient(limits: limits)
         let first = Task { try? await client.send(Self.post(server.url())) }
         try await pollWhile { server.received.isEmpty }
@@ -124,7 +124,7 @@ import Testing
     @Test func `when more hosts have requests than the limit allows, they are served round-robin`() async {
         let servers = (0..<6).map { _ in LoopbackServer { _ in .answer(200) } }
         var limits = ClientLimits()
-        limits.total = 2
+        (limits.total, limits.hungAfter) = (2, .hours(1))
         let client = HTTPClient(limits: limits)
         var good = 0
         await withTaskGroup(of: Bool.self) { group in
@@ -143,7 +143,7 @@ import Testing
         let server = LoopbackServer { _ in .silence }
         var limits = ClientLimits()
         limits.perHost = 1
-        limits.patience = .hours(1)
+        (limits.patience, limits.hungAfter) = (.hours(1), .hours(1))
         limits.waiting = 2
         let client = HTTPClient(limits: limits)
         let tally = Tally()

@@ -168,7 +168,7 @@ import Testing
         let client = HTTPClient(limits: limits, names: .withoutHosts)
         let free = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         let closed = LoopbackServer.bindToAnyPort(free)
-        close(free)
+        defer { close(free) }
         var slow = Self.post(server.url("/slow"))
         slow.timeoutMilliseconds = 60
         var broken = Self.post(server.url())
@@ -220,13 +220,18 @@ import Testing
 
     @Test func `a response with an incomplete body reports the failure`() async throws {
         let head = "HTTP/1.1 500 Bad\r\nContent-Length: 10\r\n\r\nhalf"
-        let server = LoopbackServer { $0.target == "/cut" ? .bytes(head) : .bytesThenSilence(head) }
-        let client = HTTPClient()
-        var slow = Self.post(server.url("/slow"))
-        slow.timeoutMilliseconds = 1_000
+        let server = LoopbackServer { $0.target == "/cut" ? .bytes(head) : .silence }
+        let clock = ManualClock()
+        let client = clock.makeClient()
+        var request = Self.post(server.url("/slow"))
+        request.timeoutMilliseconds = 10
+        let slow = Task { [request] in try await client.send(request) }
+        try await pollWhile { server.received.isEmpty }
+        server.sendUnasked(head)
+        await client.catchUp()
+        clock.advance(milliseconds: 10)
         var seen: [String] = []
-        for request in [Self.post(server.url("/cut")), slow] {
-            let answer = try await client.send(request)
+        for answer in try await [client.send(Self.post(server.url("/cut"))), slow.value] {
             let text = String(decoding: answer.body, as: UTF8.self)
             seen.append("\(answer.status) \(text) \(answer.bodyFailure?.cause ?? "whole")")
         }
@@ -274,15 +279,20 @@ import Testing
     }
 
     @Test func `stop lets requests finish for a while and cancels the rest`() async throws {
-        let server = LoopbackServer { $0.target == "/quick" ? .answer(200) : .silence }
-        let client = HTTPClient()
-        async let hung = Self.failure(client, Self.post(server.url("/hung")))
-        async let quick = client.send(Self.post(server.url("/quick")))
-        try await pollWhile { server.received.count < 2 }
-        client.stop(graceMilliseconds: 1_500)
-        #expect(try await quick.status == 200)
+        let (server, slow) = (LoopbackServer { _ in .silence }, LoopbackServer { _ in .silence })
+        defer { slow.stop() }
+        let clock = ManualClock()
+        let client = clock.makeClient()
+        async let hung = Self.failure(client, Self.post(server.url()))
+        async let finishing = client.send(Self.post(slow.url()))
+        try await pollWhile { server.received.isEmpty || slow.received.isEmpty }
+        LoopbackServer.thread { client.stop(graceMilliseconds: 10) }
+        try await pollWhile { await client.status(of: Self.post("")) != "cancelled" }
+        slow.sendUnasked("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
+        #expect(try await finishing.status == 200)
+        clock.advance(milliseconds: 10)
         #expect(await hung?.kind == .cancelled)
-        #expect(await Self.failure(client, Self.post(server.url("/quick")))?.kind == .cancelled)
+        #expect(await Self.failure(client, Self.post(server.url()))?.kind == .cancelled)
         server.stop()
     }
 

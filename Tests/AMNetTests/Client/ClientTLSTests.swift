@@ -10,7 +10,7 @@ import Testing
     {
         var options = HTTPClientOptions()
         change(&options)
-        return OutgoingRequest(method: "GET", url: url, options: options, timeoutMilliseconds: 20_000)
+        return OutgoingRequest(method: "GET", url: url, options: options, timeoutMilliseconds: 120_000)
     }
 
     /// The status, or why there is none.
@@ -27,7 +27,10 @@ import Testing
         let own = OpenSSLServer.identity(in: folder, "own", names: "DNS:a.test,DNS:b.test,IP:127.0.0.1")
         let other = OpenSSLServer.identity(in: folder, "other", names: "DNS:a.test")
         let server = try #require(OpenSSLServer(own))
-        let client = HTTPClient()
+        // A debug build takes long to read the system's CAs.
+        var limits = ClientLimits()
+        limits.fileMilliseconds = 120_000
+        let client = HTTPClient(limits: limits)
         let url = "https://127.0.0.1:\(server.port)/"
         let unknown = "tls: failed to verify certificate: x509: certificate signed by unknown authority"
         let missing =
@@ -161,7 +164,6 @@ import Testing
             found.append(String(await Self.result(client, request).suffix(17)))
         }
         #expect(found == ["200", "unknown authority", "200"])
-        #expect(TLSMaterial.problem(HTTPClientOptions.TLS()) == nil)
         client.stop(graceMilliseconds: 0)
         server.stop()
     }

@@ -46,7 +46,7 @@ final class HTTP2LoopbackServer: Sendable {
     private func send(_ bytes: [UInt8]) { _ = write(server.input, bytes, bytes.count) }
 
     /// Reads from a pipe.
-    private struct Bytes {
+    struct Bytes {
         private let descriptor: Int32
         private var pending: [UInt8] = []
 

@@ -128,6 +128,9 @@ final class LoopbackServer: Sendable {
         while true {
             let fd = accept(listener, nil, nil)
             if fd < 0 { break }
+            // A second write must not wait for the acknowledgement of the first.
+            var one: Int32 = 1
+            setsockopt(fd, Int32(IPPROTO_TCP), TCP_NODELAY, &one, 4)
             let number = state.withLock { state in
                 state.connections += 1
                 state.open.insert(fd)

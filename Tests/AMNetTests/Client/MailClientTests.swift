@@ -24,7 +24,7 @@ import Testing
                 if index > 0 { while read(fd, &byte, 1) == 1, byte != 0x0A {} }
                 // Byte by byte, because a reply may arrive in any pieces.
                 for piece in Array(text.utf8) {
-                    _ = withUnsafeBytes(of: piece) { write(fd, $0.baseAddress, 1) }
+                    send(fd, [piece], 1, Int32(MSG_NOSIGNAL))
                 }
             }
             // Sends nothing more and waits for the client to disconnect.

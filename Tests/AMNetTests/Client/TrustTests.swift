@@ -43,7 +43,10 @@ import Testing
     private static func get(
         _ port: UInt16, _ environment: [String: String], _ tls: HTTPClientOptions.TLS = .init()
     ) async -> String {
-        let client = HTTPClient(environment: environment)
+        // A debug build takes long to read the system's CAs.
+        var limits = ClientLimits()
+        limits.fileMilliseconds = 120_000
+        let client = HTTPClient(limits: limits, environment: environment)
         defer { client.stop(graceMilliseconds: 0) }
         var options = HTTPClientOptions()
         options.tls = tls

@@ -1,5 +1,4 @@
 import AMBytes
-import AMSystem
 import AMText
 import CCurl
 
@@ -12,13 +11,13 @@ extension TransferLoop {
     func makePlan(for job: QueuedRequest, to target: DialTarget, _ addresses: [IPAddress]) {
         job.plan = DialPlan(
             target, addresses: addresses, failed: failedAddresses,
-            timeout: .seconds(Int64(limits.connectSeconds)), at: SystemClock.steady())
+            timeout: .seconds(Int64(limits.connectSeconds)), at: clock())
     }
 
     /// Starts the timeout of a TCP connect. The last address has none of its own.
     func beginDial(of job: QueuedRequest) {
         guard let plan = job.plan else { return }
-        plan.stepStart = SystemClock.steady()
+        plan.stepStart = clock()
         guard plan.hasUntried else { return }
         let limit: Int = plan.canAddOtherFamily ? limits.familyMilliseconds : limits.addressMilliseconds
         limitWait(of: job, toMilliseconds: limit)
@@ -32,7 +31,7 @@ extension TransferLoop {
         if !transfer.isUnconnected {
             // libcurl does not report the TCP connect, so the deadline stays while a proxy opens its tunnel.
             setDeadline(of: job, to: job.end)
-        } else if plan.addOtherFamily(at: SystemClock.steady()) {
+        } else if plan.addOtherFamily(at: clock()) {
             transfer.result = CURLE_OPERATION_TIMEDOUT
             redial(job)
         } else {
@@ -45,7 +44,7 @@ extension TransferLoop {
     func dialNextOrFail(_ job: QueuedRequest, _ transfer: Transfer, _ failure: TransportFailure) {
         guard let plan = job.plan, transfer.isUnconnected else { return finish(job, .failure(failure)) }
         let reported: TransportFailure = plan.record(failure)
-        let now: SteadyTime = SystemClock.steady()
+        let now: SteadyTime = clock()
         failedAddresses.add(currentOf: plan, at: now)
         if plan.advance(at: now) { return redial(job) }
         // If all addresses fail at once, as while a receiver restarts, none is worse than another.
@@ -67,7 +66,7 @@ extension TransferLoop {
         // Through a proxy, the handshake may hang because of the server behind it.
         let hangsInHandshake: Bool = job.lastHandshake?.isFinished == false && !plan.target.isProxy
         if transfer.isUnconnected || hangsInHandshake {
-            failedAddresses.add(currentOf: plan, at: SystemClock.steady())
+            failedAddresses.add(currentOf: plan, at: clock())
         }
     }
 

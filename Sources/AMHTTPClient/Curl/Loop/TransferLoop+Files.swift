@@ -72,7 +72,7 @@ extension TransferLoop {
 
     /// Sets a timeout for one step of a request, capped by the deadline of the whole request.
     func limitWait(of job: QueuedRequest, toMilliseconds milliseconds: Int) {
-        let limit = SystemClock.uptime() + UInt64(milliseconds) * 1_000_000
+        let limit = uptime + UInt64(milliseconds) * 1_000_000
         setDeadline(of: job, to: job.end == 0 ? limit : min(job.end, limit))
     }
 

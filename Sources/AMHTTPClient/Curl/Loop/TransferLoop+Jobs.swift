@@ -1,5 +1,4 @@
 import AMBytes
-import AMSystem
 import AMText
 import CCurl
 
@@ -41,7 +40,7 @@ extension TransferLoop {
             finish(job, .failure(failure))
             return
         }
-        job.ticket = queue.add(job, owner: job.request.owner, host: job.place.origin)
+        job.ticket = queue.add(job, owner: job.request.owner, host: job.place.origin, at: clock())
         if job.ticket == nil {
             finish(job, .failure(job.failure(.connection, "too many requests are waiting")))
         }
@@ -49,14 +48,14 @@ extension TransferLoop {
 
     /// Starts the requests that the queues admit.
     func startAdmitted() {
-        let now = SystemClock.steady()
+        let now = clock()
         while let job = queue.next(at: now) ?? handshakes.next(at: now) { launch(job) }
     }
 
     /// Starts the requests that have waited too long for the per-host limit, and cancels hanging requests
     /// whose capacity they need.
     func startOverdue() {
-        let now = SystemClock.steady()
+        let now = clock()
         for job in queue.overdue(at: now) { launch(job) }
         while let (hung, next) = queue.displace(at: now) {
             abortRequest(
@@ -89,7 +88,6 @@ extension TransferLoop {
 
     private func start(_ job: QueuedRequest, _ profile: ClientProfile, through proxyRoute: ProxyChoice.Route)
     {
-        let host = hosts[job.place.origin] ?? HostConnections()
         guard let transfer = transfer(of: profile) else {
             finish(job, .failure(job.failure(.connection, "cannot allocate memory")))
             return
@@ -97,18 +95,15 @@ extension TransferLoop {
         useRecentLookup(for: job, through: proxyRoute)
         do {
             let store = proxyRoute.usesTLS(to: job.hop.url) ? try trustStore(of: profile) : nil
-            let needsFreshConnection: Bool = job.isRetry || !host.distrusted.isEmpty
-            try transfer.prepare(
-                job, through: proxyRoute, needsFreshConnection: needsFreshConnection, trusting: store)
+            transfer.generation = store == nil ? nil : generations.current(of: job.place.origin, at: clock())
+            try transfer.prepare(job, through: proxyRoute, trusting: store)
         } catch {
             release(transfer)
             finish(job, .failure(job.failure(.setup, error.text)))
             return
         }
-        hosts[job.place.origin] = host
         profile.running += 1
         job.transfer = transfer
-        host.transfers.append(transfer)
         let code = curl_multi_add_handle(multi, transfer.easy)
         if code != CURLM_OK { finish(job, .failure(job.failure(.connection, "cannot allocate memory"))) }
     }
@@ -160,8 +155,7 @@ extension TransferLoop {
         transfer.profile.idle.append(transfer)
     }
 
-    /// Detaches a request from the queue and from its transfer. If the transfer has not finished, its
-    /// connection may be dead, so new requests will not use it.
+    /// Detaches a request from the queue and from its transfer.
     private func detach(_ job: QueuedRequest) {
         if let ticket = job.ticket.take() { queue.remove(ticket) }
         if let reading = job.awaited.take() { pendingFetches[reading]?.remove(job.id) }
@@ -172,9 +166,8 @@ extension TransferLoop {
 
     func endTransfer(of job: QueuedRequest) {
         defer { endHandshake(of: job) }
-        guard let transfer = job.transfer, let host = hosts[job.place.origin] else { return }
-        detachTransfer(transfer, from: host)
-        if host.transfers.isEmpty { hosts[job.place.origin] = nil }
+        guard let transfer = job.transfer else { return }
+        detachTransfer(transfer, from: job.place.origin)
         job.transfer = nil
         transfer.profile.running -= 1
         release(transfer)

@@ -23,7 +23,7 @@ extension TransferLoop {
 
     func finishLookup(of host: String, _ found: NameLookup.Found) {
         if case .addresses(let addresses) = found {
-            recentLookups.set(addresses, for: host, at: SystemClock.steady())
+            recentLookups.set(addresses, for: host, at: clock())
         }
         resumeRequests(awaiting: .name(host)) { job in
             switch found {
@@ -40,7 +40,7 @@ extension TransferLoop {
     func useRecentLookup(for job: QueuedRequest, through route: ProxyChoice.Route) {
         guard recentLookups.count > 0, job.plan == nil, job.request.options.unixSocket.isEmpty else { return }
         let target = DialTarget(job.hop.url, through: route)
-        guard let addresses = recentLookups.value(for: target.host, at: SystemClock.steady()) else { return }
+        guard let addresses = recentLookups.value(for: target.host, at: clock()) else { return }
         makePlan(for: job, to: target, addresses)
     }
 

@@ -14,6 +14,7 @@ final class TransferLoop {
     let sockets: SocketTable
     let inbox: TransferQueue
     let limits: ClientLimits
+    let clock: HTTPClient.Clock
     let environment: [String: String]
     /// The system's CAs, which are trusted if the options name none.
     let roots: SystemRoots
@@ -32,26 +33,26 @@ final class TransferLoop {
     var lastProfile: ClientProfile?
     let queue: FairQueue<QueuedRequest>
     var handshakes: HandshakeQueue<QueuedRequest>
-    /// The origins with a transfer in progress.
-    var hosts: [String: HostConnections] = [:]
+    var generations: ConnectionGenerations
     var jobs: [SendID: QueuedRequest] = [:]
     var deadlines = DeadlineHeap()
     var targets: [String: QueuedRequest.ParsedURL] = [:]
     var idleHandles = 0
     private var commands: [TransferCommand] = []
-    /// When libcurl wants to be called again, in nanoseconds of the steady clock.
+    /// When libcurl wants to be called again, in nanoseconds of `SystemClock`, which libcurl follows.
     private var curlDue: UInt64?
     /// After `stop`: when the remaining requests are cancelled.
     private var end: UInt64?
 
     init?(
         inbox: TransferQueue, limits: ClientLimits, environment: [String: String], dials: DialTally,
-        files: SecretFiles, names: NameResolver
+        files: SecretFiles, names: NameResolver, clock: @escaping HTTPClient.Clock
     ) {
         guard let multi = curl_multi_init() else { return nil }
         self.multi = multi
         self.inbox = inbox
         self.limits = limits
+        self.clock = clock
         self.environment = environment
         sockets = SocketTable(wakeEvent: inbox.wakeEvent)
         roots = SystemRoots(environment: environment)
@@ -64,6 +65,7 @@ final class TransferLoop {
             total: limits.total, perHost: limits.perHost, maxWaiting: limits.waiting,
             patience: limits.patience, hungAfter: limits.hungAfter)
         handshakes = HandshakeQueue(limits)
+        generations = ConnectionGenerations(limits)
         require(am_curlm_set_long(multi, CURLMOPT_PIPELINING, Int(CURLPIPE_MULTIPLEX)))
         // libcurl closes an unused connection if a new one would exceed this limit.
         require(am_curlm_set_long(multi, CURLMOPT_MAX_TOTAL_CONNECTIONS, limits.total))
@@ -84,6 +86,9 @@ final class TransferLoop {
         require(am_curlm_set_socket_cb(multi, onSocket))
         require(am_curlm_set_timer_cb(multi, onTimer))
     }
+
+    /// `clock` in nanoseconds.
+    var uptime: UInt64 { UInt64(clock().nanoseconds) }
 
     private func require(_ code: CURLMcode) {
         precondition(code == CURLM_OK, "Each build of libcurl since 7.76 has the options of the loop.")
@@ -107,7 +112,7 @@ final class TransferLoop {
             expire()
             startAdmitted()
             startOverdue()
-            if let end, jobs.isEmpty || SystemClock.uptime() >= end { break }
+            if let end, jobs.isEmpty || uptime >= end { break }
             sleep()
         }
         takeCommands()
@@ -156,14 +161,14 @@ final class TransferLoop {
 
     /// How long the loop may sleep, in milliseconds, or -1 for no limit.
     private func sleepLimit() -> Int32 {
-        var nearest: UInt64?
+        let now: UInt64 = uptime
+        var nearest: UInt64? = curlDue.map { now + $0 - min($0, SystemClock.uptime()) }
         let queues = [queue.dueAt, queue.displacementDueAt, handshakes.dueAt]
         let overdue = queues.compactMap { $0 }.min().map { UInt64($0.nanoseconds) }
-        for moment in [curlDue, deadlines.nearest, overdue, end].lazy.compactMap({ $0 }) {
+        for moment in [deadlines.nearest, overdue, end].lazy.compactMap({ $0 }) {
             nearest = min(nearest ?? moment, moment)
         }
         guard let nearest else { return -1 }
-        let now = SystemClock.uptime()
         if nearest <= now { return 0 }
         return Int32(min((nearest - now + 999_999) / 1_000_000, 60_000))
     }
@@ -178,7 +183,7 @@ final class TransferLoop {
 
     private func expire() {
         guard deadlines.nearest != nil else { return }
-        let now = SystemClock.uptime()
+        let now = uptime
         while let job = deadlines.popExpired(at: now) {
             if hasMetHandshakeDeadline(job) {
                 endHandshake(of: job)

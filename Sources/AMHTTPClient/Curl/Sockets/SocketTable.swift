@@ -20,12 +20,13 @@ final class SocketTable {
         var wanted: UInt32 = 0
         /// The connection attempt that it was opened for.
         var dial: ClientDial?
-        /// Whether new requests must not use it.
-        var isDistrusted = false
         /// Whether it has carried an HTTP/1.x response.
         var isHTTP1 = false
-        /// Its local address; empty until it is looked up.
-        var local = ""
+
+        /// The events that end the connection while it is idle. With HTTP/1.1, any data does, because
+        /// libcurl 7.88 would read it as the next response. With HTTP/2, data such as a PING is left for
+        /// libcurl to read later.
+        var idleEndings: UInt32 { EPOLLRDHUP.rawValue | (isHTTP1 ? EPOLLIN.rawValue : 0) }
     }
 
     let epoll: Int32
@@ -85,21 +86,13 @@ final class SocketTable {
         return Glibc.close(fd)
     }
 
-    /// Whether this table opened the socket and it is still open.
-    func isOpen(_ fd: Int32) -> Bool { Int(fd) < slots.count && slots[Int(fd)].own?.isOpen == true }
-
-    func markHTTP1(_ fd: Int32) { slots[Int(fd)].isHTTP1 = true }
-
-    /// Marks a socket that new requests must not use.
-    func distrust(_ fd: Int32) { slots[Int(fd)].isDistrusted = true }
-
-    /// Whether `distrust` has marked the socket. False if it was closed since, even if a new socket has the
-    /// same number.
-    func isDistrusted(_ fd: Int32) -> Bool { slots[Int(fd)].isDistrusted && isOpen(fd) }
-
-    /// Shuts a socket down if `distrust` has marked it.
-    func end(_ fd: Int32) {
-        if isDistrusted(fd) { shutDown(fd) }
+    /// Sets the idle events of a new connection, once its first transfer has revealed the protocol.
+    ///
+    /// The events that are registered by then may lack data: `handleIdle` may have run in between, or the
+    /// response came so soon that libcurl never waited for it.
+    func watchWhileIdle(_ fd: Int32, isHTTP1: Bool) {
+        slots[Int(fd)].isHTTP1 = isHTTP1
+        if slots[Int(fd)].wanted == 0 { register(slots[Int(fd)].idleEndings, on: fd) }
     }
 
     /// Shuts down an idle connection. libcurl detects that before reusing it, and closes the socket.
@@ -112,27 +105,18 @@ final class SocketTable {
         }
     }
 
-    /// Handles an event on a socket that libcurl does not wait for. The socket is idle, or it was closed
-    /// while an earlier event of the same `epoll_wait` was handled.
-    private func handleIdle(_ fd: Int32, events: UInt32) {
-        guard isOpen(fd) else { return register(0, on: fd) }
-        // With HTTP/1.1, any data ends the connection, because libcurl 7.88 would read it as the next
-        // response. With HTTP/2, data such as a PING is left for libcurl to read later.
-        let endings = EPOLLRDHUP.rawValue | (slots[Int(fd)].isHTTP1 ? EPOLLIN.rawValue : 0)
-        guard events & (endings | EPOLLHUP.rawValue | EPOLLERR.rawValue) != 0 else {
-            return register(endings, on: fd)
-        }
+    /// Handles an event on a socket that libcurl does not wait for.
+    ///
+    /// The event may be out of date: while an earlier one of the same `epoll_wait` was handled, libcurl may
+    /// have read this socket's response, or closed it. So only the current state of the socket counts.
+    private func handleIdle(_ fd: Int32) {
+        guard slots[Int(fd)].own?.isOpen == true else { return register(0, on: fd) }
+        let endings: UInt32 = slots[Int(fd)].idleEndings
+        // poll has the same event bits as epoll, and always reports errors and hang-ups.
+        var state: pollfd = pollfd(fd: fd, events: Int16(endings), revents: 0)
+        guard poll(&state, 1, 0) > 0 else { return register(endings, on: fd) }
         register(0, on: fd)
         shutDown(fd)
-    }
-
-    /// The socket with this local address, `ip:port`.
-    func find(local: String) -> Int32? {
-        for fd in slots.indices where slots[fd].own != nil {
-            if slots[fd].local.isEmpty { slots[fd].local = SocketAddress.local(of: Int32(fd)) }
-            if slots[fd].local == local, isOpen(Int32(fd)) { return Int32(fd) }
-        }
-        return nil
     }
 
     /// Waits for events and passes each socket with its events, as CURL_CSELECT bits. For `wakeEvent` the
@@ -148,7 +132,7 @@ final class SocketTable {
             }
             let wanted = slots[Int(fd)].wanted
             if wanted == 0 {
-                handleIdle(fd, events: got)
+                handleIdle(fd)
                 continue
             }
             var bits: Int32 = 0

@@ -4,19 +4,17 @@ import CCurl
 
 extension Transfer {
     /// Sets the handle up to send the request to its current URL, which redirects may have changed.
-    /// - Parameter needsFreshConnection: Whether to open a new connection instead of reusing one.
     /// - Parameter store: The CAs to trust, or nil if neither the server nor the proxy uses TLS.
     /// - Throws: If a header is invalid, or libcurl rejects an option.
     func prepare(
-        _ job: QueuedRequest, through route: ProxyChoice.Route, needsFreshConnection: Bool,
-        trusting store: TrustStore?
+        _ job: QueuedRequest, through route: ProxyChoice.Route, trusting store: TrustStore?
     ) throws(RequestLines.Invalid) {
         self.job = job
         beginReceiving()
         let hop = job.hop
         let mayHaveBody = hop.carriesBody && !(job.request.body.isEmpty && !Self.sendsLength(hop.method))
         if let store { setTLS(trusting: store) }
-        setFreshConnection(needsFreshConnection)
+        setFreshConnection(job.isRetry)
         setProxy(route, to: hop.url)
         try setLines(for: hop, hasBody: mayHaveBody)
         setURL(of: job.place)

@@ -3,8 +3,8 @@ import CCurl
 /// How each kind of state that libcurl can keep between requests is handled.
 ///
 /// - Connections and proxy tunnels are reused only by requests with equal `ClientProfile.connectionKey`.
-///   `SocketTable` shuts down those that the server has closed, and `TransferLoop+Connections` those on
-///   which a request got no response.
+///   `SocketTable` shuts down those that the server has closed, and `ConnectionGenerations` retires those
+///   on which a request got no response.
 /// - Addresses come from the request's own `DialPlan`. A request without one gets no socket for a name.
 /// - Failed lookups and TLS sessions: see `configureCaches`.
 /// - Parsed CAs come from `TrustStore`, which overrides any that libcurl has.

@@ -72,13 +72,13 @@ extension Transfer {
     /// libcurl reuses a connection if certain options are equal. It does not know about the trust store, and
     /// depending on its version ignores the private key, the proxy credentials, and even the CA directory
     /// (8.17). But all versions compare the cipher list, and OpenSSL skips unknown names. So the profile's
-    /// `connectionKey`, a hash of those settings, is appended as a fake cipher.
+    /// `connectionKey`, a hash of those settings, and the generation are appended as a fake cipher.
     private func setCiphers() {
-        guard connectionKey != profile.connectionKey else { return }
-        connectionKey = profile.connectionKey
+        if let connectionKey, connectionKey == (profile.connectionKey, generation) { return }
+        connectionKey = (profile.connectionKey, generation)
         let ciphers: String = lowestVersion < Int(CURL_SSLVERSION_TLSv1_2) ? Self.oldCiphers : Self.ciphers
         for option in [CURLOPT_SSL_CIPHER_LIST, CURLOPT_PROXY_SSL_CIPHER_LIST] {
-            set(option, text: "\(ciphers):!KEY\(UInt(bitPattern: profile.connectionKey))")
+            set(option, text: "\(ciphers):!KEY\(UInt(bitPattern: profile.connectionKey))G\(generation ?? 0)")
         }
     }
 

@@ -23,7 +23,7 @@ final class Transfer {
     var proxy = ""
     var trusted: TrustStore?
     var material = -1
-    var connectionKey: Int?
+    var connectionKey: (profile: Int, generation: Int?)?
     var lines: UnsafeMutablePointer<curl_slist>?
     var proxyLines: UnsafeMutablePointer<curl_slist>?
     var connectTo: UnsafeMutablePointer<curl_slist>?
@@ -55,6 +55,9 @@ final class Transfer {
     /// The last CURLINFO_PRETRANSFER_TIME_T from libcurl, which increases each time the request is sent.
     var timeUntilSending: curl_off_t = 0
     var needsFreshConnection = false
+    /// The generation of connections that the request may use. Nil without TLS, where no HTTP/2 connection
+    /// is reused.
+    var generation: Int?
 
     /// The first address that was dialled for this request. The bytes are those of a `sockaddr`.
     var dialled: [UInt8] = []
@@ -78,6 +81,9 @@ final class Transfer {
         curl_slist_free_all(addresses)
         errorText.deallocate()
     }
+
+    /// Whether the request was sent, and has neither a response nor an error.
+    var awaitsResponse: Bool { sendCount > 0 && status == 0 && result == nil }
 
     func setBody(_ bytes: [UInt8]) {
         // libcurl needs a pointer even for an empty body.

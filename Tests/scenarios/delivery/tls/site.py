@@ -121,7 +121,7 @@ class Site(Machine):
     def url(self, protocol: str = "HTTP/1.1", host: str = "127.0.0.1") -> str:
         return f"https://{host}:{self.receiver_ports[protocol]}/"
 
-    def serve(self, command: list[str], webhooks: Mapping[str, object]) -> None:
+    def serve(self, command: list[str], webhooks: Mapping[str, object], **timers: str) -> None:
         """Starts a new server in place of the last one, with a receiver for each webhook."""
         if "server" in self.processes:
             self.kill("server")
@@ -130,7 +130,7 @@ class Site(Machine):
         routes = [{"matchers": [f'to="{name}"'], "receiver": name} for name in webhooks]
         receivers = [{"name": name, "webhook_configs": [webhook]} for name, webhook in webhooks.items()]
         route = {"receiver": "nobody", "group_by": ["number"], "group_wait": "0s", "routes": routes}
-        settings = {"route": route, "receivers": [{"name": "nobody"}, *receivers]}
+        settings = {"route": route | timers, "receivers": [{"name": "nobody"}, *receivers]}
         port, file = free_port(), self.write("alertmanager.yml", json.dumps(settings))
         self.address = f"127.0.0.1:{port}"
         self.start(

@@ -51,10 +51,12 @@ def relay(
     lost: int = 0,
     forget: threading.Event | None = None,
     address: tuple[str, int] = ("127.0.0.1", 0),
+    is_silent: bool = False,
 ) -> Iterator[int]:
     """Passes connections on to a port, but for the first `lost` ones. With a context it is an HTTPS proxy.
 
     Once `forget` is set, each older connection is reset when the client next uses it, as by a firewall.
+    With `is_silent`, it stalls instead.
     """
     to_lose, closing, forget = threading.Semaphore(lost), threading.Event(), forget or threading.Event()
 
@@ -73,6 +75,8 @@ def relay(
                     near.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
                 while data := (source := select.select([near, far], [], [])[0][0]).recv(65536):
                     if source is near and is_old and forget.is_set():
+                        if is_silent:
+                            closing.wait()
                         near.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
                         break
                     (far if source is near else near).sendall(data)

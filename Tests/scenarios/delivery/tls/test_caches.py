@@ -74,6 +74,27 @@ def test_connections_that_were_forgotten_after_a_burst_fail_no_attempt(site, com
     expect_pages_at_first_attempt(site, sizes)
 
 
+def test_a_stalled_connection_is_replaced_with_and_without_a_timeout(site, command, exit_stack):
+    """Without `timeout`, the engine cancels the request at the end of its flush, after ten seconds."""
+    webhooks, stall = {}, threading.Event()
+    for name, settings in {"plain": {}, "timed": {"timeout": "8s"}}.items():
+        port = exit_stack.enter_context(relay(site.receiver_ports["HTTP/2"], forget=stall, is_silent=True))
+        webhooks[name] = webhook(f"https://127.0.0.1:{port}/") | settings
+    site.serve(command, webhooks, group_interval="1s")
+    for name in webhooks:
+        notify(site, name)
+    eventually("the responses arrive", lambda: site.attempts().succeeded == len(webhooks))
+    stall.set()
+    for name in webhooks:
+        site.fire(name, first=1)
+    eventually("the pages are sent", lambda: site.attempts().succeeded == 2 * len(webhooks))
+    assert site.attempts().failed == len(webhooks), "only one attempt uses each stalled connection"
+    for name in webhooks:
+        for number in range(2, 6):
+            notify(site, name, first=number)
+        assert len({message.connection for message in site.messages(name)}) == 2
+
+
 def test_each_receiver_presents_its_own_current_certificate(site, command):
     for name in ("first", "second"):
         site.issue(name)
