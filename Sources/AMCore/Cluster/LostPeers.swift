@@ -21,8 +21,9 @@ struct LostPeers: Sendable {
     private var changes: [Change] = []
     /// The peers that have vanished and were not replaced, which follow from `changes`.
     private var vanished: [Change] = []
-    /// When each live peer joined or last answered a ping. Shadows are left out, because they notify nobody.
-    private var lastSeenAt: [NodeName: Now] = [:]
+    /// The live peers, each with the time when it joined or last answered a ping. Shadows are left out,
+    /// because they notify nobody.
+    private var live: [NodeName: (endpoint: Endpoint, seenAt: Now)] = [:]
     /// The latest addresses at which a node has answered, the oldest first.
     private var answered: [Endpoint] = []
     /// The configured addresses that have never answered, each with the time of its first failed join.
@@ -51,14 +52,14 @@ struct LostPeers: Sendable {
             guard member.name != settings.gossip.name,
                 !member.name.description.hasPrefix(ShadowOptions.namePrefix)
             else { return }
-            lastSeenAt[member.name] = now
             add(.joined, of: member, at: now)
+            live[member.name] = (member.endpoint, now)
         case .gone(let member):
             // A killed pod's replacement can join before the pod is declared dead, so date the departure back.
-            guard let seenAt = lastSeenAt.removeValue(forKey: member.name) else { return }
+            guard let seenAt = live.removeValue(forKey: member.name)?.seenAt else { return }
             add(member.state == .left ? .left : .vanished, of: member, at: seenAt)
-        case .pinged(let name, _), .pingedIndirectly(let name): lastSeenAt[name]? = now
-        case .pingedOnlyOnStream(let member): lastSeenAt[member.name]? = now
+        case .pinged(let name, _), .pingedIndirectly(let name): live[name]?.seenAt = now
+        case .pingedOnlyOnStream(let member): live[member.name]?.seenAt = now
         case .joinEnded(let endpoint, let failure):
             guard let i = unanswered.firstIndex(where: { $0.endpoint == endpoint }) else { return }
             if failure == nil { return markAnswered(endpoint) }
@@ -70,6 +71,11 @@ struct LostPeers: Sendable {
     // MARK: Members
 
     private mutating func add(_ kind: Change.Kind, of member: Member, at moment: Now) {
+        // A node that restarts under a new name shares its address with its old process until that is declared
+        // dead. The address has a node throughout, so neither the join nor the departure counts.
+        guard member.endpoint != settings.gossip.advertised,
+            !live.values.contains(where: { $0.endpoint == member.endpoint })
+        else { return }
         let index = changes.firstIndex { $0.at.steady > moment.steady } ?? changes.count
         changes.insert(
             Change(kind: kind, name: member.name, endpoint: member.endpoint, at: moment), at: index)
@@ -85,7 +91,9 @@ struct LostPeers: Sendable {
             if change.kind != .joined {
                 open.append(change)
             } else if !open.isEmpty {
-                let own = open.lastIndex { $0.name == change.name || $0.endpoint == change.endpoint }
+                let own =
+                    open.lastIndex { $0.endpoint == change.endpoint }
+                    ?? open.lastIndex { $0.name == change.name }
                 open.remove(at: own ?? open.count - 1)
             }
         }

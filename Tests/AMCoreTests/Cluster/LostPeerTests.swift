@@ -6,10 +6,15 @@ import AMText
 import Testing
 
 struct LostPeerTests {
-    /// The names of the nodes that the first node has lost.
-    private static func lost(_ scene: ClusterScene) -> String {
-        (scene.nodes[0].value.view().cluster?.lostPeers ?? [])
-            .map { ClusterScene.name(Int($0.endpoint.address.bytes.last ?? 1) - 1) }.joined()
+    /// The names of the lost nodes, according to each running node that is not cut off. If these disagree,
+    /// the result has all their answers.
+    /// - Parameter count: How many of the nodes are asked.
+    private static func lost(_ scene: ClusterScene, askingFirst count: Int = .max) -> String {
+        let answers = scene.nodes.prefix(count).filter { $0.isUp && $0.side == 0 }.map { node in
+            (node.value.view().cluster?.lostPeers ?? [])
+                .map { ClusterScene.name(Int($0.endpoint.address.bytes.last ?? 1) - 1) }.joined()
+        }
+        return Set(answers).count == 1 ? answers[0] : "\(answers)"
     }
 
     /// Plays steps on the nodes a, b and c. Nodes that are added are d, e and so on.
@@ -25,6 +30,12 @@ struct LostPeerTests {
                 scene.run(to: scene.seconds + 2)
                 scene.kill(node)
             case "start": scene.restart(node)
+            case "rename":
+                // Crashes and starts at once with a new name, as with the default `--cluster.peer-name`.
+                let name = NodeName("\(ClusterScene.name(node))\(scene.nodes[node].process)")
+                scene.restart(node) {
+                    $0.cluster?.gossip = GossipSettings(name: name, advertised: ClusterScene.endpoint(node))
+                }
             case "add": scene.add(peers: [0])
             case "shadow":
                 scene.add(peers: [0]) {
@@ -48,11 +59,26 @@ struct LostPeerTests {
         .long,
         arguments: [
             "stop c", "add d, wait, stop c", "stop c, add d, stop b, add e", "kill c, wait, start c",
-            "kill c, wait, add d", "kill c, add d", "kill b, kill c, add d, wait, add e",
+            "kill c, wait, add d", "kill c, start c", "kill c, wait, rename c", "stop c, rename c",
             "stop b, wait, kill c, wait, add d", "cut c, wait, mend c", "shadow d, wait, kill d",
         ])
     func `a node that leaves, returns or is replaced is not lost`(steps: String) {
         #expect(Self.lost(Self.play(steps)) == "")
+    }
+
+    /// The replacement is not asked. It cannot tell its predecessor from a node that has just crashed.
+    @Test(.long, arguments: ["kill c, add d", "kill b, kill c, add d, wait, add e"])
+    func `a node that is replaced before it is declared dead is not lost`(steps: String) {
+        #expect(Self.lost(Self.play(steps), askingFirst: 3) == "")
+    }
+
+    @Test(arguments: [
+        ("rename c", ""), ("rename a, rename b, rename c", ""), ("rename c, rename c", ""),
+        ("rename b, rename c, wait, stop b", ""), ("rename b, rename c, wait, kill b", "b"),
+        ("kill c, wait, rename b", "c"), ("kill c, rename b", "c"),
+    ])
+    func `a restart under a new name neither adds nor hides a lost peer`(steps: String, lost: String) {
+        #expect(Self.lost(Self.play(steps)) == lost)
     }
 
     @Test(
@@ -62,7 +88,8 @@ struct LostPeerTests {
             "stop b, wait, kill c, wait, start b", "kill c, wait, kill b, add d", "kill c, wait, shadow d",
         ])
     func `a node that vanishes is lost, whatever the others do`(steps: String) {
-        #expect(Self.lost(Self.play(steps)) == "c")
+        // A node that is added later has never heard of c.
+        #expect(Self.lost(Self.play(steps), askingFirst: steps.hasPrefix("add") ? 4 : 3) == "c")
     }
 
     @Test func `a peer is lost until the reconnect timeout`() {
