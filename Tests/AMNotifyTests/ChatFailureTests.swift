@@ -35,10 +35,9 @@ import Testing
             let prefix = ["rocketchat", "mattermost"].contains(kind) ? #"channel "": "# : ""
             let body = kind == "rocketchat" ? #"{"success":true}"# : #"{"message":"b"}"#
             let shown = kind == "incidentio" ? "b" : body
-            let limited = kind == "incidentio" ? "retry" : "failed"
             let table: [(Int, String)] = [
                 (200, "delivered"), (204, "delivered"), (302, "failed, other"), (401, "failed, authError"),
-                (404, "failed, clientError"), (429, "\(limited), rateLimited"), (500, "retry, serverError"),
+                (404, "failed, clientError"), (429, "retry, rateLimited"), (500, "retry, serverError"),
                 (599, "retry, serverError"), (600, "failed, other"),
             ]
             for (status, expected) in table {

@@ -2,7 +2,7 @@ internal import AMBytes
 internal import AMModel
 
 /// What a status code means for a notification, unless the integration has a rule of its own: 2xx is a
-/// success, 5xx is retried, everything else is a failure.
+/// success, 5xx is retried, everything else is a failure. `DeliveryAttempt` also retries every 429.
 enum StatusRule {
     /// - Throws: `DeliveryFailure` with the body as details.
     static func check(_ answer: IncomingResponse) throws(DeliveryFailure) {

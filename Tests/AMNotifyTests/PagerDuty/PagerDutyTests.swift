@@ -20,7 +20,7 @@ import Testing
                 Self.second, 400, "{\"message\":\"m\",\"errors\":[\"a\",\"b\"]}",
                 "failed, clientError: unexpected status code 400: m: a,b"
             ),
-            (Self.first, 429, "x", "failed, rateLimited: unexpected status code 429"),
+            (Self.first, 429, "x", "retry, rateLimited: unexpected status code 429"),
             (Self.first, 403, "x", "retry, rateLimited: unexpected status code 403"),
             (Self.first, 500, "x", "retry, serverError: unexpected status code 500"),
         ]

@@ -27,7 +27,7 @@ import Testing
             ),
             (200, "{}", "failed, clientError: channel \"#c\": error response from Slack: "),
             (200, "{", "\(unreadable) \"{\": unexpected end of JSON input"),
-            (429, "slow", "failed, rateLimited: channel \"#c\": unexpected status code 429: slow"),
+            (429, "slow", "retry, rateLimited: channel \"#c\": unexpected status code 429: slow"),
             (503, "", "retry, serverError: channel \"#c\": unexpected status code 503"),
         ]
         var faults: [String] = []

@@ -65,7 +65,7 @@ final class Attempts: Sendable {
     func wait(_ duration: GoDuration) { state.withLock { $0.now = $0.now + duration } }
 
     /// Delivers a notification once.
-    /// - Returns: `delivered`, `partial` with its text, or `retry` or `failed` with the reason and the error.
+    /// - Returns: The `summary` of the attempt.
     /// - Parameter group: The labels of the group.
     func attempt(
         _ alerts: [NotifiedAlert] = [firing], kept: [LogEntry.ReceiverPair] = [],
@@ -78,13 +78,9 @@ final class Attempts: Sendable {
             alerts: alerts, reason: reason, flushedAt: state.withLock { $0.now },
             deadline: SteadyTime(nanoseconds: 10_000_000_000), attempt: 1, repeatInterval: .hours(4),
             receiverValues: kept)
-        do throws(DeliveryFailure) {
-            let receipt = try await integration.deliver(notification, over: context)
-            state.withLock { $0.kept = receipt.keep }
-            return receipt.unreached.map { "partial: \($0)" } ?? "delivered"
-        } catch {
-            return "\(error.mayRetry ? "retry" : "failed"), \(error.reason): \(error.text)"
-        }
+        let ending = await DeliveryAttempt.make(notification, by: integration, over: context)
+        if case .delivered(let keep) = ending.result { state.withLock { $0.kept = keep } }
+        return ending.summary
     }
 
     private var context: IntegrationContext {
@@ -139,6 +135,16 @@ extension Attempts {
         let operation = request.method.prefix(1) + request.method.dropFirst().lowercased()
         return .failure(
             TransportFailure(.connection, operation: String(operation), url: request.url, cause: cause))
+    }
+}
+
+extension DeliveryAttempt.Ending {
+    /// `delivered`, `partial` with its text, or `retry` or `failed` with the reason and the error.
+    var summary: String {
+        switch result {
+        case .delivered: unreached.map { "partial: \($0)" } ?? "delivered"
+        case .failed(let text, let retry, let reason): "\(retry ? "retry" : "failed"), \(reason): \(text)"
+        }
     }
 }
 

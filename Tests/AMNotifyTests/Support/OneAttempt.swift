@@ -50,13 +50,8 @@ struct OneAttempt {
             },
             externalURL: "http://am", userAgent: "AM/1", millisecondsLeft: { _ in 9_000 },
             log: { line in lines.withLock { $0.append(line) } })
-        do throws(DeliveryFailure) {
-            _ = try await ready[0].integration.deliver(
-                Self.notification(ready[0].reference, isResolved: isResolved), over: context)
-            outcome = "delivered"
-        } catch {
-            outcome = "\(error.mayRetry ? "retry" : "failed"), \(error.reason): \(error.text)"
-        }
+        let notification = Self.notification(ready[0].reference, isResolved: isResolved)
+        outcome = await DeliveryAttempt.make(notification, by: ready[0].integration, over: context).summary
         sent = requests.withLock { $0 }
         logged = lines.withLock { $0 }.map { line in
             ([line.message] + line.fields.map { "\($0.key)=\($0.value)" }).joined(separator: " ")

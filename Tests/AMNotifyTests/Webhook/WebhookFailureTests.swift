@@ -32,12 +32,7 @@ import Testing
         let context = IntegrationContext(
             http: { answer($0) }, readFile: { _ in file }, externalURL: "http://am", userAgent: "AM/1",
             millisecondsLeft: { _ in 9_000 })
-        do throws(DeliveryFailure) {
-            _ = try await webhook.deliver(notification, over: context)
-            return "delivered"
-        } catch {
-            return "\(error.mayRetry ? "retry" : "failed"), \(error.reason): \(error.text)"
-        }
+        return await DeliveryAttempt.make(notification, by: webhook, over: context).summary
     }
 
     @Test func `the status decides`() async {
@@ -49,7 +44,7 @@ import Testing
             (401, "", "failed, authError: unexpected status code 401"),
             (403, "", "failed, authError: unexpected status code 403"),
             (404, "", "failed, clientError: unexpected status code 404"),
-            (429, "slow", "failed, rateLimited: unexpected status code 429: slow"),
+            (429, "slow", "retry, rateLimited: unexpected status code 429: slow"),
             (500, "", "retry, serverError: unexpected status code 500"),
             (599, "x", "retry, serverError: unexpected status code 599: x"),
             (600, "", "failed, other: unexpected status code 600"),

@@ -54,7 +54,7 @@ package struct Incidentio: Integration {
         let sender = AttemptHTTPClient(notification, over: context, by: client).limited(
             to: timeout, of: "incident.io")
         let answer = try await sender.post(body(notification, context), to: url)
-        try StatusRule.check(answer, details: Self.details(answer.body), alsoRetried: [429])
+        try StatusRule.check(answer, details: Self.details(answer.body))
         return Receipt()
     }
 

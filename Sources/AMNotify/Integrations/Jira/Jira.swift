@@ -229,8 +229,7 @@ package struct Jira: Integration {
 
     /// The body of a successful response.
     private static func body(of answer: IncomingResponse) throws(DeliveryFailure) -> [UInt8] {
-        let details = String(decoding: answer.body, as: UTF8.self)
-        try StatusRule.check(answer, details: details, alsoRetried: [429])
+        try StatusRule.check(answer)
         return answer.body
     }
 

@@ -111,7 +111,7 @@ package struct PagerDuty: Integration {
     private func check(_ answer: IncomingResponse) throws(DeliveryFailure) {
         do throws(DeliveryFailure) {
             try StatusRule.check(
-                answer, details: Self.details(answer), alsoRetried: version == .one ? [403] : [429])
+                answer, details: Self.details(answer), alsoRetried: version == .one ? [403] : [])
         } catch {
             var failure = error
             if version == .one, answer.status == 403 { failure.reason = .rateLimited }

@@ -22,12 +22,12 @@ struct TwilioResponse {
     private var isAccepted: Bool { answer.status / 100 == 2 }
 
     /// The id of the new call or message.
-    /// - Throws: Twilio's error. 429, 5xx, and a 2xx with neither an ID nor an error code are retryable.
+    /// - Throws: Twilio's error. A 5xx, and a 2xx with neither an ID nor an error code, are retryable.
     func acceptedSID() throws(DeliveryFailure) -> String {
         if isAccepted, let sid = json["sid"]?.string, Twilio.isSID(sid) { return sid }
         let isUnconfirmed = isAccepted && json["code"]?.code == nil
         var failure = DeliveryFailure(
-            errorMessage, mayRetry: isUnconfirmed || answer.status == 429 || answer.status / 100 == 5,
+            errorMessage, mayRetry: isUnconfirmed || answer.status / 100 == 5,
             reason: isAccepted && !isUnconfirmed ? .clientError : StatusRule.reason(answer.status))
         failure.maxTextLength = Self.maxLength.text
         throw failure
