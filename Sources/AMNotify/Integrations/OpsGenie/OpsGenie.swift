@@ -93,9 +93,7 @@ package struct OpsGenie: Integration {
                     "the alert was created, but update_alerts was refused with status \(answer.status)"
                 rendering.warn(words, [LogField("receiver", notification.receiver)])
                 return Receipt(unreached: words + ": " + String(decoding: answer.body, as: UTF8.self))
-            case .success(let answer):
-                try StatusRule.check(
-                    answer, details: String(decoding: answer.body, as: UTF8.self), alsoRetried: [429])
+            case .success(let answer): try StatusRule.check(answer)
             case .failure(let failure): throw failure.delivery(ownLimit: nil, isURLShown: true)
             }
         }
@@ -217,7 +215,8 @@ package struct OpsGenie: Integration {
         let name = try rendering.text(responder.name)
         let username = try rendering.text(responder.username)
         let type = try rendering.text(responder.type)
-        if [id, name, username, type].allSatisfy(\.isEmpty) { return [] }
+        // OpsGenie requires one of these, even if the responder has a type.
+        if [id, name, username].allSatisfy(\.isEmpty) { return [] }
         let isTeams = type.utf8.elementsEqual("teams".utf8)
         return (isTeams ? split(name) : [name]).map { name in
             var object = JSONObject()

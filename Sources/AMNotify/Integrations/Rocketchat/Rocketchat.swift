@@ -118,17 +118,19 @@ package struct Rocketchat: Integration {
         func optional(_ name: String, _ key: String) -> String {
             templates[name].map { rendering.optional($0, key) } ?? ""
         }
+        func link(_ key: String) -> String { templates[key].map { Self.link($0, key, rendering) } ?? "" }
         let title = templates["title"].map { rendering.title($0, "title") } ?? ""
         var attachment = JSONObject()
         attachment.textIfAny(
             "title", rendering.cut(title, toRunes: 1024, warning: "Truncated title"))
-        attachment.textIfAny("title_link", optional("title_link", "title_link"))
+        attachment.textIfAny("title_link", link("title_link"))
         attachment.textIfAny("text", message("text"))
-        for key in ["image_url", "thumb_url"] { attachment.textIfAny(key, optional(key, key)) }
+        for key in ["image_url", "thumb_url"] { attachment.textIfAny(key, link(key)) }
         let color = rendering.notification.color(
             firing: "red", acknowledged: "orange", handover: "blue", resolved: "green")
         attachment.textIfAny("color", hasDefaultColor ? color : optional("color", "color"))
-        if !fields.isEmpty { attachment.objects("fields", fieldObjects(rendering)) }
+        let fields = fieldObjects(rendering)
+        if !fields.isEmpty { attachment.objects("fields", fields) }
         if !actions.isEmpty { attachment.objects("actions", actionObjects(rendering)) }
         var body = JSONObject()
         body.textIfAny("channel", channel)
@@ -139,12 +141,26 @@ package struct Rocketchat: Integration {
         return body.body()
     }
 
+    /// Renders a link, or returns an empty string if Rocket.Chat would reject the message because of it, as
+    /// for a relative generator URL. Source: Rocket.Chat, sendMessage.ts validFullURLParam.
+    private static func link(_ template: MessageTemplate, _ field: String, _ rendering: Rendering) -> String {
+        let url = rendering.optional(template, field)
+        let accepted = ["http://", "https://", "data:", "/file-upload/"]
+        if url.isEmpty || accepted.contains(where: url.lowercased().hasPrefix) { return url }
+        rendering.warn("Omitted a link that is not an HTTP URL", [LogField("field", field)])
+        return ""
+    }
+
+    /// Since version 8, Rocket.Chat rejects the message if a field lacks its title or its value.
     private func fieldObjects(_ rendering: Rendering) -> [JSONObject] {
-        fields.enumerated().map { place, field in
+        fields.enumerated().compactMap { place, field in
+            let title = rendering.optional(field.title, "fields[\(place)].title")
+            let value = rendering.optional(field.value, "fields[\(place)].value")
+            guard !value.isEmpty else { return nil }
             var object = JSONObject()
             object.bool("short", field.isShort)
-            object.textIfAny("title", rendering.optional(field.title, "fields[\(place)].title"))
-            object.textIfAny("value", rendering.optional(field.value, "fields[\(place)].value"))
+            object.text("title", title.isEmpty ? "-" : title)
+            object.text("value", value)
             return object
         }
     }
@@ -155,7 +171,7 @@ package struct Rocketchat: Integration {
             var object = JSONObject()
             object.text("type", "button")
             object.textIfAny("text", rendering.optional(action.text, "\(key).text"))
-            object.textIfAny("url", rendering.optional(action.url, "\(key).url"))
+            object.textIfAny("url", Self.link(action.url, "\(key).url", rendering))
             object.bool("is_webview", false)
             object.textIfAny("msg", rendering.optional(action.message, "\(key).msg"))
             object.bool("msg_in_chat_window", false)
