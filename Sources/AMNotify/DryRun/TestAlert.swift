@@ -9,10 +9,12 @@ package struct TestAlert: Sendable {
     package static let text = "This is a test, sent by amserver test-receiver. Nothing is wrong."
     /// The name of the annotation that marks an alert as a test.
     package static let mark = "amserver_test"
+    /// Services identify incidents by the group key, so a test with a real group's key would close its
+    /// incident. The key of every route begins with `{`.
+    private static let routeKey = "test"
 
     package let alert: NotifiedAlert
-    /// The labels in the group key. The key ignores the route, because services identify incidents by it: a
-    /// test with the key of the route's group would close a real incident.
+    /// The labels in the group key.
     private let keyLabels: LabelSet
     private let now: Timestamp
 
@@ -46,14 +48,21 @@ package struct TestAlert: Sendable {
         var notification = Notification(
             id: DeliveryID(number: number), generation: 0, receiver: receiver.name,
             receiverLabels: receiver.labels, integration: integration,
-            groupKey: GroupKey.text(routeKey: "{}", labels: keyLabels),
-            groupLabels: route?.groupBy.groupLabels(of: alert.labels) ?? keyLabels,
+            groupKey: GroupKey.text(routeKey: Self.routeKey, labels: keyLabels),
+            groupLabels: groupLabels(on: route),
             routeLabels: route?.labels ?? LabelSet(), alerts: [alert],
             reason: alert.isResolved ? .allAlertsResolved : .firstNotification, flushedAt: now,
             deadline: deadline, attempt: 1, repeatInterval: .hours(4), receiverValues: [])
         notification.flushAlerts = [alert]
         notification.ackToken = ButtonPress.testToken
         return notification
+    }
+
+    /// Some ticket bridges find an incident by its group labels, so the default name is always among them.
+    /// Another name is not added, because the test then previews a real message.
+    private func groupLabels(on route: Route?) -> LabelSet {
+        let labels = route?.groupBy.groupLabels(of: alert.labels) ?? keyLabels
+        return alert.labels["alertname"] == Self.name ? LabelSet(labels.labels + keyLabels.labels) : labels
     }
 
     /// A label with an empty value counts as missing.

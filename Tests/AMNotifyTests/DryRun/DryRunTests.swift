@@ -335,7 +335,7 @@ import Testing
         }
         let (first, last) = (notification(false), notification(true))
         let facts = [
-            first.groupKey == "{}:{alertname=\"AMServerTest\"}", last.groupKey == first.groupKey,
+            first.groupKey == "test:{alertname=\"AMServerTest\"}", last.groupKey == first.groupKey,
             last.alerts[0].fingerprint == first.alerts[0].fingerprint, last.alerts[0].isResolved,
             last.alerts[0].startsAt < last.alerts[0].endsAt, last.reason == .allAlertsResolved,
             first.alerts[0].labels == ["a": "b", "alertname": "AMServerTest"],

@@ -51,7 +51,7 @@ ACCEPTED = {"ok": True, "success": True, "errcode": 0, "code": 0, "issues": [], 
     name: "madeup" for name in ("access_token", "id", "event_id", "sid")
 }
 # Hashes of the group key, the key itself, and times.
-VARYING = re.compile(r"[0-9a-f]{64}|^\{\}[:/].*|\d{4}-\d\d-\d\dT[\d:.]+Z")
+VARYING = re.compile(r"[0-9a-f]{64}|^(?:\{\}[:/]|test:\{).*|\d{4}-\d\d-\d\dT[\d:.]+Z")
 
 
 @pytest.fixture
@@ -198,7 +198,10 @@ def test_the_route_gives_the_group_labels_but_not_the_key(commands, machine, rou
     )
     message = json.loads(commands.preview("--resolved").strip().splitlines()[-1])
     assert list(message["groupLabels"]) == group
-    assert message["groupKey"] == '{}:{alertname="DiskFull"}'
+    assert message["groupKey"] == 'test:{alertname="DiskFull"}'
+    # A bridge that goes by the group labels must not mistake a plain test for a real group.
+    plain = json.loads(commands.preview("--alert=alertname=AMServerTest").strip().splitlines()[-1])
+    assert plain["groupLabels"] == message["groupLabels"] | {"alertname": "AMServerTest"}
 
 
 def test_a_suite_sees_updates_and_replies(commands, machine):
