@@ -4,6 +4,7 @@ import json
 from typing import Any
 
 from scenarios.deployment.kubernetes.cluster import STACK
+from scenarios.deployment.kubernetes.rollback import Incidents, seconds_in_guide
 from scenarios.deployment.kubernetes.site import ACCESS, Site
 
 
@@ -70,9 +71,18 @@ def the_chart_alertmanager_gets_the_access_file(site: Site) -> None:
 
 
 def the_chart_alertmanager_goes_back(site: Site) -> None:
+    incidents = Incidents(site)
+    site.values["pager"] = {"config": incidents.configuration("default-receiver")}
+    site.roll_out()
+
     del site.values["alertmanager"], site.values["alertmanager-access"]
     del site.values["alertmanager-cluster"]["extraArgs"]["alerts.resolve-grace"]
-    site.roll_out()
+    site.values["back"] = {
+        "minReadySeconds": seconds_in_guide("minReadySeconds"),
+        "extraArgs": {"dispatch.start-delay": f"{seconds_in_guide('dispatch.start-delay')}s"},
+    }
+    with incidents.staying_open():
+        site.roll_out()
     site.check("Go back", targets=3)
     assert not site.runs_amserver()
     assert site.pods_with_silence() == 3

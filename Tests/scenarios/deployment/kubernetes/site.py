@@ -120,7 +120,7 @@ class Site:
                 map(is_complete, self.cluster.get("apis/apps/v1/statefulsets")["items"])
             )
 
-        eventually("the rollout has finished", has_finished, interval=0.1)
+        eventually("the rollout has finished", has_finished, timeout=300, interval=0.1)
 
     def restart_prometheus(self) -> None:
         if self.prometheus:
@@ -154,12 +154,12 @@ class Site:
     def pods(self) -> list[Any]:
         return self.cluster.get("api/v1/namespaces/monitoring/pods")["items"]
 
-    def request(self, pod: Any, path: str, method: str = "GET", token: str = "") -> Any:
+    def request(self, pod: Any, path: str, method: str = "GET", token: str = "", body: Any = None) -> Any:
         """Returns the response of a pod's server. The path is below its route prefix."""
         probe = pod["spec"]["containers"][0]["readinessProbe"]["httpGet"]
         prefix = probe["path"].removesuffix("-/ready")
         url = f"{probe['scheme'].lower()}://{self.kubelet.address(Kubelet.key(pod))}{prefix}{path}"
-        return self.machine.client(token).request(method, url, verify=False)
+        return self.machine.client(token).request(method, url, json=body, verify=False)
 
     def add_silence(self) -> None:
         """Also points amtool at the first pod."""

@@ -5,6 +5,7 @@ import re
 from typing import Any
 
 from scenarios.deployment.kubernetes.cluster import EXAMPLES, STACK
+from scenarios.deployment.kubernetes.rollback import Incidents, seconds_in_guide
 from scenarios.deployment.kubernetes.site import ACCESS, Site
 from scenarios.deployment.webhooks import Webhooks
 from scenarios.support import ROOT, eventually, localized
@@ -188,11 +189,19 @@ def a_backup_is_restored_after_all_volumes_are_lost(site: Site) -> None:
 
 
 def the_stack_goes_back(site: Site) -> None:
+    incidents = Incidents(site)
+    # No reloader runs here. Another CPU request replaces the pods, which then have the new route.
+    site.values["pager"] = server_values(resources={"requests": {"cpu": "20m"}})
+    site.values["pager"]["alertmanager"]["config"] = incidents.configuration("null")
+    site.roll_out()
+
     del site.values["web"]["alertmanager"]["alertmanagerSpec"]["image"]
     for name in (STACK, "on-call", f"{STACK}-access"):
         del site.values[name]
     del site.values[f"{STACK}-cluster"]["alertmanager"]["alertmanagerSpec"]["additionalArgs"]
-    site.roll_out()
+    site.values["back"] = server_values(minReadySeconds=seconds_in_guide("minReadySeconds"))
+    with incidents.staying_open():
+        site.roll_out()
     site.check("Go back", targets=3)
     assert not site.runs_amserver()
     assert site.pods_with_silence() == 3
