@@ -59,7 +59,7 @@ package enum Bcrypt {
         let start = hash[2] == UInt8(ascii: "$") ? 3 : 4
         let digits = String(decoding: hash[start..<start + 2], as: UTF8.self)
         guard let cost = Int(digits) else {
-            throw InvalidHash("strconv.Atoi: parsing \"\(digits)\": invalid syntax")
+            throw InvalidHash("strconv.Atoi: parsing \(digits.debugDescription): invalid syntax")
         }
         if cost < 4 || cost > 31 {
             throw InvalidHash("crypto/bcrypt: cost \(cost) is outside allowed inclusive range 4..31")

@@ -1,3 +1,4 @@
+internal import AMBytes
 internal import AMModel
 package import AMText
 
@@ -88,30 +89,7 @@ package struct WebConfiguration: Sendable, Hashable {
     /// Source: golang.org/x/crypto/bcrypt Cost.
     package func checkUsers() throws(ConfigError) {
         for (_, hash) in users.sorted(by: { $0.key < $1.key }) {
-            try Self.checkHash(Array(hash.revealed.utf8))
-        }
-    }
-
-    private static func checkHash(_ hash: [UInt8]) throws(ConfigError) {
-        func hashError(_ text: String) -> ConfigError { ConfigError("crypto/bcrypt: " + text) }
-        guard hash.count >= 59 else { throw hashError("hashedSecret too short to be a bcrypted password") }
-        func character(_ byte: UInt8) -> String { String(Unicode.Scalar(byte)) }
-        guard hash[0] == UInt8(ascii: "$") else {
-            throw hashError(
-                "bcrypt hashes must start with '$', but hashedSecret started with '\(character(hash[0]))'")
-        }
-        guard hash[1] <= UInt8(ascii: "2") else {
-            let version = character(hash[1])
-            throw hashError(
-                "bcrypt algorithm version '\(version)' requested is newer than current version '2'")
-        }
-        let start = hash[2] == UInt8(ascii: "$") ? 3 : 4
-        let digits = String(decoding: hash[start..<start + 2], as: UTF8.self)
-        guard let cost = Int(digits) else {
-            throw ConfigError("strconv.Atoi: parsing \(Quote.quote(digits)): invalid syntax")
-        }
-        guard (4...31).contains(cost) else {
-            throw hashError("cost \(cost) is outside allowed inclusive range 4..31")
+            do { try Bcrypt.cost(ofHash: hash.revealed) } catch { throw ConfigError(error.text) }
         }
     }
 }

@@ -5,32 +5,12 @@ import CSQLite
 import Glibc
 
 extension SQLiteJournal {
-    /// Opens the journal of a storage directory; both are created if they are missing.
-    ///
-    /// A file that is damaged or no journal is set aside under another name, at once or by `load`, which
-    /// restores what can still be read. `takeNotices` reports it.
-    /// - Throws: `JournalFailure` if the directory cannot be created or written, if another process uses it,
-    ///   or if a newer version wrote the file.
-    package static func open(
-        directory: String, options: JournalOptions = JournalOptions(), at now: Timestamp
-    ) throws(JournalFailure) -> SQLiteJournal {
-        let folder = StorageFolder(directory, calls: options.calls)
-        let clock = OpeningClock(now)
-        do throws(OpeningFailure) {
-            return try openInPlace(folder, options, clock)
-        } catch {
-            guard case .damaged(let damage) = error else { throw error.asJournalFailure(folder) }
-            let journal = try withoutFile(folder, options, clock)
-            do throws(OpeningFailure) { try journal.rescue(from: damage) } catch {
-                throw error.asJournalFailure(folder)
-            }
-            return journal
-        }
-    }
-
     /// Opens the journal of a server, which starts even if nothing can be written or read. In that case
     /// `failure` holds the reason, `load` returns what can be read, and every commit fails until `rewrite`
     /// succeeds.
+    ///
+    /// A missing directory or file is created. A file that is damaged or no journal is set aside under another
+    /// name, at once or by `load`, which restores what can still be read. `takeNotices` reports it.
     /// - Throws: `JournalFailure` if another process uses the directory, or a newer version wrote the file.
     package static func start(
         directory: String, options: JournalOptions = JournalOptions(), at now: Timestamp

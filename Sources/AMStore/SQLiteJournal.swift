@@ -79,7 +79,7 @@ package final class SQLiteJournal {
         var mode = LockingMode.shared
     }
 
-    /// Use `open` or `start` instead.
+    /// Use `start` instead.
     init(folder: StorageFolder, options: JournalOptions, clock: OpeningClock, _ file: OpenFile) {
         self.folder = folder
         self.options = options

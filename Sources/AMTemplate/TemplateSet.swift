@@ -28,19 +28,8 @@ package struct TemplateSet: Sendable {
     /// Source: Go text/template Template.Parse, AddParseTree.
     /// - Throws: The syntax error.
     package mutating func parse(_ text: String, name: String) throws(TemplateError) {
-        try add(Array(text.utf8), TemplateText(name), shownAs: name)
-    }
-
-    /// Adds the templates of a built-in source. Errors do not show its name.
-    /// - Throws: The syntax error.
-    package mutating func parse(builtIn text: String, name: String) throws(TemplateError) {
-        try add(Array(text.utf8), TemplateText(name), shownAs: "")
-    }
-
-    private mutating func add(
-        _ bytes: [UInt8], _ name: TemplateText, shownAs shownName: String
-    ) throws(TemplateError) {
-        let found = try TemplateParser.parse(bytes, name: name, shownAs: shownName, functions: functions)
+        let found = try TemplateParser.parse(
+            Array(text.utf8), name: TemplateText(name), shownAs: name, functions: functions)
         for (name, tree) in found where accepts(tree) {
             trees[name] = tree
             programs[name] = TemplateCompiler.compile(tree, functions: functions)

@@ -22,8 +22,6 @@ package enum TitleCase {
         return writer.write(limit: limit)
     }
 
-    package static func title(_ bytes: UnsafeBufferPointer<UInt8>) -> [UInt8] { title(bytes, limit: .max) }
-
     private static func map(
         _ bytes: UnsafeBufferPointer<UInt8>, ascii: (UInt8) -> UInt8,
         scalar: (Unicode.Scalar) -> Unicode.Scalar

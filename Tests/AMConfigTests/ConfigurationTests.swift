@@ -46,19 +46,25 @@ struct ConfigurationTests {
     @Test func `a route inherits what it does not set`() throws {
         let root = try Self.load(Self.tree).settings.route
         let child = root.children[0]
-        let inherited = [
-            root.receiver == "a", root.repeatInterval == .hours(4), child.receiver == "a",
-            child.groupBy == .names(["x", "y"]), child.groupWait == .seconds(1),
-            child.groupInterval == .minutes(5),
-            child.repeatInterval == .hours(1), child.continues, child.muteTimeIntervals == ["night"],
-            child.labels == ["area": "all", "team": "own"],
-            child.matchers.map(\.description) == ["b!=\"2\"", "m=\"v\"", "r=~\"^(?:f.*)$\"", "z=\"1\""],
-            child.children[0].groupBy == .all, child.children[0].activeTimeIntervals == ["night", "day"],
-            child.children[0].muteTimeIntervals.isEmpty, child.children[0].repeatInterval == .hours(1),
-            child.children[0].labels == ["area": "all", "team": "own"], !child.children[0].continues,
-            child.children[1].groupBy == .names([]), child.children[1].matchers.isEmpty,
-        ]
-        #expect(inherited.firstIndex(of: false) == nil)
+        #expect(root.receiver == "a")
+        #expect(root.repeatInterval == .hours(4))
+        #expect(child.receiver == "a")
+        #expect(child.groupBy == .names(["x", "y"]))
+        #expect(child.groupWait == .seconds(1))
+        #expect(child.groupInterval == .minutes(5))
+        #expect(child.repeatInterval == .hours(1))
+        #expect(child.continues)
+        #expect(child.muteTimeIntervals == ["night"])
+        #expect(child.labels == ["area": "all", "team": "own"])
+        #expect(child.matchers.map(\.description) == ["b!=\"2\"", "m=\"v\"", "r=~\"^(?:f.*)$\"", "z=\"1\""])
+        #expect(child.children[0].groupBy == .all)
+        #expect(child.children[0].activeTimeIntervals == ["night", "day"])
+        #expect(child.children[0].muteTimeIntervals.isEmpty)
+        #expect(child.children[0].repeatInterval == .hours(1))
+        #expect(child.children[0].labels == ["area": "all", "team": "own"])
+        #expect(!child.children[0].continues)
+        #expect(child.children[1].groupBy == .names([]))
+        #expect(child.children[1].matchers.isEmpty)
     }
 
     @Test func `the engine gets receivers, rules and intervals`() throws {
@@ -71,18 +77,22 @@ struct ConfigurationTests {
         let rule = settings.inhibitRules[0]
         let night = settings.timeIntervals[0]
         let day = settings.timeIntervals[1]
-        let claims = [
-            settings.resolveTimeout == .minutes(7),
-            settings.receivers.map(\.name) == ["a", "b", "unused"],
-            settings.receivers[0].labels == ["owner": "me"], settings.receivers[1].labels == [:],
-            settings.receivers[1].integrations == hooks, loaded.usedReceivers == ["a", "b"],
-            loaded.usedIntegrationCount == 2,
-            rule.name == "n", rule.source.map(\.description) == ["b=\"c\"", "s=\"a\""],
-            rule.target.map(\.description) == ["t=~\"^(?:u)$\""], rule.equal == ["e", "f"],
-            night.name == "night", night.elements[0].times == [TimeInterval.Range(begin: 1320, end: 1440)],
-            day.elements[0].weekdays?.count == 2, day.elements[0].months == [], day.elements[0].years == nil,
-        ]
-        #expect(claims.firstIndex(of: false) == nil)
+        #expect(settings.resolveTimeout == .minutes(7))
+        #expect(settings.receivers.map(\.name) == ["a", "b", "unused"])
+        #expect(settings.receivers[0].labels == ["owner": "me"])
+        #expect(settings.receivers[1].labels == [:])
+        #expect(settings.receivers[1].integrations == hooks)
+        #expect(loaded.usedReceivers == ["a", "b"])
+        #expect(loaded.usedIntegrationCount == 2)
+        #expect(rule.name == "n")
+        #expect(rule.source.map(\.description) == ["b=\"c\"", "s=\"a\""])
+        #expect(rule.target.map(\.description) == ["t=~\"^(?:u)$\""])
+        #expect(rule.equal == ["e", "f"])
+        #expect(night.name == "night")
+        #expect(night.elements[0].times == [TimeInterval.Range(begin: 1320, end: 1440)])
+        #expect(day.elements[0].weekdays?.count == 2)
+        #expect(day.elements[0].months == [])
+        #expect(day.elements[0].years == nil)
     }
 
     @Test func `relative paths are joined with the folder of the file, once`() throws {
@@ -162,7 +172,7 @@ struct ConfigurationTests {
             ])
     }
 
-    @Test func `a load of a thousand routes and three hundred receivers is quick`() throws {
+    @Test func `a thousand routes and three hundred receivers load in bounded CPU time`() throws {
         var source = "route:\n  receiver: r0\n  routes:\n"
         for index in 0..<1000 {
             source += "  - matchers: ['service=\"s\(index)\"', severity=~\"critical|page\(index % 7)\"]\n"
@@ -175,7 +185,8 @@ struct ConfigurationTests {
             source += "    http_config: {tls_config: {insecure_skip_verify: true}}\n"
         }
         var loaded: Configuration<any Integration>?
-        let time = try ContinuousClock().measure { loaded = try Self.load(source) }
-        #expect(loaded?.settings.route.children.count == 1000 && time < .seconds(30), "\(time)")
+        let time = try cpuTime { loaded = try Self.load(source) }
+        #expect(loaded?.settings.route.children.count == 1000)
+        #expect(time < .seconds(10))
     }
 }

@@ -1,4 +1,5 @@
 import AMConfig
+import AMTesting
 import Testing
 
 /// Malformed and oversized strings: each is rejected with a reason, before it costs much.
@@ -63,15 +64,12 @@ struct MalformedConfigTests {
     }
 
     @Test func `a malformed text is rejected with a reason, and fast`() {
-        let clock = ContinuousClock()
-        let wrong = Self.cases.compactMap { given in
-            let start = clock.now
-            let text = Loading.rejection(given.source)?.text
-            let isSoon = start.duration(to: clock.now) < .seconds(20)
-            return isSoon && text?.contains(given.rejection) == true
-                ? nil : "\(given.name): \(text ?? "taken")"
+        for given in Self.cases {
+            var text: String?
+            let time = cpuTime { text = Loading.rejection(given.source)?.text }
+            #expect(text?.contains(given.rejection) == true, "\(given.name): \(text ?? "taken")")
+            #expect(time < .seconds(20), "\(given.name)")
         }
-        #expect(wrong == [])
     }
 
     @Test func `every prefix of a valid text is accepted or rejected`() throws {

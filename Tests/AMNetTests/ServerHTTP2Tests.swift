@@ -152,12 +152,12 @@ import Testing
         }
         func text(_ value: String) -> [UInt8] { [UInt8(value.utf8.count)] + Array(value.utf8) }
         func block(_ fields: [(String, String)]) -> [UInt8] { fields.flatMap { [0] + text($0) + text($1) } }
-        let seen = Mutex<[String]>([])
-        let server = try start({ request, responder in
+        let seen = BlockingQueue<String>()
+        let server = try start { request, responder in
             let body = String(decoding: request.body, as: UTF8.self)
-            seen.withLock { $0.append("\(request.headers["Host"] ?? "none") \(body)") }
+            seen.put("\(request.headers["Host"] ?? "none") \(body)")
             responder.respond(HTTPResponse(status: 204))
-        }) { $0.limits.idleMilliseconds = 300 }
+        }
         let head = block([(":method", "POST"), (":scheme", "https"), (":path", "/")] + fields)
         let parts = [
             Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8), frame(type: 4, flags: 0, stream: 0, []),
@@ -166,8 +166,23 @@ import Testing
             frame(type: 1, flags: 5, stream: 1, block([("x-trailer", "1")])),
         ]
         let client = ["openssl", "s_client", "-quiet", "-alpn", "h2", "-connect", "127.0.0.1:\(server.port)"]
-        _ = Command.run(["timeout", "50"] + client, bytes: parts.flatMap { $0 })
-        #expect(seen.withLock { $0 } == ["\(host) alerts"])
+        SystemThread.detached {
+            _ = Command.run(["timeout", "50"] + client, bytes: parts.flatMap { $0 })
+            seen.put("disconnected")
+        }
+        #expect(seen.take() == "\(host) alerts")
+        server.server.stop(deadlineMilliseconds: 0)
+        #expect(seen.take() == "disconnected")
+    }
+
+    @Test func `an idle connection is closed at its limit`() throws {
+        let server = try start(change: {
+            ($0.limits.idleMilliseconds, $0.limits.headMilliseconds) = (50, 100_000)
+        })
+        let preface = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8) + [0, 0, 0, 4, 0, 0, 0, 0, 0]
+        let client = ["openssl", "s_client", "-quiet", "-alpn", "h2", "-connect", "127.0.0.1:\(server.port)"]
+        let timedOut = Command.run(["timeout", "50"] + client, bytes: preface).status == 124 << 8
+        #expect(!timedOut && server.server.counts.acceptedConnections == 1)
     }
 
     @Test(arguments: ["", "GET / HTTP/1.1\r\nHost: example\r\n\r\n"])

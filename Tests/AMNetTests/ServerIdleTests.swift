@@ -50,23 +50,21 @@ import Testing
         idle.finish()
     }
 
-    @Test func `a completed handshake does not start the time limit of a request`() throws {
+    @Test func `a completed handshake leaves its connection idle, and starts no request`() throws {
         let authority = try TestAuthority()
         let settings = ServerTLS(
             certificate: authority.bytes("server.pem"), key: authority.bytes("server.key"))
         let server = try ServerUnderTest(
             change: {
                 $0.tls = { .success(settings) }
-                $0.limits.headMilliseconds = 400
+                ($0.limits.connections, $0.limits.headMilliseconds) = (1, 3_600_000)
             }, ServerUnderTest.echo)
-        // The client completes its handshake at once. It sends its request after two other clients have
-        // exceeded the time limit for a handshake.
-        let silent = "import socket; s = socket.create_connection(('127.0.0.1', \(server.port))); s.recv(1)"
+        // Only an idle connection makes room for a new one, and `ServerDeadlineTests` shows that it has no limit.
         let script = """
-            import socket, ssl, subprocess, sys
+            import socket, ssl
             context = ssl._create_unverified_context()
+            silent = context.wrap_socket(socket.create_connection(('127.0.0.1', \(server.port))))
             line = context.wrap_socket(socket.create_connection(('127.0.0.1', \(server.port))))
-            for _ in range(2): subprocess.run([sys.executable, '-c', "\(silent)"], check=True)
             line.sendall(b'GET /late HTTP/1.1\\r\\nHost: h\\r\\nConnection: close\\r\\n\\r\\n')
             print(line.recv(4096).decode())
             """

@@ -90,20 +90,23 @@ import Testing
     }
 
     @Test func `the error response for a large body reaches a client that is still sending`() throws {
-        let server = try ServerUnderTest(change: { $0.limits.bodyBytes = 1_000 }, ServerUnderTest.echo)
+        let server = try ServerUnderTest(
+            change: { ($0.limits.bodyBytes, $0.limits.lingerMilliseconds) = (1_000, 60_000) },
+            ServerUnderTest.echo)
         let client = try RawClient(server.port)
         client.send("POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 1000000\r\n\r\n")
         client.send([UInt8](repeating: 0x78, count: 300_000))
         #expect(client.answer()?.line == "HTTP/1.1 413 Request Entity Too Large")
     }
 
-    @Test func `the bodies of all clients share one limit, and are released with the response`() throws {
+    @Test func `the bodies of all clients share one limit, and are released with the response`() async throws
+    {
         let server = try ServerUnderTest(change: { $0.limits.allBodiesBytes = 1_000 }, ServerUnderTest.echo)
         let first = try RawClient(server.port)
         let second = try RawClient(server.port)
         first.send(
             "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 800\r\n\r\n" + String(repeating: "a", count: 700))
-        while server.server.counts.heldBodyBytes < 700 { sched_yield() }
+        try await pollWhile { server.server.counts.heldBodyBytes < 700 }
         second.send(
             "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 400\r\n\r\n" + String(repeating: "b", count: 400))
         let refused = second.answer()?.line
@@ -136,20 +139,27 @@ import Testing
     @Test func `slow clients are cut: in the header section, in the body, before and between requests`()
         throws
     {
-        let server = try ServerUnderTest(
-            change: {
-                $0.limits.headMilliseconds = 300
-                $0.limits.idleMilliseconds = 300
-                $0.limits.stallMilliseconds = 300
-            }, ServerUnderTest.echo)
         let beginnings = [
             "", "GET / HT", "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 9\r\n\r\nabc",
             "GET / HTTP/1.1\r\nHost: h\r\nConnection: keep-alive\r\n\r\n",
             "GET / HTTP/1.1\r\nHost: h\r\n\r\nGET /second HT",
         ]
-        let ends = try beginnings.map { beginning in
-            let client = try RawClient(server.port)
+        // The clients send before the server starts, so that its limits cannot pass first.
+        let listener = try SilentListener()
+        let clients = try beginnings.map { beginning in
+            let client = try RawClient(listener.port)
             client.send(beginning)
+            return client
+        }
+        let server = try ServerUnderTest(
+            change: {
+                $0.listen = [.descriptor(fcntl(listener.descriptor, F_DUPFD_CLOEXEC, 0))]
+                $0.limits.headMilliseconds = 300
+                $0.limits.idleMilliseconds = 300
+                $0.limits.stallMilliseconds = 300
+            }, ServerUnderTest.echo)
+        defer { server.server.stop(deadlineMilliseconds: 0) }
+        let ends = try clients.map { client in
             let text = try #require(client.readToEnd())
             return text.split(separator: "\r\n").filter { $0.hasPrefix("HTTP/1.1 ") }.joined(separator: ", ")
         }

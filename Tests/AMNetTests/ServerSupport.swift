@@ -53,9 +53,11 @@ final class BlockingQueue<Element: Sendable>: Sendable {
     }
 
     /// Returns the next element, or nil if there is none within the timeout.
-    func take(within milliseconds: CInt = 10_000) -> Element? {
+    func take(within milliseconds: CInt = 60_000) -> Element? {
         var wanted = pollfd(fd: ends.reader, events: Int16(POLLIN), revents: 0)
-        guard poll(&wanted, 1, milliseconds) == 1 else { return nil }
+        var ready = poll(&wanted, 1, milliseconds)
+        while ready < 0, errno == EINTR { ready = poll(&wanted, 1, milliseconds) }
+        guard ready == 1 else { return nil }
         var byte: UInt8 = 0
         _ = read(ends.reader, &byte, 1)
         return elements.withLock { $0.isEmpty ? nil : $0.removeFirst() }

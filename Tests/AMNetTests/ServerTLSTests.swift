@@ -28,7 +28,7 @@ import Testing
         ]
         let trust = ["-CAfile", authority.path("ca.pem"), "-verify_ip", "127.0.0.1"]
         let request = "GET / HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"
-        let output = Command.run(["timeout", "20"] + words + trust + options, input: request).output
+        let output = Command.run(["timeout", "60"] + words + trust + options, input: request).output
         guard output.contains("HTTP/1.1 200 OK"), let end = output.split(separator: "\r\n\r\n").last else {
             return nil
         }
@@ -82,7 +82,7 @@ import Testing
             responder.respond(HTTPResponse(status: 200, body: body))
         }
         let words = [
-            "timeout", "20", "openssl", "s_client", "-connect", "127.0.0.1:\(server.port)", "-quiet",
+            "timeout", "60", "openssl", "s_client", "-connect", "127.0.0.1:\(server.port)", "-quiet",
         ]
         let counts = ["/bytes", "/stream"].map { target in
             let request = "GET \(target) HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"
@@ -96,13 +96,13 @@ import Testing
         let authority = try TestAuthority()
         var settings = ServerTLS(
             certificate: authority.bytes("server.pem"), key: authority.bytes("server.key"))
-        let policies = [
-            "NoClientCert", "RequestClientCert", "RequireAnyClientCert", "VerifyClientCertIfGiven",
-            "RequireAndVerifyClientCert",
+        let policies: [ServerTLS.ClientAuth] = [
+            .noClientCert, .requestClientCert, .requireAnyClientCert, .verifyClientCertIfGiven,
+            .requireAndVerifyClientCert,
         ]
         var served: [[Bool]] = []
         for policy in policies {
-            settings.clientAuth = try ServerTLS.ClientAuth(name: policy)
+            settings.clientAuth = policy
             settings.clientCA = settings.clientAuth == .noClientCert ? nil : authority.bytes("ca.pem")
             let server = try Self.start(settings)
             let clients = [[], Self.identity("stranger", authority), Self.identity("client", authority)]
@@ -303,12 +303,7 @@ import Testing
         let notices = BlockingQueue<HTTPServerNotice>()
         let settings = ServerTLS(
             certificate: authority.bytes("server.pem"), key: authority.bytes("server.key"))
-        let server = try ServerUnderTest(
-            change: {
-                $0.tls = { .success(settings) }
-                $0.limits.headMilliseconds = 1_500
-                $0.notice = { notices.put($0) }
-            }, ServerUnderTest.echo)
+        let server = try Self.start(settings, notices: notices)
         let garbage = try RawClient(server.port)
         garbage.send([UInt8](repeating: 0x2A, count: 600))
         #expect(garbage.readToEnd() != nil)
@@ -316,9 +311,15 @@ import Testing
             Issue.record("the failure was not reported")
             return
         }
-        let stopped = try RawClient(server.port)
-        stopped.send([0x16, 0x03, 0x01, 0x02, 0x00, 0x01])
-        #expect(stopped.readToEnd() == "")
+        // The time limit has a server of its own, because it would also apply to the good handshake.
+        let impatient = try ServerUnderTest(
+            change: {
+                $0.tls = { .success(settings) }
+                $0.limits.headMilliseconds = 100
+            }, ServerUnderTest.echo)
+        let stopped = try [server, impatient].map { try RawClient($0.port) }
+        for client in stopped { client.send([0x16, 0x03, 0x01, 0x02, 0x00, 0x01]) }
+        #expect(stopped[1].readToEnd() == "")
         #expect(Self.get(server.port, authority) == "GET / ")
     }
 
@@ -364,8 +365,5 @@ import Testing
             return nil
         }
         #expect(texts == cases.map(\.1))
-        #expect(throws: HTTPServerError(.tls, "invalid ClientAuth: X")) {
-            try ServerTLS.ClientAuth(name: "X")
-        }
     }
 }

@@ -11,9 +11,10 @@ import Testing
 
 /// Clusters of servers on the loopback interface.
 @Suite(.exclusive, .timeLimit(.minutes(3))) struct ClusterTests {
+    /// Failure detection takes longer than a test, so a busy node is never suspected, and only a leave removes one.
     private static let quick = [
-        "--cluster.gossip-interval=20ms", "--cluster.settle-timeout=0s", "--cluster.probe-interval=200ms",
-        "--cluster.probe-timeout=150ms", "--cluster.reconnect-interval=200ms",
+        "--cluster.gossip-interval=20ms", "--cluster.settle-timeout=0s", "--cluster.probe-interval=10m",
+        "--cluster.probe-timeout=5m", "--cluster.reconnect-interval=200ms",
     ]
     private static let plain = "route: {receiver: a}\nreceivers: [{name: a}]"
 
@@ -76,33 +77,38 @@ import Testing
             try await second.metric("alertmanager_cluster_peers_joined_total"),
             try await second.metric("alertmanager_cluster_failed_peers"),
         ]
-        let begun = SystemClock.now().steady
         second.server.stop()
         try await Self.until { try await Self.names(first) == ["alpha"] }
-        let leaveSeconds = (SystemClock.now().steady - begun).inSeconds
         let left = try await first.metric("alertmanager_cluster_peers_left_total")
         first.server.stop()
-        let facts = [
-            status["name"]?.string == "bravo", status["status"]?.string == "ready",
-            status["peers"]?[0]?["address"]?.string == address, numbers == [2, 1, 0, 1, 2, 0], left == 1,
-            // No failure detection was needed.
-            leaveSeconds < 10,
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(facts) \(numbers) \(status) \(leaveSeconds)")
+        #expect(status["name"]?.string == "bravo")
+        #expect(status["status"]?.string == "ready")
+        #expect(status["peers"]?[0]?["address"]?.string == address)
+        #expect(numbers == [2, 1, 0, 1, 2, 0])
+        #expect(left == 1)
     }
 
-    @Test func `an alert that all members receive is notified once`() async throws {
+    /// The second node either gets the alert first and must wait, or gets it last and must find the log entry.
+    @Test(arguments: [true, false])
+    func `an alert that all members receive is notified once`(secondIsEarly: Bool) async throws {
         let receiver = try TestReceiver()
         let file = TestNode.configuration(receiver)
-        let first = try Self.node("alpha", file, flags: ["--cluster.peer-timeout=700ms"])
+        let flags =
+            secondIsEarly
+            ? ["--cluster.peer-timeout=1h"] : ["--cluster.peer-timeout=100ms", "--no-cluster.share-alerts"]
+        let first = try Self.node("alpha", file, flags: flags)
         let address = try await Self.address(first)
-        let second = try Self.node("bravo", file, peers: [address], flags: ["--cluster.peer-timeout=700ms"])
+        let second = try Self.node("bravo", file, peers: [address], flags: flags)
         try await Self.untilJoined(first, second)
-        _ = try await second.post("Up")
-        _ = try await first.post("Up")
+        let start = #","startsAt":"\#(SystemClock.wall().apiText())""#
+        if secondIsEarly { _ = try await second.post("Up", start) }
+        _ = try await first.post("Up", start)
         let notification = await receiver.next()
-        // The second node checks the notification log after its wait.
-        try await Self.until { try await (second.metric("alertmanager_nflog_queries_total") ?? 0) > 0 }
+        try await Self.until { try await second.metric("amserver_notification_log_entries") == 1 }
+        if !secondIsEarly {
+            _ = try await second.post("Up", start)
+            try await Self.until { try await (second.metric("alertmanager_nflog_queries_total") ?? 0) > 0 }
+        }
         let name = "alertmanager_notifications_total{integration=\"webhook\"}"
         let counts = [try await first.metric(name), try await second.metric(name)]
         second.server.stop()

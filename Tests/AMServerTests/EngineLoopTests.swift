@@ -51,7 +51,8 @@ import Testing
         var recovery = Recovery(
             options: options, settings: settings, randomSource: SeededRandom(seed: 4), now: later)
         let folder = TestFolder()
-        let journal = try SQLiteJournal.open(directory: folder.path, at: now.wall)
+        let journal = try SQLiteJournal.start(directory: folder.path, at: now.wall)
+        try #require(journal.failure == nil)
         defer { withExtendedLifetime(folder) { journal.close() } }
         try journal.commit(whole)
         let other = recovery.engine(from: journal)

@@ -59,7 +59,7 @@ import Testing
         }
         let labels =
             #"{event_type="alert_resolved",output="file:\#(node.folder.path)/events",result="success"}"#
-        while try await node.metric("alertmanager_events_recorded_total" + labels) == nil {}
+        try await pollWhile { try await node.metric("alertmanager_events_recorded_total" + labels) == nil }
         node.server.stop()
         let ours = Set(Self.events(node, in: "events").map { Self.stable($0) })
         let captured = vector["events"]?.array ?? []
@@ -85,7 +85,7 @@ import Testing
             """
         _ = try await node.send("POST", "/api/v2/alerts", alerts)
         let labels = #"{event_type="notification",output="file:new",result="success"}"#
-        while try await node.metric("alertmanager_events_recorded_total" + labels) == nil {}
+        try await pollWhile { try await node.metric("alertmanager_events_recorded_total" + labels) == nil }
         node.server.stop()
         func first(_ kind: String, in file: String) -> JSONValue? {
             Self.events(node, in: file).compactMap { $0["data"]?[kind] }.first
@@ -110,7 +110,7 @@ import Testing
             node.folder.write("alertmanager.yml", Self.configuration("file_outputs: [\(files)]"))
             #expect(try await node.send("POST", "/-/reload").status == 200)
         }
-        while Self.events(node, in: "one").isEmpty { _ = try await node.get("/-/ready") }
+        try await pollWhile { Self.events(node, in: "one").isEmpty }
         rename(node.folder.path + "/one", node.folder.path + "/old")
         try await reload("{path: two}, {path: missing/three}")
         _ = try await node.silence("A")
@@ -153,7 +153,7 @@ import Testing
         let node = try TestNode(Self.configuration("webhook_outputs: [{\(output)}]"), Self.flags)
         let drops =
             #"alertmanager_event_output_drops_total{output="webhook:http://\#(receiver.address)/in/secret-path"}"#
-        while try await node.metric(drops) != 1 {}
+        try await pollWhile { try await node.metric(drops) != 1 }
         let connections = #"net_conntrack_dialer_conn_attempted_total{dialer_name="eventrecorder"}"#
         #expect(try await node.metric(connections) != nil)
         node.server.stop()
@@ -186,11 +186,11 @@ import Testing
         let node = try TestNode(
             Self.configuration("file_outputs: [{path: pipe}, {path: one}]"), Self.flags, in: folder)
         #expect(try await node.silence("A").status == 200)
-        while Self.events(node, in: "one").count < 2 { _ = try await node.get("/-/ready") }
+        try await pollWhile { Self.events(node, in: "one").count < 2 }
         folder.write("alertmanager.yml", Self.configuration("file_outputs: [{path: pipe}, {path: two}]"))
         #expect(try await node.send("POST", "/-/reload").status == 200)
         _ = try await node.silence("B")
-        while Self.events(node, in: "two").isEmpty { _ = try await node.get("/-/ready") }
+        try await pollWhile { Self.events(node, in: "two").isEmpty }
         let piped = Self.drain(folder.path + "/pipe")
         node.server.stop()
         let lines = piped.wait { $0 }.split(separator: 0x0A)
@@ -198,7 +198,8 @@ import Testing
         #expect(kinds == [Self.startup, "silenceCreated", "silenceCreated", Self.shutdown])
     }
 
-    @Test func `a storm costs a stalled output no notification, and each loss is counted and logged`() throws
+    @Test func `a storm costs a stalled output no notification, and each loss is counted and logged`()
+        async throws
     {
         let (folder, log) = (TestFolder(), TestLog())
         mkfifo(folder.path + "/pipe", 0o600)
@@ -212,7 +213,7 @@ import Testing
         #expect(Int(dropped) + recorder.stats.queueLength == 304)
         #expect(log.messages.count { $0.contains("Events were dropped") } == 1)
         let piped = Self.drain(folder.path + "/pipe")
-        while recorder.stats.outputs.values.first?.accepted["notification"] != 3 { sched_yield() }
+        try await pollWhile { recorder.stats.outputs.values.first?.accepted["notification"] != 3 }
         recorder.close()
         let stats = recorder.stats
         let logged = log.messages.compactMap { line in
@@ -280,7 +281,9 @@ import Testing
         let node = try TestNode(
             Self.configuration("kafka_outputs: [{brokers: ['\(kafka.address)'], topic: events}]"), Self.flags)
         let labels = #"{error_type="broker",output="kafka:\#(kafka.address)/events"}"#
-        while try await node.metric("alertmanager_event_kafka_produce_errors_total" + labels) != 1 {}
+        try await pollWhile {
+            try await node.metric("alertmanager_event_kafka_produce_errors_total" + labels) != 1
+        }
         withExtendedLifetime(kafka) { node.server.stop() }
         #expect(node.log.messages.contains { $0.contains("Topic authorization failed") })
     }

@@ -26,6 +26,7 @@ import Testing
             options.journalProbe = .milliseconds(20)
             options.journal.deadline = .seconds(2)
             options.journal.fileLayer = FreezingLayer.name
+            options.history.patience = HistoryOptions().patience
             options.history.fileLayer = FreezingLayer.name
             options.journal.calls.synchronize = { file in
                 FreezingLayer.waitForThaw()
@@ -104,7 +105,8 @@ import Testing
         FreezingLayer.thaw()
         try await keepSilence("Kept", node)
         node.server.stop()
-        let journal = try SQLiteJournal.open(directory: folder.path + "/data", at: SystemClock.wall())
+        let journal = try SQLiteJournal.start(directory: folder.path + "/data", at: SystemClock.wall())
+        try #require(journal.failure == nil)
         #expect(try journal.load().alerts.count == 2)
         journal.close()
     }
@@ -143,6 +145,7 @@ import Testing
     @Test func `a history that hangs says so, and keeps neither pages nor readers waiting`() async throws {
         let node = try start { options in
             options.journal = JournalOptions()
+            options.journal.deadline = .minutes(1)
             options.history.patience = .milliseconds(100)
         }
         FreezingLayer.freeze()

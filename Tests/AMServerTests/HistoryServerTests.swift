@@ -20,7 +20,7 @@ import Testing
         let node = try TestNode(TestNode.configuration(receiver))
         _ = try await node.post("Up")
         _ = await receiver.next()
-        while try await Self.page(node, "outcome=delivered")["records"]?[0] == nil {}
+        try await pollWhile { try await Self.page(node, "outcome=delivered")["records"]?[0] == nil }
         _ = try await node.silence("Up")
         _ = try await node.send("POST", "/-/reload")
         node.folder.write("alertmanager.yml", "nonsense")

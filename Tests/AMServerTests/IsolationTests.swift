@@ -121,10 +121,10 @@ import Testing
         let second = Self.text(await live.next())
         let waiting = try await node.metric("amserver_deliveries_in_flight")
         node.server.stop()
-        let facts = [
-            posted == 200, beside.contains("\"one\""), first.contains("\"one\""), second.contains("\"two\""),
-            (waiting ?? 0) >= 2,
-        ]
-        #expect(facts.firstIndex(of: false) == nil, "\(facts) \(beside) \(first) \(second)")
+        #expect(posted == 200)
+        #expect(beside.contains("\"one\""))
+        #expect(first.contains("\"one\""))
+        #expect(second.contains("\"two\""))
+        #expect(waiting ?? 0 >= 2)
     }
 }

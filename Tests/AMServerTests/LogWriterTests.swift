@@ -73,14 +73,14 @@ import Testing
         #expect(writer.droppedLines == dropped)
     }
 
-    @Test func `no line is cut or lost by partial or failed writes`() {
+    @Test func `no line is cut or lost by partial or failed writes`() async throws {
         let errors = [-Int(EINTR), -Int(EAGAIN), -Int(ENOSPC), -Int(EPIPE), -Int(EIO), 0]
         let answers = (0..<600).map { $0 % 3 == 0 ? errors[$0 / 3 % errors.count] : $0 % 7 + 1 }
         let reader = Reader(answers: answers)
         let writer = LogWriter(to: reader.output)
         writer.start(notice: Self.notice)
         for number in 0..<500 { writer.put(Array("line \(number)\n".utf8)) }
-        while reader.lines.count <= 500 { sched_yield() }
+        try await pollWhile { reader.lines.count <= 500 }
         #expect(reader.lines == (0..<500).map { "line \($0)" } + [""] && writer.droppedLines == 0)
     }
 

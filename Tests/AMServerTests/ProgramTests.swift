@@ -79,8 +79,10 @@ import Testing
     }
 
     @Test func `an error at the start reaches the log`() {
+        let folder = TestFolder()
         let refused = RunningProgram.output([
-            "amserver", "--config.file=/none.yml", "--cluster.listen-address=", "--storage.path=/tmp/none",
+            "amserver", "--config.file=/none.yml", "--cluster.listen-address=",
+            "--storage.path=\(folder.path)",
         ])
         #expect(refused.contains("open /none.yml: no such file"), "\(refused)")
     }

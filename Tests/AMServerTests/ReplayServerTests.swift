@@ -22,7 +22,7 @@ import Testing
         node.folder.write("new.yml", "route: {receiver: team}\nreceivers: [{name: team}]\n")
         func wait(for count: Int) async throws {
             let path = "/api/amserver/v1/history?outcome=delivered&format=ndjson"
-            while try await node.get(path).text.count(where: { $0 == "\n" }) < count {}
+            try await pollWhile { try await node.get(path).text.count(where: { $0 == "\n" }) < count }
         }
         _ = try await node.silence("Muted")
         for name in ["Muted", "Ends", "Stays"] { _ = try await node.post(name) }

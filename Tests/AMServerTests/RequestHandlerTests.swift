@@ -1,6 +1,7 @@
 import AMBytes
 import AMConfig
 import AMCore
+import AMStore
 import AMTesting
 import AMText
 import Glibc
@@ -66,7 +67,10 @@ import Testing
         for path in ["/-/healthy", "/-/ready", "/api/amserver/v1/bootstrap", "/api/amserver/v1/alerts"] {
             #expect(try await node.get(path).status == 200, "\(path)")
         }
-        #expect(try await node.metric("alertmanager_http_requests_in_flight{method=\"get\"}") == 1)
+        // A request is counted until shortly after its response.
+        try await pollWhile {
+            try await node.metric("alertmanager_http_requests_in_flight{method=\"get\"}") != 1
+        }
         for client in clients { client.end() }
         node.server.stop()
     }
@@ -81,8 +85,13 @@ import Testing
     }
 
     @Test func `a response that took too long is replaced`() async throws {
-        let node = try TestNode(Self.plain, ["--web.timeout=1ns"])
-        let answer = try await node.get("/api/v2/status")
+        let node = try TestNode(Self.plain, ["--web.timeout=1ns"]) {
+            $0.journal.fileLayer = FreezingLayer.name
+        }
+        // The response waits for the disk, so it cannot overtake the timer.
+        FreezingLayer.freeze()
+        let answer = try? await node.silence("Late")
+        FreezingLayer.thaw()
         node.server.stop()
         #expect(answer == .init(status: 503, text: "Exceeded configured timeout of 1ns.\n"))
     }

@@ -140,7 +140,8 @@ import Testing
         let copy = TestFolder()
         for name in ["amserver.db", "amserver.db-wal"] { copy.write(name, node.folder.read("data/" + name)) }
         node.server.stop()
-        let journal = try SQLiteJournal.open(directory: copy.path, at: SystemClock.now().wall)
+        let journal = try SQLiteJournal.start(directory: copy.path, at: SystemClock.now().wall)
+        try #require(journal.failure == nil)
         let recovered = try journal.load()
         journal.close()
         let names = recovered.silences.values.flatMap { $0.matcherSets.joined() }.map { "\($0)" }

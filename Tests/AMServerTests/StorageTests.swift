@@ -39,7 +39,8 @@ import Testing
     private static func killed(_ node: TestNode) throws -> JournalContents {
         let copy = TestFolder()
         for name in ["amserver.db", "amserver.db-wal"] { copy.write(name, node.folder.read("data/" + name)) }
-        let journal = try SQLiteJournal.open(directory: copy.path, at: SystemClock.now().wall)
+        let journal = try SQLiteJournal.start(directory: copy.path, at: SystemClock.now().wall)
+        try #require(journal.failure == nil)
         defer { journal.close() }
         return try journal.load()
     }
@@ -189,7 +190,9 @@ import Testing
     }
 
     private static func removeData(_ node: TestNode) {
-        let data = node.folder.path + "/data"
+        // In one step, so that the server cannot restore files while others are still being removed.
+        let data = node.folder.path + "/removed"
+        rename(node.folder.path + "/data", data)
         for name in ProcessReader.names(in: data) { unlink(data + "/" + name) }
         rmdir(data)
     }

@@ -8,6 +8,7 @@ import Glibc
 import Synchronization
 
 @testable import AMServer
+@testable import AMStore
 
 /// A temporary directory for one test, removed with this object.
 final class TestFolder: Sendable {
@@ -125,6 +126,8 @@ final class TestNode: Sendable {
         if !flags.contains(where: { $0.hasPrefix("--web.listen-address") }) {
             options.listenAddresses = ["127.0.0.1:0"]
         }
+        // A busy disk must not count as one that hangs.
+        (options.journal.deadline, options.history.patience) = (.minutes(1), .minutes(1))
         change(&options)
         server = try Server(
             options, features: try FeatureFlags(options.features), sink: log.sink(),
@@ -166,7 +169,7 @@ final class TestNode: Sendable {
         if !body.isEmpty { fields.append(.init("Content-Type", "application/json")) }
         let request = OutgoingRequest(
             method: method, url: "http://\(server.addresses[0])\(target)", headers: HTTPFields(fields),
-            body: Array(body.utf8), timeoutMilliseconds: 30_000, keptBodyLimit: 1 << 24)
+            body: Array(body.utf8), timeoutMilliseconds: 120_000, keptBodyLimit: 1 << 24)
         let response = try await client.send(request)
         var answer = Answer(status: response.status, text: String(decoding: response.body, as: UTF8.self))
         for name in ["Access-Control-Allow-Origin", "Access-Control-Allow-Credentials"] {

@@ -8,6 +8,20 @@ import Testing
 
 /// The file of `--web.config.file` while the server runs.
 @Suite(.exclusive) struct WebAccessControlTests {
+    @Test(
+        arguments: [
+            ("''", .noClientCert), ("NoClientCert", .noClientCert), ("RequestClientCert", .requestClientCert),
+            ("RequireAnyClientCert", .requireAnyClientCert), ("RequireClientCert", .requireAnyClientCert),
+            ("VerifyClientCertIfGiven", .verifyClientCertIfGiven),
+            ("RequireAndVerifyClientCert", .requireAndVerifyClientCert),
+        ] as [(String, ServerTLS.ClientAuth)])
+    func `each client_auth_type selects its policy`(name: String, policy: ServerTLS.ClientAuth) throws {
+        let folder = TestFolder()
+        folder.write("web.yml", "tls_server_config: {cert: c, key: k, client_auth_type: \(name)}")
+        let accessControl = try WebAccessControl(path: folder.path + "/web.yml") { _ in }
+        #expect(try accessControl.tls().get().clientAuth == policy)
+    }
+
     @Test func `each change of the TLS settings applies to the next connection`() throws {
         let folder = TestFolder()
         let names = "client_auth_type: RequireAnyClientCert, client_allowed_sans: "

@@ -34,7 +34,7 @@ import Testing
 
     /// What a restart finds in the backup, which must be sound.
     private func restored() throws -> JournalContents {
-        let journal = try SQLiteJournal.open(directory: target, at: SystemClock.wall())
+        let journal = try SQLiteJournal.start(directory: target, at: SystemClock.wall()).working()
         defer { journal.close() }
         let contents = try journal.load()
         try journal.commit([])

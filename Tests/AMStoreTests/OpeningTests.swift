@@ -11,7 +11,7 @@ import Testing
 @Suite(.exclusive) struct OpeningTests {
     private static func rejection(of path: String) -> String? {
         do throws(JournalFailure) {
-            try SQLiteJournal.open(directory: path, at: .epoch).close()
+            try SQLiteJournal.start(directory: path, at: .epoch).working().close()
             return nil
         } catch {
             return error.text

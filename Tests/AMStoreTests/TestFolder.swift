@@ -87,8 +87,9 @@ final class TestFolder: Sendable {
         try SQLiteJournal.start(directory: path, options: options, at: Timestamp(seconds: 1_795_262_468))
     }
 
+    /// Opens the journal as a server does, and requires that it works.
     func open(_ options: JournalOptions = JournalOptions()) throws -> SQLiteJournal {
-        try SQLiteJournal.open(directory: path, options: options, at: Timestamp(seconds: 1_795_262_468))
+        try start(options).working()
     }
 
     /// The state that a restart would find.
@@ -96,6 +97,14 @@ final class TestFolder: Sendable {
         let journal = try open(options)
         defer { journal.close() }
         return try journal.load()
+    }
+}
+
+extension SQLiteJournal {
+    /// Throws the failure with which a server would run from memory.
+    func working() throws(JournalFailure) -> SQLiteJournal {
+        if let failure { throw failure }
+        return self
     }
 }
 

@@ -56,7 +56,7 @@ import Testing
     @Test func `files about which the volume says nothing for a while have not been removed`() throws {
         let place = TestFolder()
         let (data, away) = (place.path + "/data", place.path + "/away")
-        let journal = try SQLiteJournal.open(directory: data, at: .epoch)
+        let journal = try SQLiteJournal.start(directory: data, at: .epoch).working()
         // A link to itself gives an error that is not "no such file", as a stale handle does.
         rename(data, away)
         symlink("data", data)
@@ -129,7 +129,7 @@ import Testing
         for second in 0..<6 as Range<Int64> {
             folder.write("amserver.db", repeatElement(0x41, count: 5000))
             folder.write("amserver.db-wal", [1])
-            try SQLiteJournal.open(directory: folder.path, at: Timestamp(seconds: second)).close()
+            try SQLiteJournal.start(directory: folder.path, at: Timestamp(seconds: second)).working().close()
         }
         let kept = [0, 4, 5].map { "amserver.db.damaged-19700101T00000\($0)Z" }
         let names = folder.names.filter { $0.contains("damaged") && !$0.hasSuffix("-shm") }

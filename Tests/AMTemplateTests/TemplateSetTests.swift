@@ -49,7 +49,7 @@ import Testing
     @Test func `errors of files name the file, those of built-in texts do not`() throws {
         var set = TemplateSample.set
         try set.parse("{{ define \"a\" }}\n {{ .Nope }}{{ end }}", name: "a.tmpl")
-        try set.parse(builtIn: "{{ define \"b\" }}\n {{ .Nope }}{{ end }}", name: "")
+        try set.parse("{{ define \"b\" }}\n {{ .Nope }}{{ end }}", name: "")
         let reason = "executing \"%\" at <.Nope>: can't evaluate field Nope in type sample.Person"
         let seen = ["a", "b"].map { TemplateSample.render("{{ template \"\($0)\" . }}", in: set) }
         let wanted = [("a.tmpl", "a"), ("", "b")].map { file, name in

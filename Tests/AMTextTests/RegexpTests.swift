@@ -12,18 +12,14 @@ private func compileError(_ pattern: String) -> String? {
     }
 }
 
-/// All matches of a string in Go's way: not overlapping, and without an empty match directly after another
-/// one.
+/// The spans of each match.
 private func allMatches(_ regexp: Regexp, _ text: String) -> [[Int]] {
     var found: [[Int]] = []
-    var position = 0
-    var lastEnd = -1
-    while position <= text.utf8.count, let match = regexp.find(text, from: position) {
-        if !match.range.isEmpty || match.range.lowerBound != lastEnd { found.append(match.spans) }
-        lastEnd = match.range.upperBound
-        let next = text.utf8.index(text.startIndex, offsetBy: position)
-        let width = next < text.endIndex ? text.unicodeScalars[next].utf8.count : 1
-        position = lastEnd > position ? lastEnd : position + width
+    Array(text.utf8).withUnsafeBytes { bytes in
+        regexp.forEachMatch(bytes) { spans in
+            found.append(spans)
+            return true
+        }
     }
     return found
 }
@@ -64,25 +60,20 @@ private func allMatches(_ regexp: Regexp, _ text: String) -> [[Int]] {
     #expect(wrong == [])
 }
 
-@Test func `replacing and splitting match Go`() throws {
+@Test func `replacing matches Go`() throws {
     var wrong: [String] = []
     let cases = try VectorFile.json("regexp/replace.json")["cases"]?.array ?? []
     for each in cases {
-        let parts = (each.array ?? []).prefix(4).map { $0.string ?? "" }
-        let result = each[4]
+        let parts = (each.array ?? []).prefix(3).map { $0.string ?? "" }
+        let result = each[3]
         if let error = result?.string, error.hasPrefix("error parsing") {
-            if compileError(parts[1]) != error { wrong.append(parts[1]) }
+            if compileError(parts[0]) != error { wrong.append(parts[0]) }
             continue
         }
-        let regexp = try Regexp(parts[1])
-        let isRight =
-            parts[0] == "replace"
-            ? regexp.replaceAll(parts[2], with: parts[3]) == result?.string
-            : regexp.split(parts[2], limit: Int(parts[3]) ?? 0)
-                == (result?.array ?? []).map { $0.string ?? "" }
-        if !isRight { wrong.append("\(parts)") }
+        let regexp = try Regexp(parts[0])
+        if regexp.replaceAll(parts[1], with: parts[2]) != result?.string { wrong.append("\(parts)") }
     }
-    if cases.count < 300 { wrong.append("too few cases") }
+    if cases.count < 250 { wrong.append("too few cases") }
     #expect(wrong == [])
 }
 

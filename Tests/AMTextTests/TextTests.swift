@@ -103,9 +103,8 @@ import Testing
 }
 
 @Test func `the parts of a URL can be set`() throws {
-    var url = try GoURL(parsing: "http://h/x")
+    var url = try GoURL(parsing: "http://h/x#f%20g")
     url.setPath("/a b/ä")
     url.user = GoURL.User(name: "u@", password: "p:")
-    url.setFragment("f g")
     #expect(url.description == "http://u%40:p%3A@h/a%20b/%C3%A4#f%20g" && url.redacted.contains("xxxxx@h"))
 }

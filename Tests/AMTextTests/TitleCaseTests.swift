@@ -2,6 +2,10 @@ import AMText
 import Testing
 
 @Suite struct TitleCaseTests {
+    private static func title(_ bytes: UnsafeBufferPointer<UInt8>) -> [UInt8] {
+        TitleCase.title(bytes, limit: .max)
+    }
+
     private func run(_ text: String, _ map: (UnsafeBufferPointer<UInt8>) -> [UInt8]) -> String {
         String(decoding: Array(text.utf8).withUnsafeBufferPointer(map), as: UTF8.self)
     }
@@ -15,7 +19,7 @@ import Testing
             ("éa\u{301}b ABC\u{200B}DEF", "Éa\u{301}b Abc\u{200B}Def"), ("aกb aあb", "AกB AあB"),
             ("1st,2nd,a,b", "1St,2Nd,A,B"),
         ]
-        #expect(cases.map { run($0.0, TitleCase.title) } == cases.map(\.1))
+        #expect(cases.map { run($0.0, Self.title) } == cases.map(\.1))
     }
 
     @Test func `upper and lower case keep the number of characters`() {
@@ -29,7 +33,7 @@ import Testing
 
     @Test func `invalid bytes are replaced in upper case and kept in title case`() {
         let torn: [UInt8] = [0x61, 0xFF, 0x62, 0xC3]
-        let results = [TitleCase.upper, TitleCase.lower, TitleCase.title].map {
+        let results = [TitleCase.upper, TitleCase.lower, Self.title].map {
             torn.withUnsafeBufferPointer($0)
         }
         let expected: [[UInt8]] = [

@@ -40,19 +40,16 @@ enum Files {
     static func mesh(_ input: [UInt8]) {
         if let silences = try? ClusterCodec.decodeSilences(input) {
             for record in silences {
-                let written = ClusterCodec.encode(record)
-                _ = record.silence()
-                must((try? ClusterCodec.decodeSilence(written)) != nil, "an encoded silence is decoded")
+                let written = ClusterCodec.encode([record.silence()])
+                must((try? ClusterCodec.decodeSilences(written)) != nil, "an encoded silence is decoded")
             }
         }
         if let entries = try? ClusterCodec.decodeLogEntries(input) {
             for entry in entries {
-                let written = ClusterCodec.encode(entry)
-                must((try? ClusterCodec.decodeLogEntry(written)) != nil, "an encoded log entry is decoded")
+                let written = ClusterCodec.encode([entry])
+                must((try? ClusterCodec.decodeLogEntries(written)) != nil, "an encoded log entry is decoded")
             }
         }
-        _ = try? ClusterCodec.decodeSilence(input)
-        _ = try? ClusterCodec.decodeLogEntry(input)
         _ = try? ClusterCodec.decodePart(input)
         if let parts = try? ClusterCodec.decodeFullState(input) {
             let again = try? ClusterCodec.decodeFullState(ClusterCodec.encodeFullState(parts))

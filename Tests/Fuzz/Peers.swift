@@ -36,7 +36,8 @@ enum Peers {
     static func message(_ input: [UInt8]) {
         if let message = try? PeerMessage(parsing: input) {
             must(
-                (try? PeerMessage(parsing: message.encoded)) == message, "an encoded message is decoded"
+                (try? PeerMessage(parsing: message.encoded(withDifferences: false))) == message,
+                "an encoded message is decoded"
             )
             must(
                 (try? PeerMessage(parsing: message.encoded(withDifferences: true))) == message,

@@ -69,7 +69,7 @@ enum Telephones {
         let key = LogKey(groupKey: "{}:{}", receiver: "r", integration: "pushover", index: 0)
         var entry = LogEntry(
             key: key, timestamp: now, firing: [], resolved: [], receiverValues: values, expiresAt: now)
-        guard let receipt = ButtonReceipt(entry),
+        guard let receipt = ButtonReceipt(entry, ButtonReceipt.valueKey),
             let receipts = configuration.receiptSources[receipt.integration]
         else { return must(false, "a receipt is read back as it was written") }
         if case .failed(let text, _) = await receipts.send(.read(receipt), over: context(answer)) {
@@ -77,7 +77,7 @@ enum Telephones {
         }
         // A peer may send any value.
         entry.receiverValues[0].value = .text(String(decoding: answer.body, as: UTF8.self))
-        guard let foreign = ButtonReceipt(entry) else { return }
+        guard let foreign = ButtonReceipt(entry, ButtonReceipt.valueKey) else { return }
         must(ButtonReceipt.isValid(foreign.id), "a receipt can stand in a path")
         _ = foreign.isTooOld(at: now)
     }

@@ -104,7 +104,7 @@ enum Templates {
         var json: [UInt8] = []
         for value in values { try? TemplateJSON.append(value, to: &json) }
         _ = GoFormat.sprint(values)
-        _ = input.withUnsafeBufferPointer(TitleCase.title)
+        _ = input.withUnsafeBufferPointer { TitleCase.title($0, limit: .max) }
         _ = input.withUnsafeBufferPointer(TitleCase.upper)
     }
 }

@@ -49,9 +49,7 @@ enum Text {
         }
         let isMatch = whole.matches(sample)
         _ = plain.matches(sample)
-        _ = plain.find(sample)
         _ = plain.replaceAll(sample, with: "$1-${name}-$0")
-        _ = plain.split(sample)
         if let literals = Regexp.literalAlternatives(of: pattern) {
             // Swift strings can be equal although their bytes differ.
             let isListed = literals.contains { $0.utf8.elementsEqual(sample.utf8) }

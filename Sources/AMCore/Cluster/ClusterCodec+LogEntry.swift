@@ -2,13 +2,6 @@ import AMBytes
 import AMText
 
 extension ClusterCodec {
-    /// Encodes one record without a length prefix.
-    package static func encode(_ entry: LogEntry) -> [UInt8] {
-        var out = ProtobufWriter()
-        write(entry, to: &out)
-        return out.bytes
-    }
-
     static func write(_ entry: LogEntry, to out: inout ProtobufWriter) {
         out.message(1) { inner in
             inner.text(1, entry.key.groupKey)
@@ -32,11 +25,6 @@ extension ClusterCodec {
         }
         out.timestamp(2, entry.expiresAt)
         out.raw(entry.unknownFields.outer)
-    }
-
-    /// Decodes one record without a length prefix.
-    package static func decodeLogEntry(_ bytes: [UInt8]) throws(ClusterCodecError) -> LogEntry {
-        try logEntry(bytes[...])
     }
 
     private static func write(_ value: ReceiverValue, to out: inout ProtobufWriter) {

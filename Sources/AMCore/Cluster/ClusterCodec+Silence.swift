@@ -11,18 +11,6 @@ extension ClusterCodec {
         return out.bytes.count
     }
 
-    /// Encodes one record without a length prefix.
-    package static func encode(_ record: SilenceRecord) -> [UInt8] {
-        var out = ProtobufWriter()
-        write(record, withLegacyMatchers: true, to: &out)
-        return out.bytes
-    }
-
-    /// Decodes one record without a length prefix.
-    package static func decodeSilence(_ bytes: [UInt8]) throws(ClusterCodecError) -> SilenceRecord {
-        try silence(bytes[...])
-    }
-
     static func write(_ record: SilenceRecord, withLegacyMatchers: Bool, to out: inout ProtobufWriter) {
         out.message(1) { inner in
             inner.text(1, record.id)

@@ -32,9 +32,6 @@ package struct LabelTable: Sendable {
     /// Creates a read-only table over the labels of a view. It cannot look up or add labels.
     init(reading texts: LabelTexts) { (self.texts, minUnusedBeforeReuse) = (texts, .max) }
 
-    /// All label numbers are below this.
-    package var bound: Int { texts.entries.count }
-
     /// The number of a name, if it is in use.
     package func nameID(_ name: String) -> UInt32? {
         name.withBytes { lookUpName($0) }

@@ -31,11 +31,6 @@ struct OfferQueue: Sendable {
 
     mutating func add(_ slot: AlertSlot) { current.insert(slot) }
 
-    /// Whether the offer of an alert has not been sent yet.
-    func contains(_ slot: AlertSlot) -> Bool {
-        current.contains(slot) || previous.contains(slot) || overdue.contains(slot)
-    }
-
     /// Ends a round and returns the alerts to offer to all peers, in ascending order.
     mutating func endRound() -> [AlertSlot] {
         var due = overdue

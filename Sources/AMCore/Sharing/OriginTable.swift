@@ -22,7 +22,6 @@ package struct OriginTable: Sendable {
     /// The number of this node.
     package static let own: UInt16 = 0
 
-    package var count: Int { numbers.count }
     /// Whether a name must be removed before a new one fits.
     package var isFull: Bool { numbers.count >= limit }
 

@@ -6,9 +6,6 @@ extension PeerMessage {
     /// The format version that this version writes. Later versions may add fields, which this one skips.
     static let version: UInt64 = 1
 
-    /// The encoded message, in the form that every AMServer node reads.
-    package var encoded: [UInt8] { encoded(withDifferences: false) }
-
     /// Encodes the message. With `withDifferences`, alerts are delta-encoded, which only nodes with
     /// `PeerMetadata.knowsOffers` can read.
     /// Source: docs/internals/cluster-protocol.md, "Between AMServer nodes".

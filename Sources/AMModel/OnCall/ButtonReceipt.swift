@@ -42,9 +42,7 @@ package struct ButtonReceipt: Sendable, Hashable {
             + replaced.map { .init(key: replacedKey, value: $0.value) }
     }
 
-    /// Reads the latest receipt of an entry. Returns nil if the entry has no valid receipt.
-    package init?(_ entry: LogEntry) { self.init(entry, Self.valueKey) }
-
+    /// Reads the receipt that an entry has under `valueKey`. Returns nil if there is no valid one.
     package init?(_ entry: LogEntry, _ valueKey: String) {
         guard case .text(let text) = entry.receiverValues.first(where: { $0.key == valueKey })?.value else {
             return nil

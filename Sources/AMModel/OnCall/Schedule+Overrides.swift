@@ -14,19 +14,6 @@ extension Schedule {
         cover(at: moment)?.override.standIn ?? participantInFile(at: moment)
     }
 
-    /// Returns who has the shift, and the handovers at its start and end. Unlike a result of `periods`, the
-    /// shift is not split where an override begins or ends but the participant stays the same.
-    package func shift(at moment: Timestamp) -> Period {
-        var (start, lookBack) = (Timestamp?.none, GoDuration.zero)
-        while start == nil, lookBack < Self.horizon {
-            lookBack = min(max(lookBack * 4, .hours(24)), Self.horizon)
-            start = lastHandover(after: moment - lookBack, until: moment)
-        }
-        return Period(
-            participant: participant(at: moment), startsAt: start,
-            endsAt: handover(after: moment, until: moment + Self.horizon), cover: cover(at: moment))
-    }
-
     /// The last time after `moment`, and not after `limit`, at which another participant takes over.
     package func lastHandover(after moment: Timestamp, until limit: Timestamp) -> Timestamp? {
         var last: Timestamp?

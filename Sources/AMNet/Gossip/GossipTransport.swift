@@ -27,7 +27,7 @@ package final class GossipTransport: Sendable {
 
     /// Where the node listens for packets and streams.
     package let boundEndpoint: Endpoint
-    private let shared: GossipShared
+    let shared: GossipShared
     private let listener: CInt
     /// Nil with TLS.
     private let packets: PacketSocket?

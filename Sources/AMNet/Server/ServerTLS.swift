@@ -12,20 +12,6 @@ package struct ServerTLS: Sendable, Equatable {
         case verifyClientCertIfGiven
         /// A certificate from a trusted CA is required.
         case requireAndVerifyClientCert
-
-        /// Reads a `client_auth_type`.
-        /// Source: exporter-toolkit web/tls_config.go `ConfigToTLSConfig`.
-        /// - Throws: `invalid ClientAuth: X`.
-        package init(name: String) throws(HTTPServerError) {
-            switch name {
-            case "", "NoClientCert": self = .noClientCert
-            case "RequestClientCert": self = .requestClientCert
-            case "RequireAnyClientCert", "RequireClientCert": self = .requireAnyClientCert
-            case "VerifyClientCertIfGiven": self = .verifyClientCertIfGiven
-            case "RequireAndVerifyClientCert": self = .requireAndVerifyClientCert
-            default: throw HTTPServerError(.tls, "invalid ClientAuth: \(name)")
-            }
-        }
     }
 
     /// The certificate chain, with the server's certificate first. In PEM format.

@@ -42,23 +42,6 @@ package struct MessageTemplate: Sendable {
 
     /// Whether the result is always empty.
     package var isEmpty: Bool { source.isEmpty }
-
-    /// Renders the template with data that do not come from a notification.
-    /// - Parameters:
-    ///   - labels: The templates that route labels may call, or nil if the route labels are already rendered.
-    ///   - asPointer: Whether the template gets a Go pointer to the data, as it does in the server. This only
-    ///     changes the type names that are printed, for example in error messages.
-    /// - Throws: `TemplateError` with Go's error message.
-    package func rendered(
-        _ data: TemplateData, at moment: Timestamp, routeLabelsIn labels: TemplateSet?, asPointer: Bool
-    ) throws(TemplateError) -> TemplateText {
-        guard let compiled else { return TemplateText(source) }
-        let scope = labels.flatMap { set in
-            data.routeLabels.map { RouteLabelScope($0) { MessageTemplate($0.string, as: .text, in: set) } }
-        }
-        return try compiled.render(
-            asPointer ? .pointer(data) : .object(data), at: moment, attachment: scope)
-    }
 }
 
 extension IntegrationResources {

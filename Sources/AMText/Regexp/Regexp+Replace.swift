@@ -1,8 +1,8 @@
-// Replacing and splitting as Go's regexp does.
+// Replacing as Go's regexp does.
 extension Regexp {
     /// Calls `body` with the spans of each match that Go would report: from left to right, not overlapping,
     /// and without an empty match directly after another match.
-    private func forEachMatch(_ text: UnsafeRawBufferPointer, _ body: ([Int]) -> Bool) {
+    package func forEachMatch(_ text: UnsafeRawBufferPointer, _ body: ([Int]) -> Bool) {
         var spans: [Int] = []
         var position = 0
         var lastEnd = -1
@@ -41,30 +41,6 @@ extension Regexp {
             }
             _ = out.append(bytes[copied...], limit: limit)
             return String(decoding: out, as: UTF8.self)
-        }
-    }
-
-    /// The parts of a string between the matches: all if `limit` is negative, otherwise at most `limit`, with
-    /// the rest of the text in the last one.
-    /// Source: Go Regexp.Split.
-    package func split(_ text: String, limit: Int = -1) -> [String] {
-        if limit == 0 { return [] }
-        if text.isEmpty && !pattern.isEmpty { return [""] }
-        return withBytes(text) { bytes in
-            var pieces: [String] = []
-            var begin = 0
-            var end = 0
-            var left = limit
-            forEachMatch(bytes) { spans in
-                if limit > 0 && (pieces.count == limit - 1 || left == 0) { return false }
-                left -= 1
-                end = spans[0]
-                if spans[1] != 0 { pieces.append(String(decoding: bytes[begin..<end], as: UTF8.self)) }
-                begin = spans[1]
-                return true
-            }
-            if end != bytes.count { pieces.append(String(decoding: bytes[begin...], as: UTF8.self)) }
-            return pieces
         }
     }
 

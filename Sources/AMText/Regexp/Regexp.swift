@@ -95,14 +95,6 @@ package final class Regexp: Sendable {
         am_re2_find(handle, text.baseAddress, text.count, 0, nil, 0)
     }
 
-    /// The leftmost match that begins at or after `from`; the first alternative is preferred.
-    package func find(_ text: String, from: Int = 0) -> RegexpMatch? {
-        withBytes(text) { bytes in
-            var spans: [Int] = []
-            return find(bytes, from: from, spans: &spans) ? RegexpMatch(spans: spans) : nil
-        }
-    }
-
     /// Finds the leftmost match that begins at or after `from`.
     /// - Parameter spans: Receives the start and end of the whole match and of each group, or −1 for a group
     ///   that did not participate.
@@ -123,20 +115,5 @@ package final class Regexp: Sendable {
         }
         var copy = text
         return copy.withUTF8 { body(UnsafeRawBufferPointer($0)) }
-    }
-}
-
-/// Where a regular expression matched.
-package struct RegexpMatch: Sendable, Equatable {
-    /// The start and end byte offsets of the whole match and of each group, or −1 for a group that did not
-    /// participate.
-    package let spans: [Int]
-
-    package var range: Range<Int> { spans[0]..<spans[1] }
-
-    /// The range of a group; nil if it took no part or does not exist.
-    package func group(_ index: Int) -> Range<Int>? {
-        guard index >= 0, 2 * index + 1 < spans.count, spans[2 * index] >= 0 else { return nil }
-        return spans[2 * index]..<spans[2 * index + 1]
     }
 }

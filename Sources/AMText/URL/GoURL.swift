@@ -43,12 +43,6 @@ package struct GoURL: Sendable, Hashable {
         escapedPath = decoded == "*" ? "*" : URLEscape.encode(decoded, .path)
     }
 
-    /// Sets the fragment from decoded text.
-    package mutating func setFragment(_ decoded: String) {
-        fragment = decoded
-        escapedFragment = URLEscape.encode(decoded, .fragment)
-    }
-
     /// The host without its port and without brackets.
     package var hostname: String {
         let end = host.utf8.lastIndex(of: UInt8(ascii: "]"))

@@ -79,29 +79,3 @@ struct APIRouter {
 struct APIError: Error, Equatable {
     var text: String
 }
-
-/// The forms of a UUID that the OpenAPI schema accepts. Source: google/uuid Parse, through go-openapi/strfmt.
-enum UUIDForm {
-    /// Whether a string is a UUID: with or without dashes, after `urn:uuid:`, or in braces. Case-insensitive.
-    static func isValid(_ text: String) -> Bool {
-        let bytes = Array(text.utf8)
-        switch bytes.count {
-        case 32: return bytes.allSatisfy { hexDigit($0) != nil }
-        case 36: return isDashed(bytes[...])
-        case 38:
-            return bytes[0] == UInt8(ascii: "{") && bytes[37] == UInt8(ascii: "}") && isDashed(bytes[1..<37])
-        case 45:
-            let start = String(decoding: bytes[..<9], as: UTF8.self)
-            return start.lowercased() == "urn:uuid:" && isDashed(bytes[9...])
-        default: return false
-        }
-    }
-
-    private static func isDashed(_ bytes: ArraySlice<UInt8>) -> Bool {
-        for (i, byte) in bytes.enumerated() {
-            let isDash = [8, 13, 18, 23].contains(i)
-            if isDash ? byte != UInt8(ascii: "-") : hexDigit(byte) == nil { return false }
-        }
-        return true
-    }
-}

@@ -40,7 +40,7 @@ enum SilencesEndpoint {
     /// GET /silence/{id}.
     static func get(_ call: inout EndpointCall) -> WebAction {
         let id = call.parameter
-        guard UUIDForm.isValid(id) else { return .answer(invalid(id: id)) }
+        guard UUIDText.isValid(id) else { return .answer(invalid(id: id)) }
         return .read { context in
             guard let silence = context.view.silence(id: id) else { return Responses.empty(404) }
             if silence.matcherSets.count > 1 { return tooManySets(silence) }
@@ -54,7 +54,7 @@ enum SilencesEndpoint {
     /// DELETE /silence/{id}.
     static func delete(_ call: inout EndpointCall) -> WebAction {
         let (id, caller) = (call.parameter, call.caller)
-        guard UUIDForm.isValid(id) else { return .answer(invalid(id: id)) }
+        guard UUIDText.isValid(id) else { return .answer(invalid(id: id)) }
         return .input({ .expireSilence(id: id, $0, user: caller.name, permission: caller.silences) }) {
             reply in
             switch reply {

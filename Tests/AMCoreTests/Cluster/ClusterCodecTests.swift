@@ -138,8 +138,11 @@ import Testing
     @Test func `a single record is decoded like one within a state`() throws {
         let silences = try ClusterCodec.decodeSilences(VectorFile.read("gossip/snapshot-legacy-silences.bin"))
         let entries = try ClusterCodec.decodeLogEntries(VectorFile.read("gossip/snapshot-legacy-nflog.bin"))
-        #expect(try silences.map { try ClusterCodec.decodeSilence(ClusterCodec.encode($0)) } == silences)
-        #expect(try entries.map { try ClusterCodec.decodeLogEntry(ClusterCodec.encode($0)) } == entries)
+        #expect(
+            try silences.flatMap { try ClusterCodec.decodeSilences(ClusterCodec.encode([$0.silence()])) }
+                == silences)
+        #expect(
+            try entries.flatMap { try ClusterCodec.decodeLogEntries(ClusterCodec.encode([$0])) } == entries)
     }
 
     /// A protobuf field of type bytes. The tag of numbers from 16 to 2047 takes two bytes.
@@ -156,11 +159,11 @@ import Testing
             + field(40, [1, 2, 3])
         let bytes =
             field(1, inner) + field(2, [0x08, 0x05]) + [0x1D, 9, 9, 9, 9] + [0x23, 0x08, 0x01, 0x24]
-        let record = try ClusterCodec.decodeSilence(bytes)
+        let record = try #require(try ClusterCodec.decodeSilences([UInt8(bytes.count)] + bytes).first)
         let silence = record.silence()
-        let again = ClusterCodec.encode(SilenceRecord(silence))
+        let again = ClusterCodec.encode([silence])
         let tail = Array(again.suffix(9))
-        #expect(try ClusterCodec.decodeSilence(again) == record)
+        #expect(try ClusterCodec.decodeSilences(again) == [record])
         #expect(tail == Array(bytes.suffix(9)))
         #expect(
             [silence.isBroken, silence.matches(["a": "x"]), silence.matches([:])] == [true, false, false])

@@ -103,15 +103,9 @@ import Testing
         #expect(wrong == [])
     }
 
-    @Test func `alerts are named in logs by their name and seven digits, lists by counts`() {
-        let fingerprint = Fingerprint(of: ["alertname": "A"])
-        #expect(
-            [
-                AlertText.name("A", fingerprint, isResolved: false),
-                AlertText.name("", fingerprint, isResolved: true),
-                AlertText.counts(of: ["B", "A", "B", "B"]),
-                AlertText.counts(of: []),
-            ] == ["A[d2c6efc][active]", "[d2c6efc][resolved]", "B: 3, A: 1", ""])
+    @Test func `alerts are counted by name in logs`() {
+        #expect(AlertText.counts(of: ["B", "A", "B", "B"]) == "B: 3, A: 1")
+        #expect(AlertText.counts(of: []) == "")
     }
 
     @Test func `which names are valid depends on the dialect`() {

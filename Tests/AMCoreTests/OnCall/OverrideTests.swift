@@ -158,8 +158,10 @@ struct OverrideTests {
         var scene = EngineScene(.rotating())
         scene.set(.override(by: "two", 100...400), at: 0)
         let schedule = try #require(scene.value.view().settings.schedule(named: "rota"))
-        let shift = schedule.shift(at: scene.wall(500_000))
-        #expect([shift.startsAt, shift.endsAt] == [100, 300 + 7 * 86_400].map(scene.wall))
+        let moment = scene.wall(500_000)
+        #expect(schedule.lastHandover(after: scene.wall(0), until: moment) == scene.wall(100))
+        #expect(
+            schedule.handover(after: moment, until: scene.wall(1_000_000)) == scene.wall(300 + 7 * 86_400))
         let periods = schedule.periods(from: scene.wall(100), to: scene.wall(500))
         #expect(periods.map(\.startsAt) == [100, 300, 400].map(scene.wall))
         #expect(periods.map(\.cover?.replaces) == ["one", "two", nil])

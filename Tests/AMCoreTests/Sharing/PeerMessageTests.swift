@@ -104,7 +104,7 @@ import Testing
     @Test func `the alerts of one rule are written as differences`() throws {
         let message = similarAlerts(50, length: 600)
         let bytes = message.encoded(withDifferences: true)
-        #expect(4 * bytes.count < message.encoded.count)
+        #expect(4 * bytes.count < message.encoded(withDifferences: false).count)
         #expect(try PeerMessage(parsing: bytes) == message)
     }
 
@@ -124,7 +124,7 @@ import Testing
         ] as [(UInt64, [UInt8])])
     func `a record whose difference is invalid is left out`(base: UInt64, difference: [UInt8]) throws {
         let message = similarAlerts(1, length: 40)
-        var out = ProtobufWriter(appendingTo: message.encoded)
+        var out = ProtobufWriter(appendingTo: message.encoded(withDifferences: false))
         out.message(7) { record in
             record.uint(4, base)
             record.bytes(5, difference)
@@ -139,17 +139,17 @@ import Testing
         // The version, the sender, a name, and a list of nodes through which no alert came.
         let bytes: [UInt8] = [8, 1, 18, 1, 0x61, 0x32, 1, 0x62, 0x2A, 3, 18, 1, 0]
         let message = try PeerMessage(parsing: bytes)
-        let again = try PeerMessage(parsing: message.encoded)
+        let again = try PeerMessage(parsing: message.encoded(withDifferences: false))
         #expect(message.names.count == 1 && message.missingSenders.via.isEmpty && again == message)
     }
 
     @Test func `unknown fields are skipped, and another version is refused`() throws {
         var random = TestRandom(seed: 4)
         let message = message(&random)
-        var out = ProtobufWriter(appendingTo: message.encoded)
+        var out = ProtobufWriter(appendingTo: message.encoded(withDifferences: false))
         out.text(99, "later")
         out.message(98) { $0.uint(1, 5) }
-        var newer = ProtobufWriter(appendingTo: message.encoded)
+        var newer = ProtobufWriter(appendingTo: message.encoded(withDifferences: false))
         newer.uint(1, 2)
         let read = try PeerMessage(parsing: out.bytes)
         #expect(throws: PeerMessageError.version(2)) { try PeerMessage(parsing: newer.bytes) }
@@ -170,7 +170,7 @@ import Testing
             }
             if let message = try? PeerMessage(parsing: bytes) {
                 read += 1
-                let again = try? PeerMessage(parsing: message.encoded)
+                let again = try? PeerMessage(parsing: message.encoded(withDifferences: false))
                 #expect(again == message)
             }
         }

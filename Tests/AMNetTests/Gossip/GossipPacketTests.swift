@@ -38,12 +38,12 @@ import Testing
         #expect([packet, stream] == ["packet 1: [7]", "in ping 5"])
     }
 
-    @Test func `packets beyond the limit are dropped and counted`() throws {
+    @Test func `packets beyond the limit are dropped and counted`() async throws {
         let a = try TestGossipNode()
         let b = try TestGossipNode { $0.limits.waitingPackets = 8 }
         for number in 0..<50 { a.transport.perform(.send(to: b.endpoint, [UInt8(number)])) }
         var seen = (0..<8).map { _ in b.next() }
-        while b.transport.counts.packetsDropped < 42 { sched_yield() }
+        try await pollWhile { b.transport.counts.packetsDropped < 42 }
         b.transport.didHandlePackets(8)
         a.transport.perform(.send(to: b.endpoint, [99]))
         seen.append(b.next())

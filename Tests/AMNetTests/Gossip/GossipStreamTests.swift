@@ -1,9 +1,11 @@
 import AMBytes
 import AMGossip
-import AMNet
 import AMTesting
 import Glibc
+import NIOPosix
 import Testing
+
+@testable import AMNet
 
 @Suite(.exclusive) struct GossipStreamTests {
     /// Sends a stream from one node to the other, which responds with `answer`. Returns the events of both.
@@ -63,12 +65,15 @@ import Testing
         let a = try TestGossipNode()
         let b = try TestGossipNode()
         let zeros = StreamMessage.user([UInt8](repeating: 0, count: 500_000))
-        // Decompressing these takes a while, though they are only a few bytes.
+        // Occupies the threads that decompress, until the packet has arrived.
+        let gate = BlockingQueue<Void>()
+        for _ in 0..<8 { b.transport.shared.coders.submit { _ in _ = gate.take(within: 120_000) } }
         let bytes = zeros.encoded(WireForm(), isDialling: true)
         let clients = try (0..<4).map { _ in try RawClient(b.port) }
         for client in clients { client.send(bytes) }
         a.transport.perform(.send(to: b.endpoint, [1]))
         let first = b.next()
+        for _ in 0..<8 { gate.put(()) }
         a.transport.perform(Sample.dial(1, Sample.ping(1), to: b.endpoint, awaitsAnswer: false))
         let rest = Set((0..<5).map { _ in b.next() })
         #expect(first == "packet 1: [1]")
@@ -167,19 +172,23 @@ import Testing
     }
 
     @Test func `an incomplete stream is reported, an empty one is not`() throws {
-        let b = try TestGossipNode { $0.streamTimeout = .milliseconds(300) }
+        let b = try TestGossipNode()
         let bytes = Sample.state(5_000).encoded(WireForm(), isDialling: true)
         // Like a check whether the port is open.
         try RawClient(b.port).finish()
         let cut = try RawClient(b.port)
         cut.send(bytes.dropLast(100))
         cut.finish()
-        let first = b.next()
+        #expect(b.next() == "in failed: unexpected EOF")
+    }
+
+    @Test func `a stream that stalls is reported and closed at the timeout`() throws {
+        let b = try TestGossipNode(starts: false) { $0.streamTimeout = .milliseconds(300) }
         let slow = try RawClient(b.port)
-        slow.send(bytes.dropLast(100))
-        let second = b.next()
-        let end = slow.readToEnd()
-        #expect([first, second, end] == ["in failed: unexpected EOF", "in failed: i/o timeout", ""])
+        slow.send(Sample.state(5_000).encoded(WireForm(), isDialling: true).dropLast(100))
+        b.start()
+        #expect(b.next() == "in failed: i/o timeout")
+        #expect(slow.readToEnd() == "")
     }
 
     @Test func `a message is not lost if its sender closes the connection at once`() throws {

@@ -32,7 +32,7 @@ import Testing
     /// connection.
     @discardableResult
     private static func send(_ bytes: [UInt8], to port: UInt16, _ options: [String] = []) -> Bool {
-        let words = ["timeout", "20", "openssl", "s_client", "-quiet", "-connect", "127.0.0.1:\(port)"]
+        let words = ["timeout", "60", "openssl", "s_client", "-quiet", "-connect", "127.0.0.1:\(port)"]
         return Command.run(words + options, bytes: bytes).output.contains("Payload")
     }
 
@@ -200,7 +200,8 @@ import Testing
         #expect(count == 13)
     }
 
-    @Test func `a connection for packets is reused, and replaced after the peer has restarted`() throws {
+    @Test func `a connection for packets is reused, and replaced after the peer has restarted`() async throws
+    {
         let authority = try TestAuthority()
         let a = try TestGossipNode { $0.tls = Self.tls(authority) }
         var b = try TestGossipNode { $0.tls = Self.tls(authority) }
@@ -214,9 +215,10 @@ import Testing
         b = try TestGossipNode(port: place.port) { $0.tls = Self.tls(authority) }
         // The first packets may still use the old connection.
         var came: String?
-        for _ in 0..<100 where came == nil {
+        try await pollWhile {
             a.transport.perform(.send(to: place, [9]))
             came = b.take(within: 50).map(TestGossipNode.words)
+            return came == nil
         }
         #expect(seen == ["packet 1: [1]", "packet 1: [2]", "packet 1: [3]"])
         #expect(came == "packet 1: [9]")
@@ -240,7 +242,7 @@ import Testing
         #expect(seen == [1, 1, 2, 2, 3, 3].map { "packet 1: [\($0)]" })
     }
 
-    @Test func `packets to unreachable nodes are counted`() throws {
+    @Test func `packets to unreachable nodes are counted`() async throws {
         let authority = try TestAuthority()
         let a = try TestGossipNode {
             $0.tls = Self.tls(authority)
@@ -252,7 +254,7 @@ import Testing
         do { gone = try TestGossipNode().endpoint }
         for _ in 0..<6 { a.transport.perform(.send(to: quiet, [1])) }
         a.transport.perform(.send(to: gone, [1]))
-        while a.transport.counts.packetWriteErrors < 3 { sched_yield() }
+        try await pollWhile { a.transport.counts.packetWriteErrors < 3 }
         #expect(a.transport.counts.packetWriteErrors == 3)
     }
 

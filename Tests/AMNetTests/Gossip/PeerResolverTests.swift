@@ -64,19 +64,27 @@ import Testing
         #expect(calls.withLock { $0 } == 4)
     }
 
-    @Test func `a lookup that hangs ends at the limit and does not delay others`() {
-        let hanging = BlockingQueue<Int>()
+    @Test func `a lookup that hangs ends at the limit and does not delay later requests`() {
+        let hanging = BlockingQueue<Void>()
+        defer { hanging.put(()) }
         let resolver = PeerResolver(pause: .zero) { host in
-            if host == "slow" { _ = hanging.take() }
+            if host == "slow" { _ = hanging.take(within: 300_000) }
             return Self.found("10.0.0.1")
         }
-        var request = PeerResolver.Request(peers: ["slow:1", "quick:2"])
+        var request = PeerResolver.Request(peers: ["slow:1", "10.0.0.1:2"])
         request.limit = .milliseconds(100)
-        let first = resolve(resolver, request)
-        request.peers = ["quick:3"]
-        let second = resolve(resolver, request)
-        hanging.put(1)
-        #expect([first, second] == [["10.0.0.1:2", "slow:1: lookup slow: i/o timeout"], ["10.0.0.1:3"]])
+        #expect(resolve(resolver, request) == ["10.0.0.1:2", "slow:1: lookup slow: i/o timeout"])
+        #expect(resolve(resolver, PeerResolver.Request(peers: ["quick:3"])) == ["10.0.0.1:3"])
+    }
+
+    @Test func `a lookup does not wait for an earlier one of its request`() {
+        let quickHasBegun = BlockingQueue<Void>()
+        let resolver = PeerResolver(pause: .zero) { host in
+            if host == "slow" { _ = quickHasBegun.take() } else { quickHasBegun.put(()) }
+            return Self.found("10.0.0.1")
+        }
+        let request = PeerResolver.Request(peers: ["slow:1", "quick:2"])
+        #expect(resolve(resolver, request) == ["10.0.0.1:1", "10.0.0.1:2"])
     }
 
     @Test func `the default resolver uses the system's`() {

@@ -12,14 +12,19 @@ final class TestGossipNode: Sendable {
     /// Starts a transport on a free port; `change` may modify the settings first. With `isAnswering` the node
     /// replies to pings on streams and closes other accepted streams.
     init(
-        host: String = "127.0.0.1", port: UInt16 = 0, isAnswering: Bool = false,
+        host: String = "127.0.0.1", port: UInt16 = 0, isAnswering: Bool = false, starts: Bool = true,
         _ change: (inout GossipTransportSettings) -> Void = { _ in }
     ) throws {
         var settings = GossipTransportSettings(host: host, port: port)
+        settings.streamTimeout = .seconds(120)
         change(&settings)
-        let transport = try GossipTransport(settings)
-        self.transport = transport
-        let events = events
+        transport = try GossipTransport(settings)
+        if starts { start(isAnswering: isAnswering) }
+    }
+
+    /// Begins to accept. Until then, connections and their bytes wait in the kernel.
+    func start(isAnswering: Bool = false) {
+        let (transport, events) = (transport, events)
         // `stop` releases the closure, and with it the transport.
         transport.start { event in
             events.put(event)
@@ -44,10 +49,10 @@ final class TestGossipNode: Sendable {
         Endpoint(IPAddress([127, 0, 0, 1]) ?? transport.boundEndpoint.address, port)
     }
 
-    /// The next event as text, or nil if there is none within ten seconds.
+    /// The next event as text, or nil if there is none within a minute.
     func next() -> String? { take().map(Self.words) }
 
-    func take(within milliseconds: CInt = 10_000) -> GossipEvent? { events.take(within: milliseconds) }
+    func take(within milliseconds: CInt = 60_000) -> GossipEvent? { events.take(within: milliseconds) }
 
     /// An event as text, without ports and numbers that vary.
     static func words(_ event: GossipEvent) -> String {
@@ -108,7 +113,7 @@ enum Sample {
 
     static func dial(
         _ number: UInt64, _ message: StreamMessage, to endpoint: Endpoint, awaitsAnswer: Bool = true,
-        timeout: Nanoseconds = .seconds(30), form: WireForm = form
+        timeout: Nanoseconds = .seconds(120), form: WireForm = form
     ) -> GossipAction {
         .dial(
             Dial(

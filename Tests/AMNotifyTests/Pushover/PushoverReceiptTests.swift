@@ -41,7 +41,7 @@ struct PushoverReceiptTests {
         let values = try #require(try await kept("ack_button: true"))
         let entry = LogEntry(
             key: key, timestamp: .zero, firing: [], resolved: [], receiverValues: values, expiresAt: .zero)
-        return try #require(ButtonReceipt(entry))
+        return try #require(ButtonReceipt(entry, ButtonReceipt.valueKey))
     }
 
     @Test func `only a message of priority 2 with a button keeps its receipt`() async throws {

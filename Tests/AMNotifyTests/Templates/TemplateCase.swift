@@ -1,10 +1,11 @@
 import AMBytes
 import AMConfig
-import AMNotify
 import AMTemplate
 import AMTesting
 import AMText
 import Glibc
+
+@testable import AMNotify
 
 /// A captured case of rendering.
 struct TemplateCase {
@@ -89,9 +90,14 @@ struct TemplateCase {
         let data = try TemplateData(json: json["data"] ?? .object([]))
         let engine = json["mode"]?.string == "html" ? TemplateSet.Engine.html : .text
         let template = MessageTemplate(json["template"]?.string ?? "", as: engine, in: set)
+        guard let compiled = template.compiled else { return .output(Array(template.source.utf8)) }
+        // The server passes a pointer, and has rendered the route labels before.
+        let scope = (asPointer ? nil : data.routeLabels).map { labels in
+            RouteLabelScope(labels) { MessageTemplate($0.string, as: .text, in: set) }
+        }
         do throws(TemplateError) {
-            let text = try template.rendered(
-                data, at: Self.moment, routeLabelsIn: asPointer ? nil : set, asPointer: asPointer)
+            let text = try compiled.render(
+                asPointer ? .pointer(data) : .object(data), at: Self.moment, attachment: scope)
             return .output(text.bytes)
         } catch {
             return .error(error.message)
