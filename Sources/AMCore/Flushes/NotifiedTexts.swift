@@ -106,6 +106,7 @@ extension NotifiedAlert {
             var notified = NotifiedAlert(
                 table[taken: alert.slot].fingerprint, index: index, of: all, times: alert.times,
                 isResolved: alert.isResolved)
+            notified.isUnconfirmed = alert.life == .unconfirmed
             if !notified.isResolved, let author = author(position) { notified.acknowledgedBy = author }
             if alert.isResolved, tables.hasTimedOut(alert.slot, alert.times) {
                 notified.annotations = LabelSet(notified.annotations.labels + [EndAnnotation.timedOut])

@@ -71,10 +71,11 @@ extension Schedule {
 }
 
 extension HandoverNotice {
-    /// The alert as it is sent, with its summary.
+    /// The alert as it is sent, with its summary. That is also its description, which is all that many templates print.
     func summarizedAlert(of schedule: Schedule, _ tables: Tables, at now: Timestamp) -> NotifiedAlert {
-        if case .change(let summary) = kind { return alert(annotations: ["summary": summary]) }
+        func annotations(_ text: String) -> LabelSet { ["summary": text, "description": text] }
+        if case .change(let summary) = kind { return alert(annotations: annotations(summary)) }
         let summary = HandoverSummary(self, of: schedule, tables, at: now)
-        return alert(annotations: ["summary": summary.text], until: summary.end)
+        return alert(annotations: annotations(summary.text), until: summary.end)
     }
 }

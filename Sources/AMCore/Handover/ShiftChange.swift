@@ -72,7 +72,10 @@ struct ShiftChange {
     }
 
     /// For example:
-    /// `Override created by one. two takes rota from one: Mon 19 Jan 09:00 CET to Mon 26 Jan 09:00 CET.`
+    ///
+    ///     Override created by one.
+    ///     two takes rota from one: Mon 19 Jan 09:00 CET to Mon 26 Jan 09:00 CET.
+    ///     Changed on Fri 16 Jan 14:30:05 CET.
     private func summary(of transfers: [ShiftTransfer], _ settings: Settings) -> String {
         let openings = transfers.map {
             "\($0.shift.participant) takes \($0.shift.schedule) from \($0.previous)"
@@ -87,11 +90,13 @@ struct ShiftChange {
         if unlisted > 0 {
             sentences.append("\(unlisted) more \(unlisted == 1 ? "shift changes" : "shifts change") hands.")
         }
+        let zone = settings.asSchedule(transfers[0].shift.schedule).zone(at: transfers[0].shift.startsAt)
         if let distantEnd {
-            let zone = settings.asSchedule(transfers[0].shift.schedule).zone(at: transfers[0].shift.startsAt)
             sentences.append("Only 90 days are listed; the change lasts until \(text(distantEnd, in: zone)).")
         }
-        return sentences.joined(separator: " ")
+        // With seconds, because a correction through another node may overtake the notice that it corrects.
+        sentences.append("Changed on \(GoTimeLayout("Mon 2 Jan 15:04:05 MST").format(now, in: zone)).")
+        return sentences.joined(separator: "\n")
     }
 
     private func times(of shifts: [ShiftSwap.Shift], in schedule: Schedule) -> String {

@@ -134,10 +134,13 @@ struct Delivery: Sendable {
     }
 
     /// The alerts of the previous attempt, or nil if the selection or a state has changed. Reusing them gives
-    /// a retry the same body, as in Alertmanager.
+    /// a retry the same body, as in Alertmanager. Only an alert that was confirmed meanwhile loses its mark.
     func sentAlerts(among positions: [Int]) -> SentAlerts? {
-        guard let sent, sent.positions == positions else { return nil }
+        guard var sent, sent.positions == positions else { return nil }
         guard let currentSnapshot else { return sent }
+        for (index, position) in positions.enumerated() where sent.alerts[index].isUnconfirmed {
+            sent.alerts[index].isUnconfirmed = currentSnapshot[position].life == .unconfirmed
+        }
         return zip(positions, sent.alerts).allSatisfy { currentSnapshot[$0].isResolved == $1.isResolved }
             ? sent : nil
     }

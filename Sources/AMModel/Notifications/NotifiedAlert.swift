@@ -19,6 +19,8 @@ package struct NotifiedAlert: Sendable {
     /// Whether the alert fires, and either the integration has not reported it as firing yet, or it pages
     /// again after a mute or an acknowledgement.
     package var isNew = false
+    /// Whether the alert has expired, but counts as firing because its sender may still repeat it.
+    package var isUnconfirmed = false
     package var startsAt: Timestamp
     package var startOffset: Int16
     package var endsAt: Timestamp

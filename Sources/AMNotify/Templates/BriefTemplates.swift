@@ -39,6 +39,7 @@ enum BriefTemplates {
         {{ else -}}
         {{ $summary := .CommonAnnotations.summary -}}
         {{ $details := or .CommonAnnotations.description .CommonAnnotations.message -}}
+        {{ with \##(BuiltInTemplates.repeatedPageText) }}{{ $details = trimSuffix . $details }}{{ end -}}
         {{ $shared := .CommonLabels.Names }}{{ $hidden := stringSlice "uid" }}{{ $isFirst := true -}}
         {{ $keeper := "" }}{{ with .Alerts.Firing }}{{ $keeper = (index . 0).AcknowledgedBy }}{{ end -}}
         {{ range .Alerts.Firing }}{{ if ne .AcknowledgedBy $keeper }}{{ $keeper = "" }}{{ end }}{{ end -}}
@@ -55,9 +56,9 @@ enum BriefTemplates {
         {{ $gap := "\n\n" -}}
         {{ range $alerts -}}
         {{ $text := "" }}{{ if not $summary }}{{ $text = .Annotations.summary }}{{ end -}}
-        {{ if not (or $text $details) -}}
+        {{ if not (or $text $details .Labels.__amserver_page__) -}}
         {{ $text = or .Annotations.description .Annotations.message }}{{ end -}}
-        {{ $sender := "" }}{{ if and .Labels.__amserver_page__ (not $details) }}{{ $sender = .Annotations.description }}{{ end -}}
+        {{ $sender := "" }}{{ if and .Labels.__amserver_page__ (not $details) }}{{ $sender = \##(BuiltInTemplates.pageSender) }}{{ end -}}
         {{ $labels := "" }}{{ range ((.Labels.Remove $shared).Remove $hidden).SortedPairs -}}
         {{ $isName := and $text (ge (len .Value) 10) (le (len .Value) 100) (match `^[\w.:/-]+$` .Value) -}}
         {{ if not (or (eq (printf "%.2s" .Name) "__") (and $isName (match .Value (printf "%.500s" $text)))) -}}
@@ -67,7 +68,7 @@ enum BriefTemplates {
         {{ $holder = print "Acknowledged by " .AcknowledgedBy }}{{ end -}}
         {{ with .SilencedBy }}{{ $holder = print "Silenced by " . }}{{ end -}}
         {{ $before := print $gap (serviceEscape "- ") -}}
-        {{ range list $text $sender $labels $holder }}{{ if . -}}
+        {{ range list $text $sender $labels (and .Unconfirmed "\##(BuiltInTemplates.unconfirmed)") $holder }}{{ if . -}}
         {{ $before }}{{ template "__brief_text" . }}{{ $before = " · " }}{{ $gap = "\n" -}}
         {{ end }}{{ end -}}
         {{ end }}
@@ -89,7 +90,8 @@ enum BriefTemplates {
 
         {{ define "__brief_link_text" -}}
         {{ $isFree := false }}{{ range .Alerts.Firing }}{{ if not .AcknowledgedBy }}{{ $isFree = true }}{{ end }}{{ end -}}
-        {{ if not .AckURL }}Show the alerts{{ else if $isFree }}Acknowledge{{ else }}Show or extend{{ end -}}
+        {{ if \##(BuiltInTemplates.isChange) }}Show the calendar
+        {{- else if not .AckURL }}Show the alerts{{ else if $isFree }}Acknowledge{{ else }}Show or extend{{ end -}}
         {{ end }}
         {{ define "__brief_link" -}}
         {{ with .AckURL }}{{ . }}{{ else }}{{ template "__alertmanagerURL" . }}{{ end -}}

@@ -11,13 +11,35 @@ enum BuiltInTemplates {
     /// All but the HTML page for emails.
     static let texts = blocks + chat + pagers + BriefTemplates.source + TelephoneTemplates.source
 
+    /// The mark of an unconfirmed alert. It has no character that a service's markup would need escaped.
+    static let unconfirmed = "Unconfirmed: expired, and may have ended"
+
+    // A named template cannot return a value, so the templates share these expressions by interpolation.
+
+    /// Whether the notification is a change notice.
+    static let isChange =
+        #"and (eq (print .NotificationReason) "handover") (eq (print .CommonLabels.alertname) "OnCallChange")"#
+    /// The `description` of a manual page without its last line, which repeats its `summary`.
+    static let pageSender = #"trimSuffix (print "\n" .Annotations.summary) .Annotations.description"#
+    /// The end of the descriptions that repeats the common `summary` of manual pages. Empty for other alerts.
+    static let repeatedPageText = #"""
+        or (and .CommonLabels.amserver_on_call (eq (print .CommonLabels.alertname) "ManualPage")
+        (print "\n" .CommonAnnotations.summary)) ""
+        """#
+    /// An alert's annotations, without the `description` of a notice, which repeats its `summary`.
+    private static let listedAnnotations = #"""
+        or (and .Labels.on_call (eq (print .Labels.alertname) "OnCallHandover" "OnCallReminder" "OnCallChange")
+        (.Annotations.Remove (stringSlice "description"))) .Annotations
+        """#
+
     /// The helper templates, such as `__subject`, that the integrations' default templates call.
     private static let blocks = ##"""
         {{ define "__alertmanager" }}Alertmanager{{ end }}
         {{ define "__alertmanagerURL" -}}
-        {{ .ExternalURL }}/#/alerts?receiver=
-        {{- if eq (print .NotificationReason) "handover" }}{{ .CommonLabels.on_call | urlquery }}
-        {{- else }}{{ .Receiver | urlquery }}{{ end }}
+        {{ .ExternalURL }}/#/
+        {{- if \##(isChange) }}on-call
+        {{- else if eq (print .NotificationReason) "handover" }}alerts?receiver={{ .CommonLabels.on_call | urlquery }}
+        {{- else }}alerts?receiver={{ .Receiver | urlquery }}{{ end }}
         {{- end }}
         {{ define "__subject" -}}
         {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_subject" . }}{{ else -}}
@@ -49,7 +71,14 @@ enum BuiltInTemplates {
         {{ printf "[ON CALL%s] %s (%s)" $when .CommonLabels.member .CommonLabels.on_call | serviceEscape }}
         {{- end }}
         {{ define "__handover_text" -}}
-        {{ if eq (print .NotificationReason) "handover" }}{{ .CommonAnnotations.summary | serviceEscape }}{{ end }}
+        {{ if eq (print .NotificationReason) "handover" }}{{ $break := "\n" -}}
+        {{- /* A service for which a code fence is escaped reads Markdown, and may ignore a single line break. */ -}}
+        {{ if ne (serviceEscape "```") "```" }}{{ $break = "\n\n" }}{{ end -}}
+        {{ .CommonAnnotations.summary | replace "\n" $break | serviceEscape }}{{ end }}
+        {{- end }}
+        {{ define "__handover_body" -}}
+        {{ template "__handover_text" . }}
+        {{- if \##(isChange) }}{{ print "\n\nCalendar: " .ExternalURL "/#/on-call" | serviceEscape }}{{ end }}
         {{- end }}
 
         {{ define "__manual_page_subject" -}}
@@ -59,7 +88,7 @@ enum BuiltInTemplates {
         {{ end }}
         {{ define "__manual_page" -}}
         {{ serviceEscape .Annotations.summary }}
-        {{ serviceEscape .Annotations.description }}
+        {{ \##(pageSender) | serviceEscape }}
         {{- end }}
         {{ define "__manual_pages" -}}
         {{ if eq (print (or .CommonLabels.alertname "ManualPage")) "ManualPage" }}{{ $gap := "" -}}
@@ -114,13 +143,15 @@ enum BuiltInTemplates {
         {{ range . }}{{ if .Labels.__amserver_page__ }}Page for {{ serviceEscape .Labels.amserver_on_call }}: {{ template "__manual_page" . }}{{ else }}Labels:
         {{ range .Labels.SortedPairs }}{{ $item }}{{ .Name | serviceEscape }}{{ $is }}{{ .Value | serviceEscape }}
         {{ end }}Annotations:
-        {{ range .Annotations.SortedPairs }}{{ $item }}{{ .Name | serviceEscape }}{{ $is }}{{ .Value | serviceEscape }}
+        {{ range (\##(listedAnnotations)).SortedPairs }}{{ $item }}{{ .Name | serviceEscape }}{{ $is }}{{ .Value | serviceEscape }}
         {{ end }}Source: {{ .GeneratorURL | serviceEscape }}{{ end }}
+        {{- if .Unconfirmed }}
+        \##(unconfirmed){{ end }}
         {{- with .AcknowledgedBy }}
         Acknowledged by {{ serviceEscape . }}{{ end }}
         {{- with .SilencedBy }}
         Silenced by {{ serviceEscape . }}{{ end }}
-        {{ if .Labels.__amserver_page__ }}{{ "\n" }}{{ end }}{{ end }}
+        {{ if or .Labels.__amserver_page__ .Unconfirmed }}{{ "\n" }}{{ end }}{{ end }}
         {{- end }}
 
         {{ define "__text_alert_list_markdown" -}}
@@ -129,9 +160,12 @@ enum BuiltInTemplates {
         {{ range .Labels.SortedPairs }}  - {{ .Name | serviceEscape }} = {{ .Value | serviceEscape }}
         {{ end }}
         Annotations:
-        {{ range .Annotations.SortedPairs }}  - {{ .Name | serviceEscape }} = {{ .Value | serviceEscape }}
+        {{ range (\##(listedAnnotations)).SortedPairs }}  - {{ .Name | serviceEscape }} = {{ .Value | serviceEscape }}
         {{ end }}
         Source: {{ .GeneratorURL | serviceEscape }}{{ end }}
+        {{- if .Unconfirmed }}
+
+        \##(unconfirmed){{ end }}
         {{- with .AcknowledgedBy }}
 
         Acknowledged by {{ serviceEscape . }}{{ end }}
@@ -151,7 +185,7 @@ enum BuiltInTemplates {
         {{- end }}
 
         {{ define "__alerts_airy" -}}
-        {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_text" . }}{{ else }}
+        {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_body" . }}{{ else }}
         {{ with .Alerts.Firing }}
         {{ template "__firing_heading" $ }}
         {{ template "__text_alert_list" . }}
@@ -163,7 +197,7 @@ enum BuiltInTemplates {
         {{ end }}{{ end }}
 
         {{ define "__alerts_markdown" -}}
-        {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_text" . }}{{ else }}
+        {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_body" . }}{{ else }}
         {{ with .Alerts.Firing }}
         # {{ template "__firing_heading" $ }}
         {{ template "__text_alert_list_markdown" . }}

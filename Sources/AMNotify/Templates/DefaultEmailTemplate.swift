@@ -26,7 +26,11 @@ enum DefaultEmailTemplate {
         <table role="presentation" width="100%" cellpadding="0" cellspacing="0" border="0" class="am-inset" bgcolor="#f6f8fa" style="width:100%;border-collapse:separate;background-color:#f6f8fa;border-radius:6px;border-left:4px solid {{ if eq .Status "firing" }}#c8371c{{ else }}#2f7d32{{ end }};">
         <tr>
         <td class="am-text" style="padding:12px 14px;font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;font-size:14px;line-height:22px;color:#1f2328;word-break:break-word;">
-        {{ if gt (len .Annotations) 0 -}}
+        {{ if .Unconfirmed }}<div style="margin:0 0 8px;font-weight:600;">\##(BuiltInTemplates.unconfirmed)</div>{{ end -}}
+        {{ if .Labels.__amserver_page__ -}}
+        <div style="white-space:pre-wrap;">{{ template "__manual_page" . }}</div>
+        {{ template "__email_pairs" (.Annotations.Remove (stringSlice "summary" "description")) -}}
+        {{ else if gt (len .Annotations) 0 -}}
         {{ template "__email_heading" "Annotations" }}
         {{- template "__email_pairs" .Annotations -}}
         <div style="height:8px;line-height:8px;font-size:8px;">&nbsp;</div>
@@ -106,7 +110,7 @@ enum DefaultEmailTemplate {
         {{- template "__handover_subject" . }}</td>
         </tr>
         <tr>
-        <td class="am-pad am-text" style="padding:20px 24px 0;font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;font-size:15px;line-height:22px;color:#1f2328;word-break:break-word;">
+        <td class="am-pad am-text" style="padding:20px 24px 0;font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;font-size:15px;line-height:22px;color:#1f2328;word-break:break-word;white-space:pre-wrap;">
         {{- template "__handover_text" . }}</td>
         </tr>
         {{ template "__email_button" . -}}
@@ -116,10 +120,12 @@ enum DefaultEmailTemplate {
         {{ $alerts := or .Alerts.Firing .Alerts.Resolved -}}
         {{ $summary := .CommonAnnotations.summary -}}
         {{ $details := or .CommonAnnotations.description .CommonAnnotations.message -}}
-        {{ $lines := list }}{{ with $details }}{{ $lines = list . }}{{ end -}}
+        {{ $repeated := \##(BuiltInTemplates.repeatedPageText) -}}
+        {{ $lines := list }}{{ with $details }}{{ $lines = list (trimSuffix $repeated .) }}{{ end -}}
         {{ if not (and $summary $details) }}{{ range $i, $alert := $alerts }}{{ with .Annotations -}}
         {{ $text := or (and (not $summary) .summary) (and (not $details) (or .description .message)) -}}
-        {{ if and $text (lt $i 5) }}{{ $lines = append $lines $text }}{{ end -}}
+        {{ if and $text (lt $i 5) }}{{ if $alert.Unconfirmed }}{{ $text = print "Unconfirmed: " $text }}{{ end -}}
+        {{ $lines = append $lines (trimSuffix $repeated $text) }}{{ end -}}
         {{ end }}{{ end }}{{ end -}}
         {{ if or $summary $lines -}}
         <tr>
@@ -143,7 +149,9 @@ enum DefaultEmailTemplate {
         {{ with .CommonAnnotations.runbook_url }}{{ if match "^https?://" . -}}
         <a href="{{ . }}" style="display:inline-block;margin:0 8px 8px 0;padding:10px 19px;border:1px solid #0b57d0;border-radius:6px;font-weight:600;text-decoration:none;color:#0b57d0;" class="am-link">Runbook</a>
         {{ end }}{{ end -}}
-        <a href="{{ template "__alertmanagerURL" . }}" style="display:inline-block;margin:0 8px 8px 0;padding:10px 19px;border:1px solid #0b57d0;border-radius:6px;font-weight:600;text-decoration:none;color:#0b57d0;" class="am-link">View in {{ template "__alertmanager" . }}</a>
+        <a href="{{ template "__alertmanagerURL" . }}" style="display:inline-block;margin:0 8px 8px 0;padding:10px 19px;border:1px solid #0b57d0;border-radius:6px;font-weight:600;text-decoration:none;color:#0b57d0;" class="am-link">
+        {{- if \##(BuiltInTemplates.isChange) }}{{ template "__brief_link_text" . }}
+        {{- else }}View in {{ template "__alertmanager" . }}{{ end }}</a>
         </td>
         </tr>
         {{ end }}

@@ -37,7 +37,8 @@ struct PlainMessage {
         append("Alerts Firing", listed.filter { !$0.isResolved }, to: &lines)
         append("Alerts Resolved", listed.filter(\.isResolved), to: &lines)
         let receiver = URLEscape.queryComponent(Regexp.quoteMeta(notification.receiver))
-        lines.append("Alertmanager: \(externalURL)/#/alerts?receiver=\(receiver)")
+        let isChange = notification.reason == .handover && listed.allSatisfy(\.isChangeNotice)
+        lines.append("Alertmanager: \(externalURL)/#/\(isChange ? "on-call" : "alerts?receiver=" + receiver)")
         if let error { lines.append("The template of this message failed: \(error)") }
         return lines.joined(separator: "\n")
     }
@@ -67,9 +68,13 @@ struct PlainMessage {
             lines += alert.labels.withoutBorrowed.labels.map { " - \($0.name) = \($0.value)" }
             if !alert.annotations.isEmpty {
                 lines.append("Annotations:")
-                lines += alert.annotations.labels.map { " - \($0.name) = \($0.value)" }
+                // The description of a notice repeats its summary.
+                lines += alert.annotations.labels
+                    .filter { notification.reason != .handover || $0.name != "description" }
+                    .map { " - \($0.name) = \($0.value)" }
             }
             if !alert.generatorURL.isEmpty { lines.append("Source: " + alert.generatorURL) }
+            if alert.isUnconfirmed { lines.append(BuiltInTemplates.unconfirmed) }
             if !alert.acknowledgedBy.isEmpty { lines.append("Acknowledged by " + alert.acknowledgedBy) }
             if let silence = alert.silence {
                 lines.append(

@@ -22,7 +22,13 @@ package final class TemplateAlert: TemplateObject {
             TemplateMethod("SilenceURL") { receiver, _, _ in
                 guard case .object(let alert as TemplateAlert) = receiver else { return .text("") }
                 return .text(alert.labels.silenceURL(below: alert.externalURL))
-            }
+            },
+            TemplateMethod("Unconfirmed") { receiver, _, _ in
+                guard case .object(let alert as TemplateAlert) = receiver,
+                    case .notification(let notified, _) = alert.source
+                else { return .bool(false) }
+                return .bool(notified.isUnconfirmed)
+            },
         ])
 
     /// Go's `template.Alerts`: the type of `.Alerts`.
@@ -101,7 +107,7 @@ package final class TemplateAlert: TemplateObject {
 
     private func texts(of alert: NotifiedAlert) -> NotifiedAlert {
         decoded.withLock { known in
-            let ready = known ?? alert.decoded
+            let ready = known ?? alert.forTemplates
             known = ready
             return ready
         }

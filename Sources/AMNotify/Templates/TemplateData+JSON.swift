@@ -25,7 +25,8 @@ extension TemplateData {
                 try members.text("receiver"), try members.text("status"),
                 .list(TemplateList(alerts, TemplateAlert.listType, isNil: listed == nil)),
                 try members.text("notification_reason"), try members.labels("groupLabels"),
-                try members.labels("commonLabels"), try members.labels("commonAnnotations"),
+                try members.labels("commonLabels"),
+                try members.annotations("commonAnnotations", of: subject.alerts),
                 try members.labels("routeLabels"), try members.text("externalURL"),
                 try members.text("ackURL"),
             ], about: subject, routeLabelsAreRendered: false)
@@ -42,7 +43,8 @@ extension TemplateAlert {
         self.init(
             status: status,
             [
-                try members.labels("labels"), try members.labels("annotations"),
+                try members.labels("labels"),
+                try members.annotations("annotations", of: [NotifiedAlert(json: json)]),
                 try members.moment("startsAt", local: local),
                 try members.moment("endsAt", local: local), try members.text("generatorURL"),
                 try members.text("fingerprint"), try members.text("acknowledgedBy"),
@@ -53,8 +55,8 @@ extension TemplateAlert {
 }
 
 extension NotifiedAlert {
-    /// Reads the fields of an alert that `.Summary` and the other methods need. `TemplateAlert` has already
-    /// validated the JSON.
+    /// Reads the fields of an alert that `.Summary` and the other methods need. `TemplateAlert` validates
+    /// the JSON.
     fileprivate init(json: JSONValue) {
         func time(_ key: String) -> Timestamp? { json[key]?.string.flatMap { Timestamp(rfc3339: $0) } }
         let (labels, start) = (LabelSet(json: json["labels"]), time("startsAt") ?? .zero)
@@ -109,6 +111,13 @@ private struct JSONMembers {
             labels.append(Label(name, text))
         }
         return KeyValues.value(LabelSet(labels))
+    }
+
+    /// The annotations that `alerts` share. Those of a manual page differ between a webhook's body and templates.
+    func annotations(_ key: String, of alerts: [NotifiedAlert]) throws(TextFailure) -> TemplateValue {
+        let written = try labels(key)
+        return alerts.first?.labels.isManualPage == true
+            ? KeyValues.value(alerts.commonAnnotationsForTemplates) : written
     }
 
     func moment(_ key: String, local: GoLocation) throws(TextFailure) -> TemplateValue {

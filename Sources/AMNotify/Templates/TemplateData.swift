@@ -103,7 +103,7 @@ extension TemplateData {
         let local = GoLocation.local(sources.localZone)
         let common = [
             Self.commonLabelsIndex: LazyValue { KeyValues.value(CommonLabels.labels(of: alerts)) },
-            Self.commonAnnotationsIndex: LazyValue { KeyValues.value(CommonLabels.annotations(of: alerts)) },
+            Self.commonAnnotationsIndex: LazyValue { KeyValues.value(alerts.commonAnnotationsForTemplates) },
         ]
         let unset = KeyValues.value(LabelSet())
         self.init(

@@ -270,6 +270,34 @@ import Testing
         #expect(scene.pages(until: 500) == ["410 backup +A not acknowledged"])
     }
 
+    @Test func `a message marks an alert while it is unconfirmed, and the mark causes none`() {
+        var scene = EngineScene(.onCall())
+        scene.post(["alertname": "A"], until: 240)
+        scene.advance(to: 60)
+        scene.restart(after: 300)
+        scene.fire("B", at: 400)
+        scene.fire("A", at: 450)
+        scene.fire("C", at: 550)
+        scene.advance(to: 900)
+        let marks = scene.notifications.filter { $0.0 > 60 }.map {
+            $0.notification.alerts.map(\.isUnconfirmed)
+        }
+        #expect(marks == [[true, false], [false, false, false]])
+    }
+
+    @Test func `a retry does not mark an alert that was confirmed meanwhile`() {
+        var scene = EngineScene(.onCall())
+        scene.post(["alertname": "A"], until: 240)
+        scene.advance(to: 60)
+        scene.restart(after: 300)
+        scene.answer = { _ in .failed(text: "down", retry: true, reason: .serverError) }
+        scene.fire("B", at: 400)
+        scene.fire("A", at: 411)
+        #expect(scene.notifications.last?.notification.alerts.map(\.isUnconfirmed) == [true, false])
+        scene.advance(to: 420)
+        #expect(scene.notifications.last?.notification.alerts.map(\.isUnconfirmed) == [false, false])
+    }
+
     @Test func `beside an unconfirmed alert, a new incident pages without send_resolved`() {
         var scene = EngineScene(.onCall(integration: { $0.sendResolved = false }))
         scene.post(["alertname": "A"], until: 240)

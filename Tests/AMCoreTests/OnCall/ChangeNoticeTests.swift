@@ -7,10 +7,12 @@ extension Notification {
 }
 
 extension EngineScene {
-    /// The attempts to send the notice of a change, without the scene's day and zone.
+    /// The attempts to send the notice of a change, each on one line, without the time of the request and the
+    /// scene's day and zone.
     fileprivate var changes: [String] {
         notifications.filter(\.notification.isChange).map { at, sent in
             "\(Int(at)) \(sent.receiver): \(sent.alerts[0].annotations["summary"] ?? "")"
+                .split(separator: "\n").dropLast().joined(separator: " ")
                 .replacing("Fri 15 Jan ", with: "").replacing(" UTC", with: "")
         } + value.brokenInvariants()
     }
@@ -55,6 +57,21 @@ struct ChangeNoticeTests {
                 "30 two: Override ended. two takes rota from team: 10:30 to 12:00.",
             ])
         #expect(scene.changes(to: "team").count == 4 && scene.changes.count == 8)
+    }
+
+    @Test func `each sentence has a line, and a retry states the time of the request`() throws {
+        var scene = EngineScene(Self.settings())
+        scene.answer = { $0.attempt < 5 ? Self.down : .delivered(keep: nil) }
+        scene.set(Self.takeover, at: 7)
+        scene.advance(to: 200)
+        let sent = try #require(scene.notifications.last?.notification)
+        let text = """
+            Override created by me.
+            team takes rota from two: Fri 15 Jan 10:00 UTC to Fri 15 Jan 11:00 UTC.
+            Changed on Fri 15 Jan 08:00:07 UTC.
+            """
+        #expect(sent.attempt == 5)
+        #expect(sent.alerts[0].annotations == ["summary": text, "description": text])
     }
 
     @Test func `a swap of many shifts in two schedules is one message for each, and so is its undo`() throws {

@@ -60,6 +60,7 @@ struct HandoverNoticeTests {
             alert.annotations["summary"]
                 == "two takes over rota from one until Fri 22 Jan 08:05 UTC. 3 alerts fire, 1 is acknowledged."
         )
+        #expect(alert.annotations["description"] == alert.annotations["summary"])
         #expect(AckLink(sent, sentAt: scene.now.wall) == nil)
     }
 

@@ -110,9 +110,9 @@ class TestOneNode:
             _, tool = start(settings)
             tool(*HOLIDAY)
             summary = receiver.awaited("POST", "db-2").json["commonAnnotations"]["summary"]
-            assert summary.startswith("Override created by db-2. db-3 takes db from db-2: ")
+            assert summary.startswith("Override created by db-2.\ndb-3 takes db from db-2: ")
             message = twilio.awaited("POST", "Messages").fields["Body"]
-            assert message == "[ON CALL CHANGE] db-3 (db) " + summary
+            assert message == "[ON CALL CHANGE] db-3 (db)\n" + summary
             # The first call is for a handover.
             tool("oncall", "override", "db-3", "--receiver=db", "--duration=1h")
             assert "Override created" not in twilio.awaited("POST", "Calls").fields["Twiml"]

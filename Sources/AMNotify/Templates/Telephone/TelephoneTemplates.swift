@@ -3,8 +3,8 @@ enum TelephoneTemplates {
     static let source = ##"""
 
         {{ define "__telephone_summary" -}}
-        {{ if and (eq (print .NotificationReason) "handover") (eq (print .CommonLabels.alertname) "OnCallChange") }}
-        {{- print " " .CommonAnnotations.summary }}{{ else }}{{ with .Summary }} {{ . }}{{ end }}{{ end }}
+        {{ if \##(BuiltInTemplates.isChange) }}
+        {{- print "\n" .CommonAnnotations.summary }}{{ else }}{{ with .Summary }} {{ . }}{{ end }}{{ end }}
         {{- end }}
 
         {{ define "twilio.default.message" }}{{ template "__telephone_message" . }}{{ end }}
@@ -24,7 +24,6 @@ enum TelephoneTemplates {
         {{ $reason := print .NotificationReason -}}
         {{ if eq $reason "handover" -}}
         {{ if eq .CommonLabels.alertname "OnCallReminder" }}Reminder
-        {{- else if eq .CommonLabels.alertname "OnCallChange" }}Shift change
         {{- else }}Handover{{ end }}.{{ template "__telephone_summary" . }}
         {{- else -}}
         {{ if eq $reason "acknowledged" }}Acknowledged{{ template "__acknowledged_by" . }}

@@ -195,6 +195,10 @@ struct TelephoneText {
                         ? ManualPage.maxSummaryLength : Self.maxLength.other)
             }
         }
+        // The first line of a change notice names no shift.
+        if kind.alerts[0].isChangeNotice {
+            return { [self] in line($0.headline, limit: Self.maxLength.first) }
+        }
         let common = CommonLabels.annotations(of: kind.alerts)
         let details = ["description", "message"].compactMap { common[$0] }.first { !$0.isEmpty } ?? ""
         let firstHeadline = kind.alerts[0].headline
