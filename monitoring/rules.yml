@@ -143,6 +143,25 @@ groups:
           description: >-
             {{ $labels.instance }} does not answer Prometheus. Start it, or remove it from the targets.
 
+      # All requests of a node fail, while a peer that is still scraped has requests and no failure. The end of a
+      # short outage looks the same until it leaves the window, so `for` must be longer than the window.
+      - alert: AMServerNodeCannotSend
+        expr: |
+          (sum without (receiver_name) (increase(alertmanager_notification_requests_failed_total[15m])) > 0)
+          >= sum without (receiver_name) (increase(alertmanager_notification_requests_total[15m]))
+          and on (namespace, job, integration) (
+            increase(alertmanager_notification_requests_total[15m]) > 0
+            and alertmanager_notification_requests_total
+            unless ignoring (receiver_name) increase(alertmanager_notification_requests_failed_total[15m]) > 0
+          )
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: A node cannot reach receivers that its peers reach
+          description: >-
+            All requests of {{ $labels.instance }} by {{ $labels.integration }} fail, so notifications wait for
+            another node. Its log has the reason; check its network, proxy and secrets.
+
       - alert: AMServerJournalUnwritable
         expr: amserver_journal_healthy == 0
         for: 2m

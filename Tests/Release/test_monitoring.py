@@ -15,6 +15,8 @@ ALERTS = {
     for rule in group["rules"]
 }
 FAILED = 'alertmanager_notifications_failed_total{integration="slack",reason="serverError"}'
+REQUESTS = 'alertmanager_notification_requests_total{integration="slack"}'
+FAILED_REQUESTS = REQUESTS.replace("_total", "_failed_total")
 FAST_COMMITS = 'amserver_journal_commit_duration_seconds_bucket{le="0.1"}'
 OLDEST = 'amserver_history_oldest_record_timestamp_seconds{share="others"}'
 OLDEST_FAILURE = OLDEST.replace("others", "failures")
@@ -44,6 +46,8 @@ HEALTHY = {
     "amserver_config_problems": "0x30",
     'alertmanager_notifications_total{integration="slack"}': "0+10x30",
     FAILED: "5x30",
+    REQUESTS: "50+10x30",
+    FAILED_REQUESTS: "5x30",
     FAST_COMMITS: "0+10x30",
     FAST_COMMITS.replace("0.1", "2.5"): "0+10x30",
     FAST_COMMITS.replace("0.1", "+Inf"): "0+10x30",
@@ -97,6 +101,10 @@ FAULTS = [
     ("alertmanager_alerts_limited_total", "0+1x30", 1, "AMServerAlertsDropped"),
     (FAILED, "0+1x30", 2, "AlertmanagerFailedToSendAlerts"),
     (FAILED, "0+1x30", 3, "AlertmanagerFailedToSendAlerts AlertmanagerClusterFailedToSendAlerts"),
+    (FAILED_REQUESTS, "20+10x30", 1, "AMServerNodeCannotSend"),
+    (FAILED_REQUESTS, "20+10x30", 2, "AMServerNodeCannotSend"),
+    (FAILED_REQUESTS, "20+10x30", 3, ""),
+    (FAILED_REQUESTS, "20+9x30", 1, ""),
     (FAST_COMMITS, "0+5x30", 1, "AMServerJournalSlow"),
     ("amserver_journal_healthy", "0x30", 1, "AMServerJournalUnwritable"),
     ("amserver_journal_failures_total", "0+1x30", 1, "AMServerJournalWritesFail"),
@@ -138,6 +146,40 @@ def rule_test(faulty: str, values: str, members: int, alerts: str) -> dict[str, 
     return {"name": faulty, "interval": "1m", "input_series": inputs, "promql_expr_test": [firing]}
 
 
+# The requests and the failed requests of an hour.
+FAILING, WORKING, IDLE = ("0+4x60", "0+4x60"), ("0+1x60", "0x60"), ("7x60", "0x60")
+NODE, PEER = 'instance="node",job="a",integration="slack"', 'instance="peer",job="a",integration="slack"'
+FIRST, SECOND = ',receiver_name="first"', ',receiver_name="second"'
+# Whether AMServerNodeCannotSend ever fires for the node, and the requests by their labels.
+SENDING = {
+    "cut off later": (True, {NODE: ("0+1x9 13+4x50", "0x9 4+4x50"), PEER: ("0x9 1+1x50", "0x60")}),
+    "all receivers fail": (True, {NODE + FIRST: FAILING, NODE + SECOND: FAILING, PEER + FIRST: WORKING}),
+    "one receiver fails": (False, {NODE + FIRST: FAILING, NODE + SECOND: WORKING, PEER + FIRST: WORKING}),
+    "it fails everywhere": (False, {NODE + FIRST: FAILING, PEER + FIRST: FAILING, PEER + SECOND: WORKING}),
+    "one short outage": (False, {NODE: ("0x9 3 6x49", "0x9 3 6x49"), PEER: ("0x10 1x49", "0x60")}),
+    "a single node": (False, {NODE: FAILING}),
+    "an idle node": (False, {NODE: IDLE, PEER: WORKING}),
+    "an idle peer": (False, {NODE: FAILING, PEER: IDLE}),
+    "a removed peer": (False, {NODE: FAILING, PEER: ("0+1x12 stale", "0x12 stale")}),
+    "another cluster": (False, {NODE: FAILING, PEER + ',namespace="other"': WORKING}),
+    "another integration": (False, {NODE: FAILING, PEER.replace("slack", "email"): WORKING}),
+}
+
+
+def sending_test(name: str, fires: bool, requests: dict[str, tuple[str, str]]) -> dict[str, object]:
+    inputs = [
+        {"series": series.replace('integration="slack"', labels), "values": values}
+        for labels, both in requests.items()
+        for series, values in zip((REQUESTS, FAILED_REQUESTS), both, strict=True)
+    ]
+    fired = {
+        "expr": 'group by (instance) (last_over_time(ALERTS{alertstate="firing"}[1h]))',
+        "eval_time": "1h",
+        "exp_samples": [{"labels": '{instance="node"}', "value": 1}] * fires,
+    }
+    return {"name": name, "interval": "1m", "input_series": inputs, "promql_expr_test": [fired]}
+
+
 def dashboard_queries() -> list[str]:
     text = (ROOT / "monitoring/dashboard.json").read_text()
     for variable, value in {"$job": "alertmanager", "$instance": ".+", "$__rate_interval": "5m"}.items():
@@ -153,14 +195,31 @@ def query(expression: str) -> str:
 
 
 class Monitoring(Case):
+    def check_with_promtool(self, tests: list[dict[str, object]]) -> None:
+        file = self.folder() / "tests.yml"
+        file.write_text(json.dumps({"rule_files": [str(RULES)], "tests": tests}))
+        run(PROMTOOL, "test", "rules", file)
+
     def test_each_rule_fires_for_its_fault_and_for_no_other(self) -> None:
         run(PROMTOOL, "check", "rules", "--lint-fatal", RULES)
         self.assertEqual({name for *_, alerts in FAULTS for name in alerts.split()}, set(ALERTS))
-        tests = self.folder() / "tests.yml"
-        tests.write_text(
-            json.dumps({"rule_files": [str(RULES)], "tests": [rule_test(*row) for row in FAULTS]})
-        )
-        run(PROMTOOL, "test", "rules", tests)
+        self.check_with_promtool([rule_test(*row) for row in FAULTS])
+
+    def test_only_a_node_that_fails_alone_is_reported_as_unable_to_send(self) -> None:
+        self.check_with_promtool([sending_test(name, *row) for name, row in SENDING.items()])
+
+    def test_the_panels_of_the_process_draw_no_sidecar(self) -> None:
+        panels = [one for one in dashboard_queries() if "process_" in one]
+        self.assertEqual(len(panels), 3)
+        names = re.findall(r"process_\w+", " ".join(panels))
+        inputs = [
+            {"series": f'{name}{{job="alertmanager",instance="{instance}"}}', "values": "1+1x5"}
+            for instance, own in (("node", ["alertmanager_build_info"]), ("reloader", []))
+            for name in names + own
+        ]
+        node = {"eval_time": "5m", "exp_samples": [{"labels": '{instance="node"}', "value": 1}]}
+        drawn = [node | {"expr": f"group by (instance) ({panel})"} for panel in panels]
+        self.check_with_promtool([{"interval": "1m", "input_series": inputs, "promql_expr_test": drawn}])
 
     def test_a_running_server_has_the_series_of_every_rule_and_panel(self) -> None:
         work, webhook = self.folder(), self.webhook()
