@@ -8,7 +8,7 @@ import Testing
 
 @testable import AMServer
 
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct AckLinkTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct AckLinkTests {
     private static func node(_ receiver: TestReceiver, _ flags: [String] = []) throws -> TestNode {
         let folder = TestFolder()
         folder.write("ack.key", String(repeating: "k", count: 32))

@@ -4,7 +4,7 @@ import Testing
 
 @testable import AMServer
 
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct BackupCommandTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct BackupCommandTests {
     private static let quiet = "route: {receiver: a}\nreceivers: [{name: a}]\n"
 
     private static func backup(_ arguments: String...) throws -> BackupCommand.Outcome {

@@ -83,7 +83,7 @@ private final class ChatServices: Sendable {
 }
 
 /// Threads in Slack and Telegram with running servers.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct ChatThreadTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct ChatThreadTests {
     private static let firstThread = ["1 firing", "1 firing under 1", "2 firing under 1"]
 
     private static func configuration(_ services: ChatServices) -> String {

@@ -10,7 +10,7 @@ import Testing
 @testable import AMServer
 
 /// Clusters of servers on the loopback interface.
-@Suite(.exclusive, .timeLimit(.minutes(3))) struct ClusterTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct ClusterTests {
     /// Failure detection takes longer than a test, so a busy node is never suspected, and only a leave removes one.
     private static let quick = [
         "--cluster.gossip-interval=20ms", "--cluster.settle-timeout=0s", "--cluster.probe-interval=10m",

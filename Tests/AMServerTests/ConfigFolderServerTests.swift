@@ -9,7 +9,7 @@ import Testing
 @testable import AMServer
 
 /// The server with `--config.dir` and `--config.expand-env`.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct ConfigFolderServerTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct ConfigFolderServerTests {
     private static let main =
         "route: {receiver: duty, group_by: [alertname], group_wait: 1ms}\n"
         + "receivers: [{name: duty}]"

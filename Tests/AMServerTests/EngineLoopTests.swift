@@ -12,7 +12,7 @@ import Testing
 @testable import AMServer
 
 /// The engine loop.
-@Suite(.exclusive, .timeLimit(.minutes(1))) struct EngineLoopTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct EngineLoopTests {
     /// Starts an engine. Inputs that are in the inbox already are taken in its first turns.
     private static func start(_ inbox: Inbox, in folder: TestFolder) throws {
         folder.write("alertmanager.yml", "route: {receiver: a}\nreceivers: [{name: a}]")

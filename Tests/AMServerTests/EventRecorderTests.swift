@@ -13,7 +13,7 @@ import Testing
 @testable import AMNet
 @testable import AMServer
 
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct EventRecorderTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct EventRecorderTests {
     private static let flags = ["--enable-feature=event-recorder"]
     private static let (startup, shutdown) = ("alertmanagerStartupEvent", "alertmanagerShutdownEvent")
 

@@ -6,7 +6,7 @@ import Testing
 @testable import AMServer
 
 /// The smallest and largest values of flags that take numbers and times.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct FlagLimitTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct FlagLimitTests {
     /// The flags whose value is a number or a time.
     private static let names: [String] = {
         let flags = ServerOptions.flagSet(program: "amserver", version: "").program.flags

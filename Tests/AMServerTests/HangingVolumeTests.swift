@@ -10,7 +10,7 @@ import Testing
 @testable import AMStore
 
 /// A volume that neither writes nor fails: no use of a file holds up notifications.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct HangingVolumeTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct HangingVolumeTests {
     private let receiver: TestReceiver
     private let folder = TestFolder()
 

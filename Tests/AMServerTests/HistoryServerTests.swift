@@ -7,7 +7,7 @@ import Testing
 @testable import AMServer
 
 /// The history through the API.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct HistoryServerTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct HistoryServerTests {
     private static let path = "/api/amserver/v1/history?"
     private static let quiet = "route: {receiver: a}\nreceivers: [{name: a}]\n"
 

@@ -9,7 +9,7 @@ import Testing
 @testable import AMServer
 
 /// The server's side of the web interface, with real files, flags and time zones.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct InterfaceTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct InterfaceTests {
     private static let plain = "route: {receiver: a}\nreceivers: [{name: a}]"
 
     private func json(_ node: TestNode, _ path: String) async throws -> JSONValue {

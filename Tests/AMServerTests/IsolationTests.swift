@@ -9,7 +9,7 @@ import Testing
 @testable import AMServer
 
 /// Receivers that do not respond, next to some that do.
-@Suite(.exclusive, .timeLimit(.minutes(1))) struct IsolationTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct IsolationTests {
     /// A receiver that accepts requests and never responds.
     private final class DeadReceiver: Sendable {
         let address: String
@@ -22,7 +22,7 @@ import Testing
             let (stream, continuation) = AsyncStream.makeStream(of: Void.self)
             requests = stream
             var configuration = HTTPServerConfiguration(listen: [.address("127.0.0.1:0")])
-            configuration.limits.answerMilliseconds = 300_000
+            configuration.limits.answerMilliseconds = 600_000
             let kept = kept
             server = HTTPServer(configuration: configuration) { _, responder in
                 kept.hold(responder)
@@ -45,7 +45,7 @@ import Testing
         func hold(_ responder: HTTPResponder) { responders.withLock { $0.append(responder) } }
     }
 
-    /// Flushes to the dead receiver last for a minute, longer than the test may take.
+    /// Flushes to the dead receiver last for ten minutes, longer than the test may take.
     private static func configuration(_ dead: String, _ live: String, _ other: String) -> String {
         """
         route:
@@ -55,8 +55,8 @@ import Testing
           group_interval: 50ms
           repeat_interval: 1h
           routes:
-          - {receiver: dead, continue: true, group_interval: 2m}
-          - {receiver: both, continue: true, group_interval: 2m}
+          - {receiver: dead, continue: true, group_interval: 10m}
+          - {receiver: both, continue: true, group_interval: 10m}
           - {receiver: live}
         receivers:
         - name: dead

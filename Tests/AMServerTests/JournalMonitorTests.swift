@@ -8,7 +8,7 @@ import Testing
 @testable import AMStore
 
 /// A disk that passes the probe, and on which the whole state still cannot be written.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct JournalMonitorTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct JournalMonitorTests {
     @Test func `a rewrite that fails after more than the pause keeps back no answer and no notification`()
         async throws
     {

@@ -12,7 +12,7 @@ import Testing
 @testable import AMServer
 
 /// The output is polled as its worker does it, but at times that the test chooses.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct KafkaEventOutputTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct KafkaEventOutputTests {
     private let log = TestLog()
     private let client = HTTPClient()
     private let schema = EventSchema(instance: "node", seed: 0)

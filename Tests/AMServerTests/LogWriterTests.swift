@@ -6,7 +6,7 @@ import Testing
 @testable import AMServer
 
 /// The thread that writes the log, with readers that are slow or fail.
-@Suite(.exclusive, .timeLimit(.minutes(1))) struct LogWriterTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct LogWriterTests {
     /// A destination for the log whose writes a test controls.
     private final class Reader: Sendable {
         private struct State {

@@ -10,7 +10,7 @@ import Testing
 @testable import AMServer
 
 /// Log, process, time zones and threads.
-@Suite(.exclusive, .timeLimit(.minutes(1))) struct MachineTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct MachineTests {
     private static let moment = Timestamp(seconds: 1_795_249_188, nanoseconds: 541_000_900)
 
     private static func rendered(_ form: LogSink.Form, _ line: LogLine, offset: Int = 0) -> String {

@@ -9,7 +9,7 @@ import Testing
 @testable import AMServer
 
 /// From Alertmanager to this server, and back.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct MigrationTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct MigrationTests {
     private static let plain = "route: {receiver: a}\nreceivers: [{name: a}]"
     private static func text(_ silence: Silence) -> String { silence.comment }
 

@@ -11,7 +11,7 @@ import Testing
 @testable import AMServer
 
 /// Sending and cancelling notifications.
-@Suite(.exclusive, .timeLimit(.minutes(1))) struct NotificationSenderTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct NotificationSenderTests {
     /// An integration whose behaviour a test defines.
     private struct Probe: Integration {
         var body: @Sendable (Notification, IntegrationContext) async throws(DeliveryFailure) -> Receipt

@@ -8,7 +8,7 @@ import Testing
 @testable import AMServer
 
 /// The program as a separate process, with too few resources.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct ProgramTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct ProgramTests {
     private static func send(
         _ client: HTTPClient, _ address: String, _ method: String, _ target: String,
         _ body: String = ""

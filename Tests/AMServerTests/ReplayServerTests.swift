@@ -6,7 +6,7 @@ import Testing
 @testable import AMServer
 
 /// `amtool config diff --replay` with a running server.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct ReplayServerTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct ReplayServerTests {
     private static func diff(_ node: TestNode, _ flag: String) -> String {
         RunningProgram.output([
             "amtool", "config", "diff", "-o", "json", "--alertmanager.url=http://\(node.server.addresses[0])",
@@ -17,7 +17,8 @@ import Testing
 
     @Test func `the file that ran makes the notifications that the history has`() async throws {
         let receiver = try TestReceiver()
-        let node = try TestNode(TestNode.configuration(receiver))
+        // The replay computes every flush, so a short interval costs CPU time.
+        let node = try TestNode(TestNode.configuration(receiver).replacing("50ms", with: "500ms"))
         defer { node.server.stop() }
         node.folder.write("new.yml", "route: {receiver: team}\nreceivers: [{name: team}]\n")
         func wait(for count: Int) async throws {
@@ -30,7 +31,7 @@ import Testing
         _ = try await node.post("Ends", #","endsAt":"\#(SystemClock.now().wall.apiText())""#)
         try await wait(for: 3)
         // The flush of the replay may come up to one `group_interval` after the real one.
-        let isOver = SystemClock.now().wall + .milliseconds(60)
+        let isOver = SystemClock.now().wall + .milliseconds(510)
         while SystemClock.now().wall < isOver { _ = try await node.get("/-/healthy") }
         _ = try await node.post("Last")
         try await wait(for: 4)

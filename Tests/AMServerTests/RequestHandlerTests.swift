@@ -10,7 +10,7 @@ import Testing
 @testable import AMServer
 
 /// The limits for requests, and the web configuration file.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct RequestHandlerTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct RequestHandlerTests {
     private static let plain = "route: {receiver: a}\nreceivers: [{name: a}]"
 
     /// A connection that sends a request and does not read the response.

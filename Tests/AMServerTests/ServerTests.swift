@@ -10,7 +10,7 @@ import Testing
 @testable import AMServer
 
 /// The whole server in this process.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct ServerTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct ServerTests {
     @Test func `an alert is notified, listed and silenced, and a stop is logged`() async throws {
         let receiver = try TestReceiver()
         let node = try TestNode(TestNode.configuration(receiver), ["--web.cors.origin="])

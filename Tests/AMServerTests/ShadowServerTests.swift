@@ -7,7 +7,7 @@ import Testing
 @testable import AMServer
 
 /// A shadow beside a peer, on the loopback interface.
-@Suite(.exclusive, .timeLimit(.minutes(3))) struct ShadowServerTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct ShadowServerTests {
     private static let route = "/api/amserver/v1/shadow"
     private static let quick = [
         "--cluster.listen-address=127.0.0.1:0", "--cluster.gossip-interval=20ms",

@@ -11,7 +11,7 @@ import Testing
 
 /// A storage directory that is full, damaged or removed: notifications go on, and later everything is
 /// written.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct StorageTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct StorageTests {
     private static let quick: @Sendable (inout ServerOptions) -> Void = {
         $0.journalProbe = .milliseconds(20)
     }

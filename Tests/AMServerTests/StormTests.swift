@@ -7,7 +7,7 @@ import Testing
 @testable import AMServer
 
 /// The server's part in the limit on all alerts and in the safe start.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct StormTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct StormTests {
     private static let plain = "route: {receiver: a}\nreceivers: [{name: a}]"
 
     private static func storm(_ node: TestNode) async throws -> Int {

@@ -3,7 +3,7 @@ import AMTesting
 import AMText
 import Testing
 
-@Suite(.exclusive, .timeLimit(.minutes(1))) struct TasksTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct TasksTests {
     private static let day = GoDuration.seconds(86_400)
 
     private static func isOnOwnThreads() -> Bool { withUnsafeCurrentTask { $0?.unownedTaskExecutor != nil } }

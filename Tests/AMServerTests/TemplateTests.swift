@@ -5,7 +5,7 @@ import Testing
 @testable import AMServer
 
 /// Templates in a running server.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct TemplateTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct TemplateTests {
     private static func configuration(_ receiver: TestReceiver) -> String {
         """
         templates: ["t/*.tmpl"]

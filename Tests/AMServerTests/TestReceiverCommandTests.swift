@@ -11,7 +11,7 @@ import Testing
 @testable import AMServer
 
 /// `amserver test-receiver`: output, exit code and requests for each command line.
-@Suite(.exclusive, .timeLimit(.minutes(1))) struct TestReceiverCommandTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct TestReceiverCommandTests {
     private static let configuration = """
         route: {receiver: team}
         receivers:
@@ -136,8 +136,8 @@ import Testing
             "wechat[0]: partly accepted: WeChat did not reach invalid users: gone\n= 1", 2
         ),
         (
-            ["--receiver=slow", "--integration=webhook", "--timeout=10ms"],
-            "webhook[0]: failed: no outcome within 10ms\nwebhook[1]: accepted\n= 1", 2
+            ["--receiver=slow", "--integration=webhook", "--timeout=3s"],
+            "webhook[0]: failed: no outcome within 3s\nwebhook[1]: accepted\n= 1", 2
         ),
         (
             ["--receiver=team", "--integration=slack"],

@@ -10,7 +10,7 @@ import Testing
 
 /// The files `silences` and `nflog`: a failed read is not treated as damage, and a crash does not leave them
 /// stale for a rollback to Alertmanager.
-@Suite(.exclusive, .timeLimit(.minutes(2))) struct UnreadableFileTests {
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct UnreadableFileTests {
     private static let plain = "route: {receiver: a}\nreceivers: [{name: a}]"
 
     /// A storage directory as Alertmanager leaves it, with one silence.

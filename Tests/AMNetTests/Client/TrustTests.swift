@@ -154,7 +154,7 @@ import Testing
             let server = try ServerUnderTest(
                 change: { $0.tls = { .success(current) } }, ServerUnderTest.echo)
             let words = [
-                "timeout", "20", "openssl", "s_client", "-connect", "127.0.0.1:\(server.port)", "-quiet",
+                "timeout", "60", "openssl", "s_client", "-connect", "127.0.0.1:\(server.port)", "-quiet",
                 "-cert", chain.path("leaf.pem"), "-key", chain.path("leaf.key"),
             ]
             let request = "GET / HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"

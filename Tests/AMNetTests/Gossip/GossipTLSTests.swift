@@ -1,6 +1,7 @@
 import AMBytes
 import AMGossip
 import AMNet
+import AMSystem
 import AMTesting
 import AMText
 import Glibc
@@ -186,8 +187,12 @@ import Testing
             }
             for frame in json["decoded"]?["frames"]?.array ?? [] {
                 guard frame["kind"]?.string == "PACKET" else {
-                    Self.send(bytes, to: b.port)
+                    // The node keeps the connection of a user message open until it stops.
+                    let (port, ended) = (b.port, BlockingQueue<Bool>())
+                    SystemThread.detached { ended.put(Self.send(bytes, to: port)) }
                     if case .received(.accepted, _)? = b.take() { count += 1 }
+                    b.transport.stop()
+                    #expect(ended.take() != nil)
                     break
                 }
                 Self.send(bytes + Self.badFrame, to: b.port)

@@ -334,14 +334,14 @@ import Testing
                 until: SteadyTime(nanoseconds: 9))
         }
         let (first, last) = (notification(false), notification(true))
-        let facts = [
-            first.groupKey == "test:{alertname=\"AMServerTest\"}", last.groupKey == first.groupKey,
-            last.alerts[0].fingerprint == first.alerts[0].fingerprint, last.alerts[0].isResolved,
-            last.alerts[0].startsAt < last.alerts[0].endsAt, last.reason == .allAlertsResolved,
-            first.alerts[0].labels == ["a": "b", "alertname": "AMServerTest"],
-            first.alerts[0].annotations[TestAlert.mark] == TestAlert.text,
-        ]
-        #expect(facts.firstIndex(of: false) == nil)
+        #expect(first.groupKey == "test:{alertname=\"AMServerTest\"}")
+        #expect(last.groupKey == first.groupKey)
+        #expect(last.alerts[0].fingerprint == first.alerts[0].fingerprint)
+        #expect(last.alerts[0].isResolved)
+        #expect(last.alerts[0].startsAt < last.alerts[0].endsAt)
+        #expect(last.reason == .allAlertsResolved)
+        #expect(first.alerts[0].labels == ["a": "b", "alertname": "AMServerTest"])
+        #expect(first.alerts[0].annotations[TestAlert.mark] == TestAlert.text)
     }
 
     @Test func `a message is split into its texts, whatever its format`() async throws {
