@@ -80,3 +80,27 @@ def test_the_cluster_stays_in_front_as_an_outage_grows(page: Page, cleanup: Exit
     visit(page, server.url)
     expect(page.locator(".label-line")).to_contain_text(["cluster prod-eu-1"] * 2)
     shows(page, ".storm", "namespace billing")
+
+
+def test_values_have_the_colour_of_the_text(page: Page, senders: Deployment) -> None:
+    visit(page, senders.url)
+    ink = page.evaluate("getComputedStyle(document.body).color")
+    expect(page.locator(".label-line bdi").first).to_have_css("color", ink)
+    expect(page.locator(".label-line i").first).not_to_have_css("color", ink)
+
+
+@pytest.mark.parametrize("count", [1, 3])
+def test_the_link_of_a_notification_shows_all_labels(page: Page, empty: Deployment, count: int) -> None:
+    page.set_viewport_size({"width": 390, "height": 844})
+    page.add_init_script("""localStorage['amserver.settings'] = '{"hiddenLabels": ["chart"]}'""")
+    shared = {"cluster": "eu-1"} | {f"shared_{letter}": f"same-{letter}" for letter in "abcdefghij"}
+    own = [{f"own_{letter}": f"value-{n}-{letter}" for letter in "abcdefghij"} for n in range(count)]
+    others = {"alertname": "A", "chart": "unseen", "__id__": "unseen", "arn": "x" * 900 + ":orders"}
+    empty.post_alerts([alert(shared | labels | others, summary="It is down.") for labels in own])
+    visit(page, empty.url, "alerts?receiver=mail-platform")
+    shows(page, ".sent-labels", "x…x", ":orders", *(" ".join(pair) for one in own for pair in one.items()))
+    text = page.locator(".sent-group").inner_text()
+    assert {text.count(" ".join(pair)) for pair in shared.items()} == {1}
+    assert "unseen" not in text
+    expect(page.get_by_role("button", name="Silence")).to_be_in_viewport(ratio=1)
+    assert page.evaluate("document.documentElement.scrollWidth") == 390

@@ -9,7 +9,7 @@ import {
 import { ageText } from "../../components/content.js";
 import { icon } from "../../components/controls.js";
 import { escalateButton } from "../../components/escalate-button.js";
-import { wholeLine } from "../../components/line.js";
+import { labelWords, wholeLine } from "../../components/line.js";
 import { alertSign, alertsLink, swatch } from "../../components/signs.js";
 import { endingText, storySign } from "../../components/story.js";
 import { calendar } from "../../data/preferences.js";
@@ -19,14 +19,17 @@ import { equalMatchers, writeSelector } from "../../filter/matcher.js";
 import { unique } from "../../model/collections.js";
 import { describePlace, nextEscalation } from "../../model/explain.js";
 import { unacknowledged } from "../../model/groups.js";
-import { groupTitle } from "../../model/labels.js";
-import { textsOf } from "../../model/lines.js";
+import { commonLabels, groupTitle } from "../../model/labels.js";
+import { labelsAfter, textsOf } from "../../model/lines.js";
+import { isManualPage } from "../../model/page-labels.js";
 import { isUnsent, recipientIn } from "../../model/sent.js";
 import { capitalize, formatNumber, joinPresent, plural } from "../../text/words.js";
 import { detailsLink } from "../alerts/details-link.js";
 import { conditionText } from "../alerts/row.js";
 
 const MOST_ENTRIES = 4;
+/** A longer label value loses its middle, because names such as ARNs differ at their end. */
+const MAX_VALUE_LENGTH = 100;
 
 /**
  * @param {import("../../model/sent.js").SentGroup} group
@@ -47,6 +50,10 @@ export function sentGroupView(group, receiver, lines) {
     all.every((one) => textsOf(one).summary === summary) && lines.lineOf(first).text !== summary;
   const isFiring = alerts[0]?.state === "firing";
   const hidden = all.length - MOST_ENTRIES;
+  const listed = all.slice(0, MOST_ENTRIES);
+  const shared = isManualPage(first.labels) ? labels : { ...labels, ...commonLabels(all) };
+  /** @param {Alert | Story} alert */
+  const lineOf = (alert) => withShortValues(lines.lineOf(alert));
   /** @param {Alert | Story} alert */
   const entry = (alert) =>
     h(
@@ -57,7 +64,7 @@ export function sentGroupView(group, receiver, lines) {
         "a",
         { href: detailsLink(alert.id) },
         (alert.name !== title || !lines.lineOf(alert).text) && h("span.name", alert.name),
-        wholeLine(lines.lineOf(alert), labels),
+        wholeLine(lineOf(alert), shared),
         !("raw" in alert) && alerts.length > 0 && h("span.ending", endingText(alert)),
       ),
       "raw" in alert && ageText(alert.startsAt),
@@ -72,7 +79,7 @@ export function sentGroupView(group, receiver, lines) {
       [alerts.length === 0 && "resolved", subtitle].map((part) => part && ` · ${part}`),
     ),
     hasSummary && h("p.text", summary),
-    h("div.entries", all.slice(0, MOST_ENTRIES).map(entry)),
+    h("div.entries", listed.map(entry)),
     hidden > 0 &&
       alerts.length > 0 &&
       h(
@@ -89,11 +96,58 @@ export function sentGroupView(group, receiver, lines) {
       linkButtons(first.annotations),
     ),
     noteIfForeign(alerts),
+    standingList(group, receiver),
+    sentLabels(listed.filter((alert) => !isManualPage(alert.labels)).map(lineOf), shared, labels),
+  );
+}
+
+/**
+ * @param {AlertLine} line
+ * @returns {AlertLine}
+ */
+function withShortValues(line) {
+  const labels = line.labels.map((label) => {
+    const [letters, half] = [[...label.value], MAX_VALUE_LENGTH / 2];
+    if (letters.length <= MAX_VALUE_LENGTH) return label;
+    return { ...label, value: [...letters.slice(0, half), "…", ...letters.slice(-half)].join("") };
+  });
+  return { ...line, labels };
+}
+
+/**
+ * A row with the labels that the alerts share. A row for each alert follows, unless their lines have all other labels.
+ * @param {AlertLine[]} lines
+ * @param {Labels} shared
+ * @param {Labels} inTitle
+ */
+function sentLabels(lines, shared, inTitle) {
+  const common = (lines[0]?.labels ?? []).filter(
+    ({ name }) => Object.hasOwn(shared, name) && !Object.hasOwn(inTitle, name),
+  );
+  const own = lines.map(({ labels }) => labels.filter(({ name }) => !Object.hasOwn(shared, name)));
+  const areOnLines = lines.every((line, index) => labelsAfter(line, shared).length === own[index].length);
+  const rows = [common, ...(areOnLines ? [] : own)].filter((row) => row.length > 0);
+  /** @param {LineLabel} label */
+  const pair = (label) => h("span.pair", labelWords(label));
+  return (
+    rows.length > 0 &&
     h(
-      "ul.standing",
-      standingOf(group, receiver).map(
-        ([mark, text, tone]) => text && h("li", { class: [tone === "bad" && "bad"] }, mark, h("span", text)),
-      ),
+      "ul.sent-labels",
+      { "aria-label": "Labels" },
+      rows.map((row) => h("li", row.map(pair))),
+    )
+  );
+}
+
+/**
+ * @param {import("../../model/sent.js").SentGroup} group
+ * @param {string} receiver
+ */
+function standingList(group, receiver) {
+  return h(
+    "ul.standing",
+    standingOf(group, receiver).map(
+      ([mark, text, tone]) => text && h("li", { class: [tone === "bad" && "bad"] }, mark, h("span", text)),
     ),
   );
 }
