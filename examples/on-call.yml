@@ -93,7 +93,8 @@ receivers:
   - channel: '#alerts'
     text: |-
       {{ range .Alerts }}{{ if eq .Status "resolved" }}{{ or .Annotations.amserver_ended "Resolved" | serviceEscape }}: {{ end -}}
-      {{ or .Annotations.summary .Labels.alertname | serviceEscape }}
+      {{ or .Annotations.summary .Annotations.description .Labels.alertname | serviceEscape }}
+      {{- with .Labels.Remove $.CommonLabels.Names }} ({{ .Values | join ", " | serviceEscape }}){{ end }}
       {{ end }}
     send_resolved: true
     ack_button: true

@@ -8,4 +8,4 @@ receivers:
   - name: discord
     discord_configs:
       - webhook_url_file: /etc/amserver/discord-webhook
-        title: '{{ .CommonLabels.alertname }} on {{ .CommonLabels.instance }}'
+        title: '{{ template "__subject_brief" . }}'

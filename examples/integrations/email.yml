@@ -1,6 +1,6 @@
 # Email
 #
-# Sends an email over SMTP, optionally [with OAuth 2.0](#email-with-oauth-20).
+# Sends an email over SMTP, optionally [with OAuth 2.0](delivery.md#email-with-oauth-20).
 global:
   smtp_smarthost: mail.example.org:587
   smtp_from: alertmanager@example.org
@@ -14,4 +14,4 @@ receivers:
       - to: on-call@example.org, database-team@example.org
         send_resolved: true
         headers:
-          Subject: '{{ .Status | toUpper }}: {{ .CommonLabels.alertname }}'
+          Subject: '{{ template "__subject_brief" . }}'

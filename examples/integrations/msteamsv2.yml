@@ -7,4 +7,4 @@ receivers:
   - name: teams
     msteamsv2_configs:
       - webhook_url_file: /etc/amserver/teams-workflow
-        title: '{{ .CommonLabels.alertname }} ({{ .Status }})'
+        title: '{{ template "__subject_brief" . }}'

@@ -10,4 +10,4 @@ receivers:
     ntfy_configs:
       - server_url: https://ntfy.example.org
         topic_file: /etc/amserver/ntfy-topic
-        tags: '{{ if eq .Status "firing" }}rotating_light{{ else }}white_check_mark{{ end }}'
+        tags: '{{ if eq .NotificationReason "acknowledged" "silenced" "handover" }}information_source{{ else if eq .Status "firing" }}rotating_light{{ else }}white_check_mark{{ end }}'

@@ -8,4 +8,4 @@ receivers:
     pushover_configs:
       - user_key_file: /etc/amserver/pushover-user
         token_file: /etc/amserver/pushover-token
-        priority: '{{ if eq .Status "firing" }}1{{ else }}0{{ end }}'
+        priority: '{{ if eq .NotificationReason "acknowledged" "silenced" "handover" }}0{{ else if eq .Status "firing" }}1{{ else }}0{{ end }}'

@@ -10,5 +10,5 @@ receivers:
       - api_url_file: /etc/amserver/slack-webhook
         channel: '#alerts'
         send_resolved: true
-        title: '{{ .Status | toUpper }}: {{ .GroupLabels.alertname }}'
-        text: '{{ range .Alerts }}{{ .Labels.instance }}: {{ .Annotations.description | slackEscape }}{{ "\n" }}{{ end }}'
+        title: '{{ template "__subject_brief" . }}'
+        text: '{{ template "__alerts_brief" . }}'

@@ -10,19 +10,25 @@ receivers:
         text: '{{ template "__alerts_brief" . }}'       # sent only if the blocks fail
         blocks:
           - type: section
+            text: {type: mrkdwn, verbatim: true, text: '*{{ template "__subject_brief" . }}*'}
+          - type: section
             text:
               type: mrkdwn
               verbatim: true
               text: |-
                 {{ $alerts := .Alerts.Firing | default .Alerts -}}
-                {{ $name := .GroupLabels.alertname | default "Alerts" -}}
-                *{{ $name | slackEscape | printf "%.200s" }}: {{ len $alerts }} {{ .Status }}*
-                {{- range $index, $alert := $alerts }}
+                {{ $cut := "%.300s" }}{{ if eq (len $alerts) 1 }}{{ $cut = "%.2700s" }}{{ end -}}
+                {{ range $index, $alert := $alerts -}}
                 {{ if eq $index 5 }}…and {{ sub (len $alerts) 5 }} more{{ break }}{{ end -}}
-                • {{ .Annotations.summary | default $name | slackEscape | printf "%.400s" }}
-                {{- with .Labels.instance }} ({{ stripPort . | slackEscape | printf "%.100s" }}){{ end }}
-                {{- end }}
+                • {{ if .Unconfirmed }}Unconfirmed: {{ end -}}
+                {{ or .Annotations.description .Annotations.summary .Labels.alertname | slackEscape | printf $cut }}
+                {{- with .Labels.Remove $.CommonLabels.Names }} ({{ .Values | join ", " | slackEscape | printf "%.250s" }}){{ end }}
+                {{ end }}
           - type: context
             elements:
               - type: mrkdwn
-                text: '<{{ template "__alertmanagerURL" . }}|All alerts>'
+                verbatim: true
+                text: |-
+                  {{ if ne .CommonLabels.alertname "ManualPage" -}}
+                  {{ with .CommonLabels.Remove .GroupLabels.Names }}{{ .String | slackEscape | printf "%.2000s" }} · {{ end -}}
+                  {{ end }}<{{ template "__alertmanagerURL" . }}|Details>

@@ -48,19 +48,23 @@ def test_the_example_is_valid_for_any_group(slack, start_server):
 
     def lines_with(heading):
         def found():
-            texts = [one.json["blocks"][0]["text"]["text"] for one in slack.requests]
+            texts = [
+                "\n".join(block["text"]["text"] for block in one.json["blocks"][:2]) for one in slack.requests
+            ]
             return [text.splitlines() for text in texts if heading in text]
 
         return eventually(heading, found)[0]
 
     post(server, "Five", 5)
-    assert lines_with("5 firing") == ["*Five: 5 firing*", *(f"• Five ({n})" for n in range(5))]
-    post(server, "<!channel>", 1, '"a" <!channel>')
-    assert lines_with("1 firing")[1] == '• "a" &lt;!channel&gt; (0"a" &lt;!channel&gt;)'
+    assert lines_with("FIRING:5") == ["*[FIRING:5] Five*", *(f"• Five ({n}:9100)" for n in range(5))]
+    post(server, "<!channel>", 2, '"a" <!channel>')
+    assert lines_with("FIRING:2")[1] == '• "a" &lt;!channel&gt; (0"a" &lt;!channel&gt;:9100)'
     post(server, "&" * 300, 60, "<" * 600)
-    assert lines_with("60 firing")[6:] == ["…and 55 more"]
+    assert lines_with("FIRING:60")[6:] == ["…and 55 more"]
+    post(server, "One", 1, "<!channel>" * 600)
+    assert len(lines_with("FIRING:1")) == 2
     post(server, "Five", 5, endsAt=datetime.now(UTC).isoformat())
-    assert len(lines_with("5 resolved")) == 6
+    assert len(lines_with("RESOLVED")) == 6
     for request in slack.requests:
         assert slack.respond(request).status == 200
         assert request.json["text"] and "<!channel>" not in str(request.json)
@@ -99,7 +103,7 @@ def test_the_checks_report_extensions_and_unescaped_json(slack, machine, amserve
 
     report = json.loads(check("--compat"))["files"][0]
     assert [one["key"] for one in report["original_refuses"]] == ["blocks"]
-    assert {"default", "sub", "stripPort"} <= {one["name"] for one in report["original_lacks"]}
+    assert {"default", "sub", "slackEscape"} <= {one["name"] for one in report["original_lacks"]}
     blocks = '[{"type": "markdown", "text": %s}]'
     assert "text-not-escaped" in check("--strict", blocks=blocks % '"{{ .CommonLabels.a }}"')
     assert "text-not-escaped" not in check("--strict", blocks=blocks % "{{ toJson .CommonLabels.a }}")

@@ -70,7 +70,8 @@ def test_messages_shows_the_real_preview_and_passes_its_checks(reader_of):
 
 def test_the_blocks_pass_their_checks(reader_of):
     reader = reader_of("messages")
-    assert "• The disk is 97% full (db1)" in reader.type(block("messages", "Use Slack's Block Kit"))
+    shown = reader.type(block("messages", "Use Slack's Block Kit"))
+    assert "• The disk is 97% full" in shown and "instance=db1:9100" in shown
     reader.type("amserver check-config --strict blocks.yml")
 
 
