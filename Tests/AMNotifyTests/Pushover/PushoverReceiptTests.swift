@@ -33,7 +33,9 @@ struct PushoverReceiptTests {
         var notification = OneAttempt.notification(reference, isResolved: false)
         notification.ackToken = "TOKEN"
         let context = context(200, #"{"status":1,"receipt":"\#(receipt)"}"#)
-        return try await pushover.deliver(notification, over: context).keep
+        let ending = await DeliveryAttempt.make(notification, by: pushover, over: context)
+        guard case .delivered(let keep) = ending.result else { throw TextFailure(ending.summary) }
+        return keep
     }
 
     private static func receipt() async throws -> ButtonReceipt {
@@ -60,7 +62,7 @@ struct PushoverReceiptTests {
         let context = Self.context(200, #"{"status":1}"#) { request in
             body.withLock { $0 = request.url + request.text }
         }
-        _ = try await pushover.deliver(notification, over: context)
+        #expect(await DeliveryAttempt.make(notification, by: pushover, over: context).summary == "delivered")
         #expect(body.withLock { $0 }.contains("priority=0"))
     }
 
