@@ -167,8 +167,9 @@ import Testing
     func `an unreadable row costs only that row`(damage: String) throws {
         let (folder, whole) = try Self.filled()
         Self.sql(folder, damage)
-        let journal = try folder.open()
+        let journal = try folder.start()
         let state = try journal.load()
+        try #require(journal.failure == nil)
         let notices = journal.takeNotices()
         let again = try journal.load()
         #expect(Self.isPart(state, of: whole) && again == state && notices.count == 1)
@@ -195,8 +196,9 @@ import Testing
             }
             let other = TestFolder()
             other.write("amserver.db", broken)
-            let journal = try other.open()
+            let journal = try other.start()
             let state = try journal.load()
+            try #require(journal.failure == nil)
             if !Self.isPart(state, of: whole) { wrong.append("page \(page)") }
             if try journal.load() != state { wrong.append("page \(page) differs when read again") }
             if state.alerts.count > 200 { kept += 1 }
@@ -212,8 +214,9 @@ import Testing
         for part in 1..<20 {
             let other = TestFolder()
             other.write("amserver.db", bytes.prefix(bytes.count * part / 20))
-            let journal = try other.open()
+            let journal = try other.start()
             let state = try journal.load()
+            try #require(journal.failure == nil)
             if journal.damagedFiles != 1 || !Self.isPart(state, of: whole) { wrong.append("\(part)") }
             if part == 19, state.alerts.count < 300 { wrong.append("only \(state.alerts.count) alerts") }
             journal.close()

@@ -94,9 +94,12 @@ final class TestFolder: Sendable {
 
     /// The state that a restart would find.
     func recovered(_ options: JournalOptions = JournalOptions()) throws -> JournalContents {
-        let journal = try open(options)
+        let journal = try start(options)
         defer { journal.close() }
-        return try journal.load()
+        // Damage is a failure until loading has repaired it.
+        let contents = try journal.load()
+        if let failure = journal.failure { throw failure }
+        return contents
     }
 }
 

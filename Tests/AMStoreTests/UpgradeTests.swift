@@ -94,8 +94,9 @@ import Testing
         var expected = whole
         OpeningTests.sql(folder, "UPDATE alert SET body = x'01' WHERE slot = 1")
         (expected.alerts[1], expected.stateFiles) = (nil, SnapshotFileStamps())
-        let journal = try folder.open()
+        let journal = try folder.start()
         #expect(try journal.load() == expected)
+        #expect(journal.failure == nil)
         #expect(journal.damagedFiles == 1)
         journal.close()
         #expect(try folder.recovered() == expected)
