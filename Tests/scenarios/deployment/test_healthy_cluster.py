@@ -72,10 +72,17 @@ def restart_prometheus(cluster):
 
 
 def outage(cluster):
-    """It begins with the page for this step's incident."""
-    cluster.next_outage = cluster.timers.outage
-    eventually("the outage begins", lambda: not cluster.next_outage)
-    eventually("the outage ends", lambda: time.monotonic() > cluster.outage_ends_at)
+    """It begins with the page for this step's incident, and lasts until each node has tried to send that."""
+    cluster.is_pager_down = True
+    before = [(node, cluster.failed_requests(node)) for node in cluster.nodes]
+
+    def have_failed():
+        return [cluster.failed_requests(node) > count for node, count in before]
+
+    eventually("the outage begins", lambda: any(have_failed()), interval=0.2)
+    end = time.monotonic() + cluster.timers.outage
+    eventually("the outage ends", lambda: time.monotonic() > end and all(have_failed()), interval=0.2)
+    cluster.is_pager_down = False
 
 
 def play(cluster, step):

@@ -35,14 +35,10 @@ class WatchedCluster:
         self.incidents: list[str] = []
         # The status and the incident or rule of each message that the pager has accepted.
         self.pages: Counter[tuple[str, str]] = Counter()
-        # The pager fails for this many seconds from its next request on.
-        self.next_outage = 0
-        self.outage_ends_at = 0.0
+        self.is_pager_down = False
 
     def page(self, request: Request) -> Response:
-        if self.next_outage:
-            self.outage_ends_at, self.next_outage = request.received_at + self.next_outage, 0
-        if request.received_at < self.outage_ends_at:
+        if self.is_pager_down:
             return Response(503)
         labels = request.json["groupLabels"]
         self.pages[request.json["status"], labels.get("step", labels["alertname"])] += 1
@@ -117,6 +113,11 @@ class WatchedCluster:
         response = self.http.get(f"{node.url}/api/{path}")
         response.raise_for_status()
         return response.json()
+
+    def failed_requests(self, node: Node) -> int:
+        lines = self.http.get(node.url + "/metrics").text.splitlines()
+        name = "alertmanager_notification_requests_failed_total"
+        return sum(int(line.split()[-1]) for line in lines if line.startswith(name))
 
     def query(self, expression: str, label: str) -> set[str]:
         url = f"http://127.0.0.1:{self.prometheus_port}/api/v1/query"
