@@ -11,9 +11,6 @@ struct HandoverNotice: Sendable, Equatable {
         case change(summary: String)
     }
 
-    /// The `alertname` of a change.
-    static let changeName: String = "OnCallChange"
-
     var onCall: String
     var participant: String
     /// Empty for a change.
@@ -34,10 +31,13 @@ struct HandoverNotice: Sendable, Equatable {
         }
     }
     var groupLabels: LabelSet {
-        [
-            "alertname": isChange ? Self.changeName : isReminder ? "OnCallReminder" : "OnCallHandover",
-            "on_call": onCall,
-        ]
+        let name: String =
+            switch kind {
+            case .handover: NoticeName.handover
+            case .reminder: NoticeName.reminder
+            case .change: NoticeName.change
+            }
+        return ["alertname": name, "on_call": onCall]
     }
     private var labels: LabelSet {
         let people = [Label("member", participant), Label("previous", previous)]

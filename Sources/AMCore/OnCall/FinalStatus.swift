@@ -29,11 +29,7 @@ package struct FinalStatus: Sendable {
 
     /// Whether a failure counts in the metric, on which people are paged. An unanswered call is no fault of
     /// the server, and change notices also go to people who are away and have switched off their phone.
-    var countsAsFailed: Bool {
-        let isChange: Bool =
-            sent.reason == .handover && sent.groupLabels["alertname"] == HandoverNotice.changeName
-        return !isUnanswered && !isChange
-    }
+    var countsAsFailed: Bool { !isUnanswered && !sent.isChangeNotice }
 
     /// Why nobody was reached, or nil if the message arrived.
     package var failure: String? {

@@ -1,3 +1,4 @@
+internal import AMModel
 internal import AMTemplate
 internal import AMText
 
@@ -18,7 +19,7 @@ enum BuiltInTemplates {
 
     /// Whether the notification is a change notice.
     static let isChange =
-        #"and (eq (print .NotificationReason) "handover") (eq (print .CommonLabels.alertname) "OnCallChange")"#
+        #"and (eq (print .NotificationReason) "handover") (eq (print .CommonLabels.alertname) "\#(NoticeName.change)")"#
     /// The `description` of a manual page without its last line, which repeats its `summary`.
     static let pageSender = #"trimSuffix (print "\n" .Annotations.summary) .Annotations.description"#
     /// The end of the descriptions that repeats the common `summary` of manual pages. Empty for other alerts.
@@ -28,7 +29,8 @@ enum BuiltInTemplates {
         """#
     /// An alert's annotations, without the `description` of a notice, which repeats its `summary`.
     private static let listedAnnotations = #"""
-        or (and .Labels.on_call (eq (print .Labels.alertname) "OnCallHandover" "OnCallReminder" "OnCallChange")
+        or (and .Labels.on_call (eq (print .Labels.alertname)
+        "\#(NoticeName.handover)" "\#(NoticeName.reminder)" "\#(NoticeName.change)")
         (.Annotations.Remove (stringSlice "description"))) .Annotations
         """#
 
@@ -66,8 +68,9 @@ enum BuiltInTemplates {
         {{ end }}
 
         {{ define "__handover_subject" -}}
-        {{ $when := "" }}{{ if eq (print .CommonLabels.alertname) "OnCallReminder" }}{{ $when = " SOON" }}{{ end -}}
-        {{ if eq (print .CommonLabels.alertname) "OnCallChange" }}{{ $when = " CHANGE" }}{{ end -}}
+        {{ $when := "" -}}
+        {{ if eq (print .CommonLabels.alertname) "\##(NoticeName.reminder)" }}{{ $when = " SOON" }}{{ end -}}
+        {{ if \##(isChange) }}{{ $when = " CHANGE" }}{{ end -}}
         {{ printf "[ON CALL%s] %s (%s)" $when .CommonLabels.member .CommonLabels.on_call | serviceEscape }}
         {{- end }}
         {{ define "__handover_text" -}}

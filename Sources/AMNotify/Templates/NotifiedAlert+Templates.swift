@@ -11,8 +11,6 @@ extension NotifiedAlert {
         alert.annotations = LabelSet(alert.annotations.labels + [Label("description", sender + "\n" + text)])
         return alert
     }
-
-    var isChangeNotice: Bool { labels["alertname"] == "OnCallChange" }
 }
 
 extension [NotifiedAlert] {

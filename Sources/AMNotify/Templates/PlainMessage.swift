@@ -37,7 +37,7 @@ struct PlainMessage {
         append("Alerts Firing", listed.filter { !$0.isResolved }, to: &lines)
         append("Alerts Resolved", listed.filter(\.isResolved), to: &lines)
         let receiver = URLEscape.queryComponent(Regexp.quoteMeta(notification.receiver))
-        let isChange = notification.reason == .handover && listed.allSatisfy(\.isChangeNotice)
+        let isChange = notification.isChangeNotice
         lines.append("Alertmanager: \(externalURL)/#/\(isChange ? "on-call" : "alerts?receiver=" + receiver)")
         if let error { lines.append("The template of this message failed: \(error)") }
         return lines.joined(separator: "\n")

@@ -40,8 +40,8 @@ struct BuiltInTextTests {
             notification = Notification(
                 id: DeliveryID(number: 1), generation: 0, receiver: "a", receiverLabels: [:],
                 integration: IntegrationRef(kind: "webhook", index: 0, sendResolved: true), groupKey: "{}:{}",
-                groupLabels: [:], routeLabels: [:], alerts: alerts, reason: reason,
-                flushedAt: alerts[0].startsAt,
+                groupLabels: reason == .handover ? alerts[0].labels : [:], routeLabels: [:], alerts: alerts,
+                reason: reason, flushedAt: alerts[0].startsAt,
                 deadline: SteadyTime(nanoseconds: 1), attempt: 1, repeatInterval: .hours(4),
                 receiverValues: [])
         }

@@ -1,3 +1,5 @@
+internal import AMModel
+
 /// The built-in templates for SMS and calls. `TelephoneText` makes their summaries.
 enum TelephoneTemplates {
     static let source = ##"""
@@ -23,7 +25,7 @@ enum TelephoneTemplates {
         {{ with .Escalation }}{{ . }} {{ end -}}
         {{ $reason := print .NotificationReason -}}
         {{ if eq $reason "handover" -}}
-        {{ if eq .CommonLabels.alertname "OnCallReminder" }}Reminder
+        {{ if eq .CommonLabels.alertname "\##(NoticeName.reminder)" }}Reminder
         {{- else }}Handover{{ end }}.{{ template "__telephone_summary" . }}
         {{- else -}}
         {{ if eq $reason "acknowledged" }}Acknowledged{{ template "__acknowledged_by" . }}

@@ -196,7 +196,7 @@ struct TelephoneText {
             }
         }
         // The first line of a change notice names no shift.
-        if kind.alerts[0].isChangeNotice {
+        if kind.alerts[0].labels.isChangeNotice {
             return { [self] in line($0.headline, limit: Self.maxLength.first) }
         }
         let common = CommonLabels.annotations(of: kind.alerts)
