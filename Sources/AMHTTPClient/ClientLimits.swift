@@ -23,6 +23,10 @@ package struct ClientLimits: Sendable {
     package var handshakePatience = GoDuration.milliseconds(20)
     /// The timeout for a TLS handshake. Source: prometheus/common config, TLSHandshakeTimeout.
     package var handshakeMilliseconds = 10_000
+    /// The time between two requests to a server whose handshakes hang; see `HandshakeThrottle`.
+    package var probeInterval: GoDuration = .seconds(1)
+    /// How long that throttling lasts after the last aborted handshake, if no request gets a connection.
+    package var throttleLifetime: GoDuration = .seconds(30)
     /// How long a request must be without a response before it counts as hanging, and may be cancelled to
     /// free capacity for a newer one; see `FairQueue.displace`.
     package var hungAfter = GoDuration.seconds(10)

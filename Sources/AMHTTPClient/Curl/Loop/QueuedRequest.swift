@@ -23,6 +23,9 @@ final class QueuedRequest {
     var ticket: FairQueue<QueuedRequest>.Ticket?
     /// Set while the request waits for a TLS connection.
     var handshake: HandshakeQueue<QueuedRequest>.Ticket?
+    /// Set once the `HandshakeThrottle` has held the current hop. It is not held again, for example after
+    /// its DNS lookup.
+    var throttled: HandshakeThrottle.Destination?
     /// The latest TLS handshake while connecting. With an HTTPS proxy there may be two: one with the proxy,
     /// then one with the server.
     var lastHandshake: TLSHandshake?
@@ -66,6 +69,10 @@ final class QueuedRequest {
 
     /// Forgets the addresses. A connection attempt that is between two of them counts as failed.
     func dropPlan() { plan.take()?.dial?.failed(.unknown) }
+
+    func destination(with profile: ClientProfile) -> HandshakeThrottle.Destination {
+        HandshakeThrottle.Destination(origin: place.origin, connectionKey: profile.connectionKey)
+    }
 
     /// The URL that the caller requested.
     var first: TargetURL { firstPlace.url }

@@ -60,12 +60,15 @@ extension TransferLoop {
         launch(job)
     }
 
-    /// Puts an address last if its request is aborted during the TCP connect or the TLS handshake.
+    /// Records that a request is aborted during the TCP connect or the TLS handshake. Its address goes last.
     func recordAbortedDial(of job: QueuedRequest) {
-        guard let plan = job.plan, let transfer = job.transfer, transfer.result == nil else { return }
+        guard let transfer = job.transfer, transfer.result == nil else { return }
+        let hangsInHandshake: Bool = job.lastHandshake?.isFinished == false
+        if hangsInHandshake {
+            throttle.recordAbortedHandshake(with: job.destination(with: transfer.profile), at: clock())
+        }
         // Through a proxy, the handshake may hang because of the server behind it.
-        let hangsInHandshake: Bool = job.lastHandshake?.isFinished == false && !plan.target.isProxy
-        if transfer.isUnconnected || hangsInHandshake {
+        if let plan = job.plan, transfer.isUnconnected || (hangsInHandshake && !plan.target.isProxy) {
             failedAddresses.add(currentOf: plan, at: clock())
         }
     }

@@ -83,7 +83,7 @@ extension TransferLoop {
             job.handshake = handshakes.add(job, owner: job.request.owner, host: job.place.origin)
             return
         }
-        start(job, profile, through: proxyRoute)
+        if !holdIfThrottled(job, profile) { start(job, profile, through: proxyRoute) }
     }
 
     private func start(_ job: QueuedRequest, _ profile: ClientProfile, through proxyRoute: ProxyChoice.Route)
@@ -159,6 +159,7 @@ extension TransferLoop {
     private func detach(_ job: QueuedRequest) {
         if let ticket = job.ticket.take() { queue.remove(ticket) }
         if let reading = job.awaited.take() { pendingFetches[reading]?.remove(job.id) }
+        if let destination = job.throttled.take() { throttle.remove(job.id, to: destination) }
         recordAbortedDial(of: job)
         endTransfer(of: job)
         job.dropPlan()

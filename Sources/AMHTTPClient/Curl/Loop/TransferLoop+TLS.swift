@@ -1,6 +1,6 @@
 import AMBytes
 
-/// Provides the trust stores of requests, and the timeout of their handshakes.
+/// Provides the trust stores of requests, and the timeout and throttling of their handshakes.
 extension TransferLoop {
     /// Returns the trust store of a profile. If the profile needs the system's CAs, they must have been read.
     func trustStore(of profile: ClientProfile) throws(RequestLines.Invalid) -> TrustStore {
@@ -13,6 +13,25 @@ extension TransferLoop {
             throw .init(text: "unable to use specified CA cert \(TLSMaterial.place(ca))")
         }
         return store
+    }
+
+    /// Returns true if the request has to wait, because handshakes with its server hang. It fails as early as
+    /// its own handshake would, so that a fallback is not late.
+    func holdIfThrottled(_ job: QueuedRequest, _ profile: ClientProfile) -> Bool {
+        let destination: HandshakeThrottle.Destination = job.destination(with: profile)
+        guard job.throttled == nil, throttle.hold(job.id, to: destination) else { return false }
+        job.throttled = destination
+        endHandshake(of: job)
+        limitWait(of: job, toMilliseconds: limits.handshakeMilliseconds)
+        return true
+    }
+
+    func resumeThrottled() {
+        for id in throttle.takeDue(at: clock()) {
+            guard let job = jobs[id] else { continue }
+            setDeadline(of: job, to: job.end)
+            launch(job)
+        }
     }
 
     /// Starts the timeout of a TLS handshake. libcurl has only one longer timeout, which covers both

@@ -33,6 +33,7 @@ final class TransferLoop {
     var lastProfile: ClientProfile?
     let queue: FairQueue<QueuedRequest>
     var handshakes: HandshakeQueue<QueuedRequest>
+    var throttle: HandshakeThrottle
     var generations: ConnectionGenerations
     var jobs: [SendID: QueuedRequest] = [:]
     var deadlines = DeadlineHeap()
@@ -65,6 +66,7 @@ final class TransferLoop {
             total: limits.total, perHost: limits.perHost, maxWaiting: limits.waiting,
             patience: limits.patience, hungAfter: limits.hungAfter)
         handshakes = HandshakeQueue(limits)
+        throttle = HandshakeThrottle(limits)
         generations = ConnectionGenerations(limits)
         require(am_curlm_set_long(multi, CURLMOPT_PIPELINING, Int(CURLPIPE_MULTIPLEX)))
         // libcurl closes an unused connection if a new one would exceed this limit.
@@ -110,6 +112,7 @@ final class TransferLoop {
             runDueTimer()
             collectDone()
             expire()
+            resumeThrottled()
             startAdmitted()
             startOverdue()
             if let end, jobs.isEmpty || uptime >= end { break }
@@ -163,7 +166,7 @@ final class TransferLoop {
     private func sleepLimit() -> Int32 {
         let now: UInt64 = uptime
         var nearest: UInt64? = curlDue.map { now + $0 - min($0, SystemClock.uptime()) }
-        let queues = [queue.dueAt, queue.displacementDueAt, handshakes.dueAt]
+        let queues = [queue.dueAt, queue.displacementDueAt, handshakes.dueAt, throttle.dueAt]
         let overdue = queues.compactMap { $0 }.min().map { UInt64($0.nanoseconds) }
         for moment in [deadlines.nearest, overdue, end].lazy.compactMap({ $0 }) {
             nearest = min(nearest ?? moment, moment)

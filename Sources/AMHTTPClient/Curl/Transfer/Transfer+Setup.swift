@@ -114,8 +114,10 @@ extension Transfer {
     private func beginSending() {
         sendCount += 1
         if let dial { dial.connected() } else { prepareRetry() }
-        if let job, let dial { loop.recordConnection(dial, of: job) }
-        if let job { loop.endHandshake(of: job) }
+        guard let job else { return }
+        if let dial { loop.recordConnection(dial, of: job) }
+        loop.throttle.release(job.destination(with: profile))
+        loop.endHandshake(of: job)
     }
 
     private func openSocket(_ address: UnsafePointer<curl_sockaddr>) -> Int32 {

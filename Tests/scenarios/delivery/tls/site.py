@@ -151,7 +151,8 @@ class Site(Machine):
 
     def attempts(self) -> Attempts:
         """Counts the attempts that have ended."""
-        metrics = self.client().get(f"http://{self.address}/metrics").text
+        with self.client() as client:
+            metrics = client.get(f"http://{self.address}/metrics").text
 
         def total(name: str) -> int:
             pattern = rf'^alertmanager_notification_{name}{{integration="webhook".*}} (\d+)$'

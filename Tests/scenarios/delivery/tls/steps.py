@@ -44,6 +44,15 @@ def proxy_context(site: Site, name: str) -> ssl.SSLContext:
     return context
 
 
+def first_readable(*sockets: socket.socket) -> socket.socket:
+    """Uses `poll`, because after a storm the descriptors can exceed the 1,023 that `select` accepts."""
+    poll = select.poll()
+    for one in sockets:
+        poll.register(one, select.POLLIN)
+    ready = dict(poll.poll())
+    return next(one for one in sockets if one.fileno() in ready)
+
+
 @contextmanager
 def relay(
     port: int,
@@ -52,11 +61,12 @@ def relay(
     forget: threading.Event | None = None,
     address: tuple[str, int] = ("127.0.0.1", 0),
     is_silent: bool = False,
+    accept_interval: float = 0,
 ) -> Iterator[int]:
     """Passes connections on to a port, but for the first `lost` ones. With a context it is an HTTPS proxy.
 
     Once `forget` is set, each older connection is reset when the client next uses it, as by a firewall.
-    With `is_silent`, it stalls instead.
+    With `is_silent`, it stalls instead. `accept_interval` makes it a small server, whose backlog can fill.
     """
     to_lose, closing, forget = threading.Semaphore(lost), threading.Event(), forget or threading.Event()
 
@@ -73,7 +83,7 @@ def relay(
             ):
                 if proxy and near.recv(65536).startswith(b"CONNECT "):
                     near.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
-                while data := (source := select.select([near, far], [], [])[0][0]).recv(65536):
+                while data := (source := first_readable(near, far)).recv(65536):
                     if source is near and is_old and forget.is_set():
                         if is_silent:
                             closing.wait()
@@ -85,6 +95,10 @@ def relay(
         allow_reuse_address = True
         daemon_threads = True
         request_queue_size = 128
+
+        def get_request(self) -> tuple[socket.socket, object]:
+            closing.wait(accept_interval)
+            return super().get_request()
 
     with Server(address, Handler) as server:
         threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()

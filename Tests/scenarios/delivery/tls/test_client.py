@@ -68,6 +68,19 @@ def test_handshakes_that_hang_give_way(site, command):
         assert "handshake timeout" not in site.log("server")
 
 
+@pytest.mark.parametrize("protocol", PROTOCOLS)
+def test_retries_do_not_keep_a_small_receiver_from_recovering(site, command, protocol):
+    """Its backlog holds six seconds of connections. While that is full, each dial times out unaccepted."""
+    with relay(site.receiver_ports[protocol], accept_interval=0.05) as port:
+        settings = webhook(f"https://127.0.0.1:{port}/") | {"timeout": "2s"}
+        site.serve(command, {"pager": settings}, group_interval="1s")
+        site.webhook.may_respond.clear()
+        site.fire("pager", groups=300)
+        eventually("the retries fail too", lambda: site.attempts().failed >= 400)
+        site.webhook.may_respond.set()
+        eventually("all pages are sent", lambda: site.attempts().succeeded >= 300)
+
+
 def test_the_connections_of_a_storm_share_their_authorities(site, command):
     site.serve(command, {"system": webhook(site.url()), "own": webhook(site.url(), ca_file=site.bundle.name)})
     site.webhook.response_time = 600

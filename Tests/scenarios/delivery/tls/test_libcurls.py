@@ -12,7 +12,10 @@ from scenarios.support import ROOT, TIMEOUT
 pytestmark = pytest.mark.parametrize("version", LIBCURLS)
 
 SWIFT_TESTS = ROOT / ".build-debug/debug/AMServerPackageTests.xctest"
-SUITES = r"^AMNetTests\.(Client(Address|Connection|Generation|Isolation|Loopback|Reuse|TLS|Token)|Trust)Tests"
+SUITES = (
+    r"^AMNetTests\."
+    r"(Client(Address|Connection|Generation|Isolation|Loopback|Reuse|Throttle|TLS|Token)|Trust)Tests"
+)
 
 
 @pytest.mark.part("https")
