@@ -8,6 +8,10 @@ enum CurlLibrary {
     /// Whether libcurl may load its built-in CA bundle if a handle is given no CA certificates. Versions from
     /// 8.17 on do that.
     static var insistsOnBundle: Bool { am_curl_version() >= 0x08_11_00 }
+
+    /// Whether HTTP/2 can stall behind an HTTPS proxy. Older versions overlook a response that is already in
+    /// the TLS buffer of the proxy connection. Source: https://github.com/curl/curl/issues/6936.
+    static var stallsBehindHTTPSProxy: Bool { am_curl_version() < 0x07_58_00 }
 }
 
 /// Sets options, and records it if libcurl rejects one. A handle that continued without an option could trust

@@ -51,7 +51,7 @@ extension Transfer {
         setDataCallbacks(me)
         setSocketCallbacks(me)
         setSendingCallback(me)
-        setVersion()
+        setVersion(hasHTTPSProxy: false)
     }
 
     /// The transfer whose address libcurl passes to a callback.
@@ -142,10 +142,10 @@ extension Transfer {
     /// Chooses the HTTP version. CURLOPT_PIPEWAIT stays off: it makes a request wait to see whether another
     /// request's new connection offers HTTP/2, so one hanging handshake would hold up all requests to that
     /// host.
-    private func setVersion() {
+    func setVersion(hasHTTPSProxy: Bool) {
         // A libcurl that was built without HTTP/2 rejects this option, and HTTP/1.1 is used instead.
         let offersHTTP2 =
-            profile.options.enableHTTP2
+            profile.options.enableHTTP2 && !(hasHTTPSProxy && CurlLibrary.stallsBehindHTTPSProxy)
             && am_curl_set_long(easy, CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_2TLS)) == CURLE_OK
         if !offersHTTP2 { set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1), for: "enable_http2") }
         set(CURLOPT_SSL_ENABLE_ALPN, offersHTTP2 ? 1 : 0, for: "enable_http2")

@@ -1,5 +1,7 @@
 """Notifications over HTTPS, with the system's libcurl and with other versions of it."""
 
+import re
+
 import pytest
 
 from scenarios.delivery.tls.site import PROTOCOLS
@@ -43,6 +45,19 @@ def test_a_proxy_and_the_server_behind_it_are_both_verified(site, command):
         # libcurl 7.88 and 8.14 lose the reason when they send the TLS alert through the proxy's own TLS.
         expect_failure(site, "proxy", f"({UNKNOWN}|EOF|TLS connect error: error:00000000)")
         expect_failure(site, "server", UNKNOWN)
+
+
+def test_no_response_is_overlooked_behind_an_https_proxy(site, command):
+    """With HTTP/2, libcurl before 7.88 stalls on some new connections. Each login needs its own."""
+    with relay(site.receiver_ports["HTTP/2"], proxy=proxy_context(site, "receiver")) as port:
+        names = [f"team-{number}" for number in range(40)]
+        url = site.url("HTTP/2")
+        site.serve(command, {name: webhook(url, f"https://{name}:secret@127.0.0.1:{port}") for name in names})
+        protocols = {notify(site, name)[0].protocol for name in names}
+        eventually("all responses are read", lambda: site.attempts().succeeded == len(names))
+    assert site.attempts().failed == 0
+    is_old = re.search(r"libcurl-7\.(76|81)", " ".join(command))
+    assert protocols == {"HTTP/1.1" if is_old else "HTTP/2"}
 
 
 def test_a_name_that_hangs_delays_only_its_own_receiver(site, command):
