@@ -18,14 +18,16 @@ struct HandshakeThrottle {
         var nextProbe: SteadyTime
         /// The oldest first.
         var waiting: [SendID] = []
+        /// The requests that have got a connection since the last `takeDue`.
+        var connected: Set<SendID> = []
 
-        var dueAt: SteadyTime { waiting.isEmpty ? end : min(end, nextProbe) }
+        var releaseAt: SteadyTime { connected.isEmpty ? end : SteadyTime(nanoseconds: 0) }
+        var dueAt: SteadyTime { waiting.isEmpty ? releaseAt : min(releaseAt, nextProbe) }
     }
 
     private let probeInterval: GoDuration
     private let lifetime: GoDuration
     private var throttled: [Destination: State] = [:]
-    private var released: [SendID] = []
 
     init(_ limits: ClientLimits) {
         probeInterval = limits.probeInterval
@@ -37,9 +39,14 @@ struct HandshakeThrottle {
         throttled[destination, default: State(end: now, nextProbe: now)].end = now + lifetime
     }
 
-    /// Ends the throttling, if any.
-    mutating func release(_ destination: Destination) {
-        if let state = throttled.removeValue(forKey: destination) { released += state.waiting }
+    /// Makes the next `takeDue` end the throttling, if any.
+    mutating func recordConnection(of id: SendID, to destination: Destination) {
+        throttled[destination]?.connected.insert(id)
+    }
+
+    /// Undoes `recordConnection` for a reused connection that has failed at once.
+    mutating func recordLostConnection(of id: SendID, to destination: Destination) {
+        throttled[destination]?.connected.remove(id)
     }
 
     /// Holds a request until `takeDue` returns it. Returns false if its destination is not throttled.
@@ -52,21 +59,21 @@ struct HandshakeThrottle {
     }
 
     /// When `takeDue` must be called next.
-    var dueAt: SteadyTime? {
-        released.isEmpty ? throttled.values.lazy.map(\.dueAt).min() : SteadyTime(nanoseconds: 0)
-    }
+    var dueAt: SteadyTime? { throttled.values.lazy.map(\.dueAt).min() }
 
     /// Returns the requests that may start. A probe is the newest request, because the oldest is about to
     /// time out, and would not live to finish its handshake.
     mutating func takeDue(at now: SteadyTime) -> [SendID] {
+        var released: [SendID] = []
         for (destination, state) in throttled where state.dueAt <= now {
-            if state.end <= now {
-                release(destination)
+            if state.releaseAt <= now {
+                throttled[destination] = nil
+                released += state.waiting
             } else if let probe = throttled[destination]?.waiting.popLast() {
                 throttled[destination]?.nextProbe = now + probeInterval
                 released.append(probe)
             }
         }
-        return exchange(&released, with: [])
+        return released
     }
 }

@@ -25,6 +25,7 @@ import Testing
     private let port: UInt16
     private var accepted: [Int32] = []
     private var proxy: LoopbackServer?
+    private var servers: [HTTP2LoopbackServer] = []
 
     init() {
         port = LoopbackServer.bindToAnyPort(listener)
@@ -34,6 +35,7 @@ import Testing
     deinit {
         client.stop(graceMilliseconds: 0)
         proxy?.stop()
+        for server in servers { server.stop() }
         for fd in accepted + [listener] { close(fd) }
     }
 
@@ -54,6 +56,19 @@ import Testing
                 }
             outcomes.all.withLock { $0[name] = text }
         }
+    }
+
+    /// Gives each connection through a proxy a server that stalls after this many responses. With nil, its
+    /// handshake hangs, as do those of all further ones.
+    private func serve(responses: [Int?]) throws {
+        let identity = OpenSSLServer.identity(in: folder, "own", names: "DNS:far.test")
+        let ports = try responses.map { count -> UInt16 in
+            guard let count else { return port }
+            let server = try #require(HTTP2LoopbackServer(identity, answers: count))
+            servers.append(server)
+            return server.port
+        }
+        proxy = LoopbackServer { [port] in .tunnel(ports.dropFirst($0.connection - 1).first ?? port) }
     }
 
     private func outcome(of name: String) async throws -> String? {
@@ -119,17 +134,33 @@ import Testing
     }
 
     @Test func `the first connection releases all requests`() async throws {
-        let identity = OpenSSLServer.identity(in: folder, "own", names: "DNS:far.test")
-        let server = try #require(HTTP2LoopbackServer(identity, answers: 100))
-        defer { server.stop() }
-        proxy = LoopbackServer { [port] in .tunnel($0.connection <= 2 ? port : server.port) }
+        // While the first probe hangs, libcurl 7.88 needs a connection for each request.
+        try serve(responses: [nil, nil, 100, 100, 100, 100])
         try await throttle(host: "far.test")
         for name in ["a", "b", "c"] { send(name, host: "far.test") }
         await advance(milliseconds: 1_000)
         for name in ["a", "b", "c"] { #expect(try await outcome(of: name) == "200") }
         send("later", host: "far.test")
         #expect(try await outcome(of: "later") == "200")
-        #expect(await dialed() == ["c"])
+        await advance(milliseconds: 10_000)
+        send("reusing", host: "far.test")
+        #expect(try await outcome(of: "reusing") == "200")
+        #expect(await dialed().contains("reusing") == false)
+    }
+
+    @Test func `a connection that is still in its handshake fails and releases no request`() async throws {
+        // The retired connection tells libcurl that this server multiplexes.
+        try serve(responses: [1])
+        send("first", host: "far.test")
+        try #require(try await outcome(of: "first") == "200")
+        let stalled = send("first", host: "far.test")
+        try await pollWhile { servers[0].requests < 2 }
+        client.cancel(stalled)
+        try await throttle(host: "far.test")
+        for name in ["old", "new"] { send(name, host: "far.test") }
+        await advance(milliseconds: 1_000)
+        try await awaitHandshake()
+        #expect(await dialed() == ["first", "new"])
     }
 
     @Test func `other origins and other TLS settings do not wait`() async throws {

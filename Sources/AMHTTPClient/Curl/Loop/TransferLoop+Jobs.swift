@@ -203,6 +203,7 @@ extension TransferLoop {
                 return wait(job, for: .name(name))
             }
             if transfer.needsRetry, !job.isRetry {
+                throttle.recordLostConnection(of: job.id, to: job.destination(with: transfer.profile))
                 job.isRetry = true
                 endTransfer(of: job)
                 return launch(job)

@@ -21,9 +21,11 @@ extension Transfer {
     }
 
     /// Whether the request has lost a reused connection, and libcurl has not retried it. That happens if the
-    /// connection breaks while a large body is written.
+    /// connection breaks while a large body is written. Behind a proxy, libcurl 7.88 also reuses a connection
+    /// that is still in its handshake, and then fails with CURLE_FAILED_INIT.
     var needsRetry: Bool {
         dial == nil && header.isEmpty
-            && [CURLE_SEND_ERROR, CURLE_RECV_ERROR, CURLE_GOT_NOTHING, CURLE_HTTP2].contains(result)
+            && [CURLE_SEND_ERROR, CURLE_RECV_ERROR, CURLE_GOT_NOTHING, CURLE_HTTP2, CURLE_FAILED_INIT]
+                .contains(result)
     }
 }

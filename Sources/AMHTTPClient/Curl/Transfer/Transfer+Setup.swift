@@ -116,7 +116,7 @@ extension Transfer {
         if let dial { dial.connected() } else { prepareRetry() }
         guard let job else { return }
         if let dial { loop.recordConnection(dial, of: job) }
-        loop.throttle.release(job.destination(with: profile))
+        loop.throttle.recordConnection(of: job.id, to: job.destination(with: profile))
         loop.endHandshake(of: job)
     }
 
