@@ -130,7 +130,8 @@ import Testing
         await advance(milliseconds: 10_000)
         #expect(try await outcome(of: "plain") == "net/http: TLS handshake timeout")
         #expect(try await outcome(of: "timed") == "context deadline exceeded")
-        #expect(await dialed() == [])
+        // The newest may become a probe, if the clock jumps just after the loop has checked the deadlines.
+        #expect(await dialed().isSubset(of: ["timed"]))
     }
 
     @Test func `the first connection releases all requests`() async throws {

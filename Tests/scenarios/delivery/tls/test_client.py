@@ -83,6 +83,17 @@ def test_handshakes_that_hang_give_way(site, command):
         assert "handshake timeout" not in site.log("server")
 
 
+def test_a_handshake_that_hangs_behind_a_proxy_fails_no_other_request(site, command):
+    with (
+        relay(site.receiver_ports["HTTP/2"], lost=1) as port,
+        relay(port, proxy=proxy_context(site, "receiver")) as proxy,
+    ):
+        site.serve(command, {"pager": webhook(site.url("HTTP/2"), f"https://127.0.0.1:{proxy}")})
+        site.fire("pager", groups=30)
+        eventually("the others are sent", lambda: site.attempts().succeeded >= 29)
+        assert site.attempts().failed <= 1
+
+
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 def test_retries_do_not_keep_a_small_receiver_from_recovering(site, command, protocol):
     """Its backlog holds six seconds of connections. While that is full, each dial times out unaccepted."""
