@@ -23,13 +23,18 @@ def announcers(run: Any) -> None:
         cluster.start(TIMEOUT)
         (first, *later), sink, instances = cluster.nodes, cluster.sink, itertools.count()
 
+        def sent(nodes: list[Any]) -> float:
+            return sum(node.metrics()[SHARED % "sent"] for node in nodes)
+
         def only_the_first_announces() -> bool:
-            before = [node.metrics()[SHARED % "sent"] for node in later]
+            before = sent(later)
             for _ in range(10):
-                announced = first.metrics()[SHARED % "sent"] + len(later)
+                # Any node counts: if a peer's announcement overtakes the POST, the first has nothing to send.
+                announced = sent(cluster.nodes) + len(later)
                 cluster.post([alert("Everywhere", next(instances))])
-                until(lambda wanted=announced: first.metrics()[SHARED % "sent"] >= wanted, TIMEOUT)
-            return before == [node.metrics()[SHARED % "sent"] for node in later]
+                if not until(lambda wanted=announced: sent(cluster.nodes) >= wanted, TIMEOUT):
+                    return False
+            return before == sent(later)
 
         run.check(
             until(only_the_first_announces, TIMEOUT), "posted to all nodes, alerts are announced by one"
