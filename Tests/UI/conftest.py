@@ -49,6 +49,7 @@ def own_shop(empty: Deployment) -> Deployment:
 
 @pytest.fixture
 def zone() -> str:
+    """The browser's time zone. It changes every hour, so a test that expects a fixed time sets its own."""
     return night_zone()
 
 

@@ -232,6 +232,7 @@ def test_a_host_is_silenced_from_one_of_its_alerts(page: Page, team: Deployment)
     expect(page.get_by_role("button", name="This host", exact=True)).to_have_attribute("aria-pressed", "true")
 
 
+@pytest.mark.parametrize("zone", ["Europe/Berlin"])
 def test_chains_and_heartbeats_are_listed_and_found(page: Page, team: Deployment) -> None:
     team.beat("prometheus")
     visit(page, team.url, "on-call")
@@ -243,7 +244,7 @@ def test_chains_and_heartbeats_are_listed_and_found(page: Page, team: Deployment
     page.route("**/v1/heartbeats", lambda route: route.fulfill(json=[missing]))
     page.reload()
     shows(page, ".page-head", "1 heartbeat is missing")
-    shows(page, ".heartbeats a", "missing since Mon 5 Jan")
+    shows(page, ".heartbeats a", "missing since Mon 5 Jan 2026 09:00")
     visit(page, team.url, "on-call?find=broken")
     expect(page.locator(".on-call-schedule, .chain, .heartbeats")).to_contain_text(["shop"])
 
