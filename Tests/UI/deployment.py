@@ -41,7 +41,8 @@ class Deployment(contextlib.ExitStack):
         super().__init__()
         receiver = self.enter_context(Listener(Receiver))
         configuration = (SHOP / file).read_text().replace("RECEIVER/", f"{receiver.url}/")
-        configuration = configuration.replace("START", f"{datetime.now(UTC) - timedelta(days=2):%F} 09:00")
+        self.first_day = datetime.now(UTC).date() - timedelta(days=2)
+        configuration = configuration.replace("START", f"{self.first_day} 09:00")
         if program == ALERTMANAGER:
             configuration = re.sub(r".*# own\n", "", configuration)
         self.prefix = prefix

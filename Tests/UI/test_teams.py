@@ -3,7 +3,7 @@
 import json
 import re
 from contextlib import ExitStack
-from datetime import UTC, datetime, timedelta
+from datetime import timedelta
 from pathlib import Path
 
 import pytest
@@ -152,7 +152,7 @@ def test_a_retry_pages_once_and_the_dialog_says_what_stands_in_the_way(page: Pag
 def test_an_engineer_sees_their_shifts_and_swaps_one(page: Page, teams: Deployment, has_touch: bool) -> None:
     if has_touch:
         use_a_phone(page)
-    handover = datetime.now(UTC) + timedelta(days=5)
+    handover = teams.first_day + timedelta(weeks=1)
     sign_in(page, teams, "dba")
     shows(page, "h1", f"You are on call for db until {handover:%a %-d %b} 09:00")
     click(page, "Your calendar link")
