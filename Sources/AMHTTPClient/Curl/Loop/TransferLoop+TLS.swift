@@ -15,8 +15,8 @@ extension TransferLoop {
         return store
     }
 
-    /// Returns true if the request has to wait, because handshakes with its server hang. It fails as early as
-    /// its own handshake would, so that a fallback is not late.
+    /// Returns true if the request has to wait, because handshakes with its server hang. The wait has the
+    /// timeout of a handshake. A request that is released gets that time again, to finish its own handshake.
     func holdIfThrottled(_ job: QueuedRequest, _ profile: ClientProfile) -> Bool {
         let destination: HandshakeThrottle.Destination = job.destination(with: profile)
         guard job.throttled == nil, throttle.hold(job.id, to: destination) else { return false }
