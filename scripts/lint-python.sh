@@ -1,6 +1,6 @@
 #!/bin/bash
 # Checks the Python files that ruff.toml does not exclude: all with Ruff, those outside Tests with mypy too.
-# Installs both into .build-lint first.
+# The packaging code has no exempt file, and must also be formatted. Installs both tools into .build-lint first.
 set -eu -o pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=/dev/null
@@ -16,4 +16,9 @@ while read -r file; do
     *.py) mypy --strict --follow-imports=silent --cache-dir=.build-lint/mypy "$file" || status=1 ;;
     esac
 done <<<"$listed"
+
+packaging=(--isolated --no-cache --quiet --line-length=110 packaging/release Tests/Release)
+ruff check "${packaging[@]}" || status=1
+ruff format --diff "${packaging[@]}" || status=1
+mypy --strict --cache-dir=.build-lint/mypy packaging/release || status=1
 exit $status

@@ -2,8 +2,9 @@
 # The checks that a release needs beyond .ci/run. Some measure time, so nothing else should run on the machine.
 # Arguments: the steps to run; none: all. It lists what it has skipped, such as tests that need root.
 # The last line is "N passed, N failed". The exit status is 0 only if something passed and nothing failed.
+# shellcheck disable=SC2317,SC2329 # `check` calls the functions.
 set -u -o pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit
 unset ONLY FILTER AM_TESTS AM_LONG_TESTS
 
 steps=(comparisons mesh kill9 health upgrade packaging code-order simulation swift-test)
@@ -21,7 +22,7 @@ plain_swift_test() {
     NO_COLOR=1 swift test >"$logs/swift-test" 2>&1
     local status=$?
     without_progress "$logs/swift-test" | grep -av '^\[[0-9]*/[0-9]*\] ' | tail -400
-    return $status
+    return "$status"
 }
 
 # $1: the step. $2: a class in Tests/Release.

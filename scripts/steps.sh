@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # To be sourced by scripts that run tests, with the name of their suite as the argument. Each step leaves a JUnit file
 # in .build-logs/junit/SUITE, and `finish` counts these files.
 
@@ -62,7 +63,8 @@ collected=()
 # Waits for steps that `start` has started, and prints their output. Arguments: their processes; none: all.
 collect() {
     local process
-    for process in ${*:-${started[*]}}; do
+    [ $# -gt 0 ] || set -- "${started[@]}"
+    for process in "$@"; do
         [ -z "${collected[process]:-}" ] || continue
         collected[process]=1
         wait "$process" || junit record "$(report_of "process $process")" "a step died before it had a result" 1

@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2154 # steps.sh sets `logs` and `report`.
 # To be sourced by test.sh, after steps.sh: functions that run Swift tests and simulations.
 
 # Runs simulations for `run_tests`. The seeds are fixed, so that a commit does not fail for a bug that it has not

@@ -98,9 +98,8 @@ check_selected() {
 }
 
 check_all() {
-    check "lint" swift format lint --strict -p -r Sources Tests Package.swift ||
-        echo "lint: make format corrects most of it" >&2
-    check "lint of Python" scripts/lint-python.sh
+    scripts/lint.sh test/lint </dev/null
+    junit confirm "$results/lint" "lint" $?
     check "links of the manual" python3 Tests/Manual/links.py
     must "build" scripts/swift.sh debug build --build-tests --explicit-target-dependency-import-check error || return
     if [ "${AM_LONG_TESTS:-}" = 1 ]; then

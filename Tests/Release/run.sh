@@ -38,7 +38,7 @@ fetch_tools() {
 
 [ "$(id -u)" = 0 ] || fail "mmdebstrap and systemd-nspawn need root"
 scripts/setup.sh curl debian-archive-keyring gh iproute2 lintian mmdebstrap openssl procps python3-venv \
-    shellcheck skopeo systemd-container umoci || fail "packages are missing"
+    skopeo systemd-container umoci || fail "packages are missing"
 [ -n "${AM_RELEASED:-}" ] || scripts/release.sh || fail "make release failed"
 
 mkdir -p $cache

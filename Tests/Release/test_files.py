@@ -4,13 +4,12 @@ import json
 import os
 import re
 import socket
-import sys
 import tarfile
 
 import pytest
 from cyclonedx.schema import SchemaVersion
 from cyclonedx.validation.json import JsonStrictValidator
-from support import CACHE, DIST, PATIENCE, ROOT, VERSION, Case, artifact, documented, run
+from support import DIST, PATIENCE, ROOT, VERSION, Case, artifact, documented, run
 
 
 class Files(Case):
@@ -80,29 +79,6 @@ class Files(Case):
         links = re.findall(r"\]\((?!https:)([^)#]+)", page.read_text())
         self.assertTrue(links)
         self.assertEqual([link for link in links if not (page.parent / link).exists()], [])
-
-    def test_the_scripts_pass_their_linters(self) -> None:
-        names = (
-            "check-swift",
-            "install-packages",
-            "link-options",
-            "lint-workflows",
-            "pin-packages",
-            "precompile-headers",
-            "release",
-            "setup",
-            "static-libraries",
-            "swift",
-        )
-        scripts = [f"scripts/{name}.sh" for name in names]
-        scripts += map(str, ROOT.glob("examples/kubernetes/*.sh"))
-        run("shellcheck", *scripts, *ROOT.glob("Tests/Release/*.sh"), *ROOT.glob("packaging/debian/p*"))
-        folders = ["packaging/release", "Tests/Release"]
-        options = ["--isolated", "--no-cache", "--line-length=110"]
-        for command in (["check"], ["format", "--check"]):
-            run(sys.executable, "-m", "ruff", *command, *options, *folders)
-        types = ["--strict", "--no-site-packages", "--ignore-missing-imports", f"--cache-dir={CACHE}/mypy"]
-        run(sys.executable, "-m", "mypy", *types, *folders)
 
     def test_amclient_and_amtool_need_no_other_package(self) -> None:
         work = self.folder()
