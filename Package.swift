@@ -83,7 +83,7 @@ let valueModules: [Target] = [
 
     .target(name: "CCapabilities", path: "Tests/CCapabilities", cSettings: strictC),
     .target(
-        name: "AMTesting", dependencies: ["AMText", "CCapabilities"], path: "Tests/Support",
+        name: "AMTesting", dependencies: ["AMSystem", "AMText", "CCapabilities"], path: "Tests/Support",
         swiftSettings: strict),
     tests("AMBytesTests", ["AMBytes"]),
     tests("AMTextTests", ["AMText"]),

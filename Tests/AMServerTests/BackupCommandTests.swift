@@ -15,7 +15,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [true, false])
+    @Test(.needsAmpleOpenFiles, arguments: [true, false])
     func `a server starts on a backup with its alerts, silences and history`(isRunning: Bool) async throws {
         let node = try TestNode(Self.quiet)
         _ = try await node.post("Down")

@@ -11,7 +11,8 @@ import Testing
 
 /// The whole server in this process.
 @Suite(.exclusive, .timeLimit(.minutes(5))) struct ServerTests {
-    @Test func `an alert is notified, listed and silenced, and a stop is logged`() async throws {
+    @Test(.needsAmpleOpenFiles)
+    func `an alert is notified, listed and silenced, and a stop is logged`() async throws {
         let receiver = try TestReceiver()
         let node = try TestNode(TestNode.configuration(receiver), ["--web.cors.origin="])
         let ready = try await node.get("/-/ready")

@@ -1,3 +1,4 @@
+import AMSystem
 package import Testing
 
 /// Runs each test alone in the process, which `.serialized` does only within one suite.
@@ -18,6 +19,8 @@ package struct ExclusiveTrait: SuiteTrait, TestTrait, TestScoping {
         for test: Test, testCase: Test.Case?, performing body: @Sendable () async throws -> Void
     ) async throws {
         guard testCase == nil else { return try await Watchdog.watch(test, body) }
+        // The programs do this in `main`, which a server inside the test process does not run.
+        DescriptorLimit.raise()
         try await Self.otherTests.value
         try await Self.lock.withLock {
             try await ParallelizationTrait.serialized.provideScope(for: test, testCase: nil, performing: body)
