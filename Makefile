@@ -5,6 +5,7 @@
 #   make demo                     a Prometheus, a server and a receiver that are already connected
 #   make build                    debug build of everything
 #   make programs                 release build of amserver and amtool, in .build-release/release
+#   make install                  copy both to /usr/local/bin; takes PREFIX and DESTDIR, and builds nothing
 #   make setup                    only install the Debian packages
 #
 #   make test                     lint, debug build, tests, a few simulations; ends with "N passed, N failed"
@@ -28,7 +29,7 @@
 #   make bench-ui                 measure the web interface in Chromium
 #
 #   make format                   format the Swift sources
-#   make lint                     lint Swift and Python
+#   make lint                     lint Swift, Python and the shell scripts
 #   make lint-workflows           lint the GitHub workflows
 #   make docs                     write the generated parts of the manual
 #   make release                  archive, Debian package and images in dist/
@@ -36,7 +37,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := build
-.PHONY: build programs test test-long test-ui test-release sim run dev fuzz bench bench-ui bench-mesh conform wear soak soak-receivers demo format lint lint-workflows list-tests help docs release release-check setup
+.PHONY: build programs install test test-long test-ui test-release sim run dev fuzz bench bench-ui bench-mesh conform wear soak soak-receivers demo format lint lint-workflows list-tests help docs release release-check setup
 
 SERVER := .build-release/release/amserver
 
@@ -104,6 +105,9 @@ $(SERVER): setup
 programs: $(SERVER)
 	scripts/swift.sh release build --product amtool
 
+install:
+	@scripts/install.sh
+
 demo: $(SERVER)
 	@AMSERVER=$(SERVER) Tests/Conformance/demo.sh $(ARGS)
 
@@ -129,11 +133,10 @@ soak soak-receivers: $(if $(AMSERVER),,$(SERVER))
 	@$(SCENARIOS) -n0 --capture=no --parts soak --minutes $(MINUTES) --soak-options="$(ARGS)"
 
 format:
-	swift format -i -p -r Sources Tests Package.swift
+	scripts/swift-format.sh format --in-place
 
 lint:
-	swift format lint --strict -p -r Sources Tests Package.swift
-	scripts/lint-python.sh
+	@scripts/lint.sh
 
 lint-workflows:
 	@scripts/lint-workflows.sh
