@@ -24,7 +24,9 @@ shell_scripts() {
         done
 }
 
-lint_shell() { scripts/install-packages.sh shellcheck && shell_scripts | xargs --delimiter='\n' shellcheck; }
+lint_shell() {
+    scripts/install-packages.sh shellcheck && shell_scripts | xargs --delimiter='\n' shellcheck --external-sources
+}
 
 check "lint of Swift" scripts/swift-format.sh lint --strict || echo "lint: make format corrects most of it" >&2
 check "lint of Python" scripts/lint-python.sh
