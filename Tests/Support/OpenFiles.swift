@@ -7,7 +7,8 @@ extension Trait where Self == ConditionTrait {
     package static func needsOpenFiles(_ count: Int) -> Self {
         var limit = rlimit()
         precondition(getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0)
-        return .enabled(if: limit.rlim_max >= count, "needs a hard limit of \(count) open files (ulimit -Hn)")
+        let isEnough = limit.rlim_max >= count
+        return .enabled(if: isEnough, "needs a hard limit of \(count) open files (ulimit -Hn)")
     }
 
     /// Skips a test that expects a server's log to have no warning about the limit on open files.
