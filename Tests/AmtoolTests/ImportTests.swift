@@ -86,6 +86,20 @@ import Testing
             ])
     }
 
+    @Test(arguments: [[], ["--force"]], [200, 403])
+    func `a failure names the silence of the file`(flags: [String], listStatus: Int) async {
+        let list = [Self.silence("a"), Self.silence("b", comment: "bad"), Self.silence("", comment: "bad")]
+        let machine = Self.machine(file: list, known: [], listStatus: listStatus)
+        let lines = await machine.run(["silence", "import", "list", "-w1"] + flags).errors.split(
+            separator: "\n")
+        let rejection = "[POST /silences][400] postSilencesBadRequest \"no\""
+        #expect(
+            lines.dropLast() == [
+                "Error adding silence id='b': \(rejection)",
+                "Error adding silence id='': \(rejection) (silence 3 of the input)",
+            ])
+    }
+
     @Test func `progress and summary are shown on terminals only`() async {
         let list = [Self.silence("a"), Self.silence("b", comment: "bad"), Self.silence("c", comment: "x")]
         let quiet = await Self.machine(file: list, known: [Self.silence("a")]).run(
@@ -97,10 +111,10 @@ import Testing
         #expect(
             quiet
                 == .init(
-                    out: "a\nnew1\n", errors: "Error adding silence id='': \(rejection)\(result)", code: 1))
+                    out: "a\nnew1\n", errors: "Error adding silence id='b': \(rejection)\(result)", code: 1))
         #expect(
             shown.errors
-                == "Error adding silence id='': \(rejection)\r\u{1B}[K2 of 3 silences, 1 failed\r\u{1B}[K"
+                == "Error adding silence id='b': \(rejection)\r\u{1B}[K2 of 3 silences, 1 failed\r\u{1B}[K"
                 + "1 imported, 1 there already, 1 failed, of 3 silences in 0.0s\n\(result)")
     }
 }

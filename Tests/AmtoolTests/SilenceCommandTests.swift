@@ -187,7 +187,8 @@ import Testing
             await machine.run("silence", "import", "junk"), await machine.run("silence", "import", "missing"),
             await machine.run("silence", "import", "--worker=-1", "ok"),
         ]
-        let bad = "Error adding silence id='': [POST /silences][400] postSilencesBadRequest \"no\"\n"
+        let bad =
+            "Error adding silence id='': [POST /silences][400] postSilencesBadRequest \"no\" (silence 2 of the input)\n"
         let prefix = "amtool: error: couldn't unmarshal input data, is it JSON?: "
         #expect(
             [cut, whole] == [

@@ -41,45 +41,46 @@ extension Tool {
         var progress = ImportProgress(
             total: silences.count, isShown: system.isTerminal(2), startedAt: system.steady())
         // The override that is posted last wins, so post them singly, in the order of `Override.yields`.
-        let overrides: [PostableSilence] = silences.filter(\.isOverride).sorted {
-            ($0.startsAt.moment, $0.id) < ($1.startsAt.moment, $1.id)
+        let entries = silences.enumerated().map { ImportEntry(number: $0.offset + 1, silence: $0.element) }
+        let overrides: [ImportEntry] = entries.filter(\.silence.isOverride).sorted {
+            ($0.silence.startsAt.moment, $0.silence.id) < ($1.silence.startsAt.moment, $1.silence.id)
         }
         await post(overrides, workers: 1, known, over: client, &progress)
         await post(
-            silences.filter { !$0.isOverride }, workers: options.workers, known, over: client, &progress)
+            entries.filter { !$0.silence.isOverride }, workers: options.workers, known, over: client,
+            &progress)
         erase(&progress)
         if progress.isShown { warn(progress.summary(at: system.steady())) }
         return progress.failures
     }
 
     private func post(
-        _ silences: [PostableSilence], workers: Int, _ known: KnownSilences, over client: AlertmanagerClient,
+        _ entries: [ImportEntry], workers: Int, _ known: KnownSilences, over client: AlertmanagerClient,
         _ progress: inout ImportProgress
     ) async {
         let forgetsIDs = options.createsAll
         await withTaskGroup(of: Posted.self) { group in
-            var remaining = silences[...]
+            var remaining = entries[...]
             var known = known
             // Starts the next request that is needed.
             func startNext() {
-                while var next = remaining.popFirst() {
-                    if !forgetsIDs, let id = known.claim(next) {
+                while let next = remaining.popFirst() {
+                    if !forgetsIDs, let id = known.claim(next.silence) {
                         progress.wasKnown()
                         writeLine(id + "\n", &progress)
                         continue
                     }
-                    if forgetsIDs || !known.mayHave(next.id) { next.id = "" }
-                    let silence = next
-                    group.addTask { await Posted(silence, over: client) }
+                    let isNew = forgetsIDs || !known.mayHave(next.silence.id)
+                    group.addTask { await Posted(next, isNew: isNew, over: client) }
                     return
                 }
             }
-            for _ in 0..<min(workers, silences.count) { startNext() }
+            for _ in 0..<min(workers, entries.count) { startNext() }
             while let posted = await group.next() {
                 switch posted.result {
                 case .success(let id):
                     progress.ended(failed: false)
-                    if let text = posted.contradiction {
+                    if let text = posted.entry.silence.contradiction {
                         erase(&progress)
                         warn("Warning: silence id='\(id)': \(text)")
                     }
@@ -87,7 +88,7 @@ extension Tool {
                 case .failure(let error):
                     progress.ended(failed: true)
                     erase(&progress)
-                    warn("Error adding silence id='\(posted.id)': \(error.description)")
+                    warn(posted.entry.message(for: error))
                 }
                 if let line = progress.draw(at: system.steady()) {
                     system.errors(Array(line.utf8))
@@ -108,24 +109,34 @@ extension Tool {
     }
 }
 
+/// A silence as the file has it.
+private struct ImportEntry: Sendable {
+    /// Its position in the file, counting from 1.
+    var number: Int
+    var silence: PostableSilence
+
+    /// Names the silence by its ID, or by its position if it has none, as in a handwritten file.
+    func message(for error: ClientError) -> String {
+        let position = silence.id.isEmpty ? " (silence \(number) of the input)" : ""
+        return "Error adding silence id='\(silence.id)': \(error.description)\(position)"
+    }
+}
+
 /// The result of posting one silence.
 private struct Posted: Sendable {
-    /// The id in the last request.
-    var id: String
+    var entry: ImportEntry
     var result: Result<String, ClientError>
-    /// A warning if the silence can never match an alert, or nil.
-    var contradiction: String?
 
-    /// Posts a silence. If the server does not know its id, posts it again as a new one.
-    init(_ silence: PostableSilence, over client: AlertmanagerClient) async {
-        var silence = silence
+    /// Posts a silence, without its id if `isNew`. If the server does not know the id, posts it again as new.
+    init(_ entry: ImportEntry, isNew: Bool, over client: AlertmanagerClient) async {
+        self.entry = entry
+        var silence = entry.silence
+        if isNew { silence.id = "" }
         result = await Self.post(silence, over: client)
         if case .failure(let error) = result, error.kind == .refused(status: 404), !silence.id.isEmpty {
             silence.id = ""
             result = await Self.post(silence, over: client)
         }
-        id = silence.id
-        contradiction = silence.contradiction
     }
 
     private static func post(
