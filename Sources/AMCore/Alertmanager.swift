@@ -272,6 +272,7 @@ package struct Alertmanager: Sendable {
         case .gossip(let event): pass(.gossip(event))
         case .lookedUp(let found): updatePeerAddresses(found)
         case .mesh(let state, _): mergeState(state)
+        case .imported(let found): mergeFiles(found)
         case .stateFiles(let files): writeStamps(files)
         case .wake: break
         case .stop: stop()

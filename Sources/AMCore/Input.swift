@@ -57,7 +57,9 @@ package enum Input: Sendable {
     case lookedUp(PeerAddresses)
     /// The whole state of another node, decoded as `Effect.decodeState` requested.
     indirect case mesh(PeerState, isJoin: Bool)
-    /// Alertmanager's files `silences` and `nflog` were read or written. The stamps identify their contents.
+    /// Alertmanager's files `silences` and `nflog` were found changed, and were read.
+    indirect case imported(SnapshotImport)
+    /// These files were written. The stamps identify their contents.
     indirect case stateFiles(SnapshotFileStamps)
     /// Time passed: handle the timers that are due.
     case wake

@@ -63,9 +63,11 @@ import Testing
         let facts = [
             found == ["one", "two"], entries == 1, left == ["one", "own", "two"], log == [entry],
             kept == left, merged == ["changed", "own", "two"],
-            first.log.messages.contains("\(Self.taken) files=\"[nflog silences]\" silences=2 log_entries=1"),
+            first.log.messages.contains(
+                "\(Self.taken) files=\"[nflog silences]\" silences=2 log_entries=1 known_or_expired=0"),
             !second.log.messages.contains { $0.hasPrefix(Self.taken) },
-            third.log.messages.contains("\(Self.taken) files=[silences] silences=2 log_entries=0"),
+            third.log.messages.contains(
+                "\(Self.taken) files=[silences] silences=1 log_entries=0 known_or_expired=1"),
         ]
         #expect(facts.allSatisfy { $0 }, "\(facts) \(found) \(left) \(merged) \(first.log.messages)")
     }

@@ -69,7 +69,7 @@ import Testing
         let facts = [
             first?.names == ["nflog", "silences"], second == nil, copied == nil,
             other?.names == ["silences"], other?.state.entries == [], other?.files.entries == known.entries,
-            gone == nil, nowhere == nil,
+            gone?.names == [], gone?.files == SnapshotFileStamps(), nowhere == nil,
         ]
         #expect(facts.allSatisfy { $0 }, "\(facts)")
     }

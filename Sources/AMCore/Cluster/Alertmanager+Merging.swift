@@ -55,7 +55,9 @@ extension Alertmanager {
     }
 
     /// Merges the whole state of another node, or of the two snapshot files of Alertmanager.
-    mutating func mergeState(_ state: PeerState) {
+    /// - Returns: The numbers of silences and log entries that were new or newer.
+    @discardableResult
+    mutating func mergeState(_ state: PeerState) -> (silences: Int, entries: Int) {
         for key in state.unknownKeys where key != PeerMessage.key {
             let fields = [LogField("key", key)]
             log(LogLine(.warn, "unknown state key", component: "cluster", fields))
@@ -66,18 +68,28 @@ extension Alertmanager {
         }
         // `merge` forwards the bytes in its second argument to other nodes. A shadow never forwards a full
         // state, so it passes an empty array.
-        merge(silences: state.silences, shadow == nil ? state.silenceBytes : [])
-        merge(entries: state.entries, shadow == nil ? state.entryBytes : [])
+        let silences = merge(silences: state.silences, shadow == nil ? state.silenceBytes : [])
+        let entries = merge(entries: state.entries, shadow == nil ? state.entryBytes : [])
         if shadow == nil, tables.gapTracker.awaitsSenders(at: now.wall) {
             forgetEntries(outlivedBy: state.entries)
         }
         shadow?.stateMerged(at: now)
         pass(.merged)
+        return (silences, entries)
+    }
+
+    /// Merges the content of `silences` and `nflog`, and logs the effect.
+    mutating func mergeFiles(_ found: SnapshotImport) {
+        for line in found.warnings(known: stateFiles, tables, at: now.wall) { log(line) }
+        if let line = found.summary(applied: mergeState(found.state)) { log(line) }
+        writeStamps(found.files)
     }
 
     /// Merges the silences that are new or newer, and forwards the received bytes if there were any.
-    mutating func merge(silences records: [SilenceRecord], _ data: [UInt8]) {
-        var (isChanged, changesOverrides) = (false, false)
+    /// - Returns: Their number.
+    @discardableResult
+    mutating func merge(silences records: [SilenceRecord], _ data: [UInt8]) -> Int {
+        var (merged, changesOverrides) = (0, false)
         if let newest = records.map(\.updatedAt).max() { pass(.newest(newest)) }
         for record in records {
             let changedAt = tables.silences.lastChange(record.id)
@@ -106,12 +118,13 @@ extension Alertmanager {
                 for copy in tables.silences.copiesFollowingEdit(of: before) { amend(copy) }
                 changesOverrides = true
             }
-            isChanged = true
+            merged += 1
         }
         if changesOverrides { overridesDidChange() }
-        if isChanged {
+        if merged > 0 {
             pass(.forward(data, kind: .silences, subject: records.count == 1 ? records[0].id : nil))
         }
+        return merged
     }
 
     /// Handles a peer's outdated record of a silence that has expired here: publishes an expired version, so
@@ -128,17 +141,19 @@ extension Alertmanager {
     }
 
     /// Merges the log entries that are new or newer, and forwards the received bytes if there were any.
-    mutating func merge(entries: [LogEntry], _ data: [UInt8]) {
-        var (isChanged, groupsWithResolved) = (false, Set<UInt64>())
+    /// - Returns: Their number.
+    @discardableResult
+    mutating func merge(entries: [LogEntry], _ data: [UInt8]) -> Int {
+        var (merged, groupsWithResolved) = (0, Set<UInt64>())
         let missedUntil = tables.gapTracker.resumedAt + options.limits.maxUnconfirmedTime
         if let newest = entries.map(\.timestamp).max() { pass(.newest(newest)) }
         for var entry in entries {
             checkCrossing(entry)
             if shadow != nil {
-                if observe(entry) { isChanged = true }
+                if observe(entry) { merged += 1 }
             } else if adopt(&entry) {
                 events?.entryMerged(entry, tables)
-                isChanged = true
+                merged += 1
                 if !entry.resolved.isEmpty, entry.timestamp < missedUntil {
                     groupsWithResolved.insert(TextHash.of(entry.key.groupKey))
                 } else if !entry.resolved.isEmpty, options.resolveGrace > .zero {
@@ -148,14 +163,15 @@ extension Alertmanager {
                 amendLog(from: entry)
             }
         }
-        if isChanged, entries.contains(where: \.key.isInbound) {
+        if merged > 0, entries.contains(where: \.key.isInbound) {
             evictInboundRecords(toFit: 0)
             inbound.reserve.removeEnded(tables, at: now.wall)
         }
         if !groupsWithResolved.isEmpty { resolveAlertsReportedByPeers(inGroups: groupsWithResolved) }
-        if isChanged {
+        if merged > 0 {
             pass(.forward(data, kind: .entries, subject: entries.count == 1 ? entries[0].key.text : nil))
         }
+        return merged
     }
 
     /// Stores a peer's log entry if it is newer than the known one. The entry may omit alerts that the

@@ -3,6 +3,9 @@ package import AMText
 /// Identifies the contents of Alertmanager's snapshot files in the storage directory, `silences` and `nflog`,
 /// when they were last read or written. If a file differs at startup, another program has written it since.
 package struct SnapshotFileStamps: Sendable, Hashable {
+    package static let silencesName = "silences"
+    package static let entriesName = "nflog"
+
     package struct Mark: Sendable, Hashable {
         /// The file size in bytes.
         package var size: Int

@@ -88,7 +88,7 @@ final class SnapshotExporter: Sendable {
         log(LogLine(.error, "The disk is not responding; the silences and nflog files are out of date"))
     }
 
-    /// Reads the files that another Alertmanager wrote, logs what it finds, and submits their content. A file
+    /// Reads the files that another program has changed, logs any damage, and submits their content. A file
     /// that cannot be read is retried in the background.
     func importFiles() {
         if isShadow { return }
@@ -98,7 +98,7 @@ final class SnapshotExporter: Sendable {
             return state.files
         }
         let found = folder.read(known: known, at: SystemClock.now().wall)
-        if let found, !found.names.isEmpty { submit(found) }
+        if let found, !found.names.isEmpty || found.files != known { submit(found) }
         let unread = found?.unread ?? []
         let (before, needsThread) = state.change { state in
             defer { state.isRetrying = state.isRetrying || !unread.isEmpty }
@@ -137,15 +137,7 @@ final class SnapshotExporter: Sendable {
 
     private func submit(_ found: SnapshotFiles.Found) {
         for damage in found.damages { log(Self.line(damage)) }
-        if found.damages.count(where: { $0.kept == 0 }) < found.names.count {
-            let fields = [
-                LogField("files", .list(found.names)),
-                LogField("silences", .int(found.state.silences.count)),
-                LogField("log_entries", .int(found.state.entries.count)),
-            ]
-            log(LogLine(.info, "Importing the state files of another Alertmanager", fields))
-        }
-        inbox.submit(.mesh(found.state, isJoin: false), .stateFiles(found.files))
+        inbox.submit(.imported(SnapshotImport(state: found.state, files: found.files, names: found.names)))
     }
 
     private static func line(_ damage: SnapshotFiles.Damage) -> LogLine {

@@ -27,7 +27,7 @@ extension World {
         case .lookedUp(let found): "looked up \(found.endpoints) \(found.failures.count) failures"
         case .mesh(let state, let isJoin):
             "state of \(state.silences.count) silences, \(state.entries.count) entries, join \(isJoin)"
-        case .stateFiles: "state files"
+        case .imported, .stateFiles: "state files"
         case .wake: "wake"
         case .stop: "stop"
         }

@@ -10,8 +10,8 @@ import Glibc
 /// checksum or order.
 /// Source: silence/silence.go and nflog/nflog.go, loadSnapshot and Snapshot.
 package struct SnapshotFiles: Sendable {
-    package static let silencesName = "silences"
-    package static let entriesName = "nflog"
+    package static let silencesName = SnapshotFileStamps.silencesName
+    package static let entriesName = SnapshotFileStamps.entriesName
 
     /// The result of reading the files that are new: those that this server has neither written nor read
     /// before.
@@ -70,7 +70,8 @@ package struct SnapshotFiles: Sendable {
     }
 
     /// Reads the files that have changed since `known` was recorded, or returns nil if there are none. A
-    /// damaged file is renamed to `NAME.damaged-TIME`, and its readable records are returned.
+    /// damaged file is renamed to `NAME.damaged-TIME`, and its readable records are returned. A file that was
+    /// deleted only loses its stamp.
     package func read(known: SnapshotFileStamps, at now: Timestamp) -> Found? {
         var found = Found(files: known)
         if let part = read(Self.entriesName, known.entries, at: now, Self.entriesForm, into: &found) {
@@ -81,7 +82,7 @@ package struct SnapshotFiles: Sendable {
             (found.state.silences, found.state.silenceBytes) = (part.records, part.bytes)
             found.files.silences = part.mark
         }
-        return found.names.isEmpty && found.unread.isEmpty ? nil : found
+        return found.names.isEmpty && found.unread.isEmpty && found.files == known ? nil : found
     }
 
     /// Renames a file that differs from `known`, so that content that was never imported is not overwritten.
@@ -114,7 +115,7 @@ package struct SnapshotFiles: Sendable {
         var records: [Record] = []
         /// The encoded records.
         var bytes: [UInt8] = []
-        /// The stamp of the file, or nil if it was set aside.
+        /// The stamp of the file, or nil if it is missing or was set aside.
         var mark: SnapshotFileStamps.Mark?
     }
 
@@ -124,6 +125,7 @@ package struct SnapshotFiles: Sendable {
         into found: inout Found
     ) -> Part<Record>? {
         var part = Part<Record>()
+        if StorageFolder(directory).lacks(name) { return part }
         var damage: Damage?
         do throws(Failure) {
             guard let content = try content(of: name, known: known) else { return nil }
