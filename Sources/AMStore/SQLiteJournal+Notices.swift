@@ -27,10 +27,15 @@ extension SQLiteJournal {
             fields)
     }
 
-    /// Logs that the old file was set aside now, because the previous process had written a complete
-    /// replacement but exited before renaming it.
-    func logEarlierReplacement(_ name: String) {
-        logSetAside(name, Defect(.damaged, "a new file was written before this start", path: path))
+    /// Logs which file was set aside now, because an earlier process had written a complete replacement but
+    /// exited before renaming it.
+    func logEarlierReplacement(_ replacement: EarlierReplacement) {
+        switch replacement {
+        case .completed(let name):
+            logSetAside(name, Defect(.damaged, "a new file was written before this start", path: path))
+        case .discarded(let name):
+            note(.warn, "Renamed a leftover replacement of the journal; it can be deleted", file: name)
+        }
     }
 
     /// Records a log line if the volume lacks shared memory or locks.

@@ -58,7 +58,7 @@ extension SQLiteJournal {
         _ folder: StorageFolder, _ options: JournalOptions, _ clock: OpeningClock
     ) throws(OpeningFailure) -> SQLiteJournal {
         try folder.take()
-        let aside = try finishReplacement(folder, at: clock.now)
+        let earlier = try finishReplacement(folder, at: clock.now)
         // Testing a mode needs a new file, which fails on a full volume. Assume `.shared` in that case,
         // because the journal may still have free space in its own files.
         let mode = (try? LockingMode.find(in: folder, options)) ?? .shared
@@ -69,7 +69,7 @@ extension SQLiteJournal {
             journal.note(.warn, words, file: StorageFolder.lockName, [LogField("err", failure.text)])
         }
         journal.logLockingMode(mode)
-        if let aside { journal.logEarlierReplacement(aside) }
+        if let earlier { journal.logEarlierReplacement(earlier) }
         return journal
     }
 

@@ -65,7 +65,7 @@ extension SQLiteJournal {
 
     /// Opens a file that cannot be written or is damaged, if it exists.
     func openForReading() throws(OpeningFailure) -> (database: Database, version: Int64)? {
-        let name = folder.has(Self.newName) ? Self.newName : Self.fileName
+        let name = Self.currentName(in: folder)
         if folder.lacks(name) || folder.size(of: name) == 0 { return nil }
         if folder.hasFolder(name) { throw .damaged(SystemError.text(EISDIR)) }
         let path = folder.path + "/" + name
@@ -155,10 +155,12 @@ extension SQLiteJournal {
             try folder.take()
             folder.writeProcessID()
             let isRead = !isUnread
+            var damage = outage.damage
             if !isRead { try rejectNewerFile() }
-            let aside = try Self.finishReplacement(folder, at: clock.now)
-            if let aside { logEarlierReplacement(aside) }
-            if let damage = outage.damage, aside == nil {
+            let earlier = try Self.finishReplacement(folder, at: clock.now)
+            if let earlier { logEarlierReplacement(earlier) }
+            if case .completed? = earlier { damage = nil }
+            if let damage {
                 defect = Defect(.damaged, damage, path: path)
             } else {
                 let reason = "the file could not be read when the server started"

@@ -116,17 +116,42 @@ extension SQLiteJournal {
         try folder.synchronize()
     }
 
-    /// Completes a replacement that an earlier process began, by renaming its complete new file into place.
-    /// - Returns: The name under which the old file was set aside.
+    /// Returns the name of the file that holds the journal's state.
+    ///
+    /// A complete replacement supersedes the old file, unless that has an empty write-ahead log. A clean stop
+    /// and a backup leave such a log, so the replacement is then a leftover in the directory that they were
+    /// copied to. After a crash it is safe too: the log is the first file to be removed, so the old journal is
+    /// still whole, and nothing in the replacement has been reported as durable.
+    static func currentName(in folder: StorageFolder) -> String {
+        folder.has(newName) && !isWholeWithoutLog(in: folder) ? newName : fileName
+    }
+
+    private static func isWholeWithoutLog(in folder: StorageFolder) -> Bool {
+        folder.size(of: fileName + "-wal") == 0 && (folder.size(of: fileName) ?? 0) > 0
+    }
+
+    /// What became of a replacement that an earlier process left. Each case has the name under which the other
+    /// file was set aside.
+    enum EarlierReplacement {
+        case completed(oldFile: String)
+        case discarded(newFile: String)
+    }
+
+    /// Completes a replacement that an earlier process began, by renaming its complete new file into place, or
+    /// sets that file aside if it is not the current one.
+    /// - Returns: Nil if no file was set aside.
     static func finishReplacement(
         _ folder: StorageFolder, at now: Timestamp
-    ) throws(OpeningFailure) -> String? {
+    ) throws(OpeningFailure) -> EarlierReplacement? {
         do throws(JournalFailure) {
             guard try folder.certainlyHas(newName) else { return nil }
+            if isWholeWithoutLog(in: folder) {
+                return try folder.setAside(newName, at: now).map { .discarded(newFile: $0) }
+            }
             let name = try folder.setAside(fileName, with: Database.endings, at: now)
             try folder.rename(newName, to: fileName)
             try folder.synchronize()
-            return name
+            return name.map { .completed(oldFile: $0) }
         } catch {
             throw .failed(error)
         }

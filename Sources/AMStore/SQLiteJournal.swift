@@ -10,7 +10,7 @@ import CSQLite
 /// frequent, so they are first appended to a write buffer (see `SQLiteJournal+Records.swift`).
 package final class SQLiteJournal {
     package static let fileName = "amserver.db"
-    /// The name of a complete replacement file. Once a file has this name, it supersedes the current one.
+    /// The name of a complete replacement file. See `currentName` for when it supersedes the old one.
     static let newName = "amserver.db.new"
     /// The name of the new file while it is written.
     static let partName = "amserver.db.part"
@@ -158,7 +158,7 @@ package final class SQLiteJournal {
         }
     }
 
-    /// Copies the write-ahead log into the file, removes the log, and unlocks the directory. After a failure
+    /// Copies the write-ahead log into the file, empties the log, and unlocks the directory. After a failure
     /// the log stays, for the next startup to copy. The journal cannot be used after it.
     package func close() {
         // Checkpoint explicitly. SQLite would do so when it closes the file, but would not report a failure.
@@ -170,8 +170,12 @@ package final class SQLiteJournal {
                     [LogField("err", error.text)])
             }
         }
-        database.setKeepsLogOnClose(failure != nil)
-        database.close()
+        if failure == nil {
+            database.closeWithEmptyLog()
+        } else {
+            database.setKeepsLogOnClose(true)
+            database.close()
+        }
         salvage = nil
         forgetStarts()
         folder.release()

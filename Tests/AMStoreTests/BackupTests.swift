@@ -65,7 +65,7 @@ import Testing
             states.append(state)
         }
         let report = try backup.write(toFolder: target)
-        #expect(TestFolder.names(target) == ["amserver.db"])
+        #expect(TestFolder.names(target) == ["amserver.db", "amserver.db-wal", "nflog", "silences"])
         let isLatest = try restored() == states.last
         #expect(isLatest)
         #expect(report.alerts == 30)
@@ -176,7 +176,8 @@ import Testing
         storage.write("history.db", bytes)
         let report = try Backup(of: storage.path).write(toFolder: target)
         #expect(report.warnings.count == 1)
-        #expect(TestFolder.names(target) == ["amserver.db", "history.db"])
+        #expect(
+            TestFolder.names(target).filter { $0.hasPrefix("history") } == ["history.db", "history.db-wal"])
         let copy = try HistoryFile(folder: target, node: "", HistoryOptions())
         let page = try copy.page(HistoryQuery(), at: now) { false }
         #expect(page.records.map(\.content) == [.config(.loaded)])
@@ -195,6 +196,7 @@ import Testing
         #expect(storage.names == before)
         var rest = try #require(Gzip.decompress(outside.read("archive"), limit: 1 << 26))[...]
         mkdir(target, 0o700)
+        var names: [String] = []
         while rest.first != 0 {
             let header = Array(rest.prefix(512))
             func text(_ start: Int) -> String {
@@ -203,10 +205,12 @@ import Testing
             let size = try #require(Int(text(124), radix: 8))
             let sum = (header[..<148] + header[156...]).reduce(8 * 32) { $0 + Int($1) }
             #expect(Int(text(148), radix: 8) == sum)
+            names.append(text(0))
             outside.write("backup/" + text(0), rest.dropFirst(512).prefix(size))
             rest = rest.dropFirst(512 + (size + 511) / 512 * 512)
         }
         #expect(rest.count == 1024)
+        #expect(names == ["nflog", "silences", "amserver.db-wal", "amserver.db"])
         #expect(outside.read("backup/silences") == [1, 2, 3])
         let isWhole = try restored() == state
         #expect(isWhole)

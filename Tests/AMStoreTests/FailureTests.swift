@@ -130,7 +130,7 @@ import Testing
             #expect(throws: JournalFailure.self) { try journal.commit([.alive(.epoch)]) }
             #expect(throws: JournalFailure.self) { try journal.checkpoint() }
             journal.close()
-            #expect(folder.names.contains("amserver.db-wal"))
+            #expect(!folder.read("amserver.db-wal").isEmpty)
             #expect(try folder.recovered() == JournalContents(batch))
         }
         #expect(failed > 10)

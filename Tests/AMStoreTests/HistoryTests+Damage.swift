@@ -166,7 +166,9 @@ extension HistoryTests {
             let (whole, page) = try everything(&storage)
             storage.close()
             #expect(whole == Self.blockCount && page.missing == nil, "after \(allowed)")
-            #expect(storage.stats.damaged == 0 && folder.names == ["history.db"], "after \(allowed)")
+            #expect(
+                storage.stats.damaged == 0 && folder.names == ["history.db", "history.db-wal"],
+                "after \(allowed)")
         }
     }
 
@@ -180,7 +182,7 @@ extension HistoryTests {
             storage.close()
             #expect(isWritten)
             #expect(found.whole == count)
-            #expect(folder.names == ["history.db"])
+            #expect(folder.names == ["history.db", "history.db-wal"])
         }
     }
 }

@@ -66,12 +66,15 @@ import Testing
         #expect(Self.rejection(of: "/proc/amserver/x") == "mkdir /proc/amserver: no such file or directory")
     }
 
-    @Test func `a closed journal is one file, and a new one is empty`() throws {
+    @Test func `a closed journal has an empty log, and a new one is empty`() throws {
         let folder = TestFolder()
         let journal = try folder.open()
         let state = try journal.load()
         journal.close()
-        #expect(state == JournalContents() && folder.names == ["amserver.db", "amserver.lock"])
+        #expect(
+            state == JournalContents()
+                && folder.names == ["amserver.db", "amserver.db-shm", "amserver.db-wal", "amserver.lock"])
+        #expect(folder.read("amserver.db-wal").isEmpty)
         #expect(journal.takeNotices() == [] && journal.damagedFiles == 0)
     }
 
@@ -103,12 +106,12 @@ import Testing
     @Test func `a file of a newer version is refused and left alone`() throws {
         let (folder, _) = try Self.filled()
         Self.sql(folder, "PRAGMA user_version = 8")
-        let before = folder.read("amserver.db")
+        let (before, names) = (folder.read("amserver.db"), folder.names)
         let text = Self.rejection(of: folder.path)
         #expect(
             text == "\(folder.path)/amserver.db was written by a newer version of AMServer "
                 + "(format 8, this one knows 7)")
-        #expect(folder.read("amserver.db") == before && folder.names == ["amserver.db", "amserver.lock"])
+        #expect(folder.read("amserver.db") == before && folder.names == names)
     }
 
     @Test func `a file that is no journal is set aside unchanged, with its log`() throws {
@@ -152,7 +155,10 @@ import Testing
             try folder.open().close()
         }
         let name = "amserver.db.damaged-20261121T120108Z"
-        #expect(folder.names.filter { $0.contains("damaged") } == [name, name + "-2", name + "-3"])
+        let kept = folder.names.filter {
+            $0.contains("damaged") && !$0.hasSuffix("-wal") && !$0.hasSuffix("-shm")
+        }
+        #expect(kept == [name, name + "-2", name + "-3"])
     }
 
     @Test(arguments: [

@@ -18,7 +18,8 @@ package struct Backup {
     /// The files of a backup, in the order in which they are archived. The journal comes last. So a truncated
     /// archive has no complete journal, and cannot be mistaken for a good backup.
     private static let names = [
-        HistoryFile.name, SnapshotFiles.entriesName, SnapshotFiles.silencesName, SQLiteJournal.fileName,
+        HistoryFile.name + "-wal", HistoryFile.name, SnapshotFiles.entriesName, SnapshotFiles.silencesName,
+        SQLiteJournal.fileName + "-wal", SQLiteJournal.fileName,
     ]
     private static let temporaryPrefix = BackupHold.name + "-"
 
@@ -94,6 +95,12 @@ package struct Backup {
         try StorageCopy(from: source, to: copy, progress: progress).run()
         var report = try BackupCheck(source: source, copy: copy).run()
         report.hasHistory = copy.has(HistoryFile.name)
+        // Add the missing files as empty ones, so that a restore overwrites those of another state. An old log
+        // would be replayed over the database, and old snapshot files would be merged.
+        for name in Self.names
+        where !copy.has(name) && (report.hasHistory || !name.hasPrefix(HistoryFile.name)) {
+            try BackupFile.new(copy.path + "/" + name).synchronize()
+        }
         report.bytes = Self.names.reduce(0) { $0 + (copy.size(of: $1) ?? 0) }
         return report
     }
@@ -121,7 +128,7 @@ package struct Backup {
     // MARK: The folder of the copy
 
     private func temporaryFolder(in places: [String]) throws(FileFailure) -> StorageFolder {
-        let size = Self.names.flatMap { [$0, $0 + "-wal"] }.reduce(0) { $0 + (source.size(of: $1) ?? 0) }
+        let size = Self.names.reduce(0) { $0 + (source.size(of: $1) ?? 0) }
         // Require twice the size, to leave space for the write-ahead logs and for a server on the same
         // volume.
         let needed = 2 * size + 8 << 20

@@ -44,17 +44,19 @@ final class StorageCopy {
     func run() throws(FileFailure) {
         holdFailure = hold.renew()
         defer { hold.release() }
-        // Copy `nflog` and `silences` first, so that they are never newer than the journal. A plain copy is
-        // safe, because the server replaces them atomically.
-        for name in [SnapshotFiles.entriesName, SnapshotFiles.silencesName] {
-            try copyFile(name, as: name) { true }?.synchronize()
-        }
-        try copyDatabase(as: SQLiteJournal.fileName) {
-            source.has(SQLiteJournal.newName) ? SQLiteJournal.newName : SQLiteJournal.fileName
-        }
+        // Copy `nflog` first, so that it never reports an alert as resolved that the journal has as firing.
+        // Copy `silences` last, because a restored server would take an older file for a failed repair.
+        try copySnapshot(SnapshotFiles.entriesName)
+        try copyDatabase(as: SQLiteJournal.fileName) { SQLiteJournal.currentName(in: source) }
+        try copySnapshot(SnapshotFiles.silencesName)
         guard let history = try BackupFile.existing(source.path + "/" + HistoryFile.name), history.size > 0
         else { return }
         try copyDatabase(as: HistoryFile.name) { HistoryFile.name }
+    }
+
+    /// A plain copy is safe, because the server replaces these files atomically.
+    private func copySnapshot(_ name: String) throws(FileFailure) {
+        try copyFile(name, as: name) { true }?.synchronize()
     }
 
     private func copyDatabase(as copy: String, currentName: () -> String) throws(FileFailure) {

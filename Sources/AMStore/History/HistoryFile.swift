@@ -140,11 +140,10 @@ final class HistoryFile {
         hasOldLog = false
     }
 
-    /// Copies the write-ahead log into the file and removes it. Without this call the log stays.
+    /// Copies the write-ahead log into the file and empties it. Without this call the log keeps its pages.
     func close() throws(SQLiteFailure) {
         _ = try database.checkpoint()
-        database.setKeepsLogOnClose(false)
-        database.close()
+        database.closeWithEmptyLog()
     }
 }
 

@@ -169,6 +169,20 @@ final class Database {
     /// and removes it.
     func setKeepsLogOnClose(_ keeps: Bool) { setOption(SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, keeps) }
 
+    /// Closes the connection. If it is the last one, SQLite copies the write-ahead log into the file, and
+    /// empties the log only if that succeeds.
+    ///
+    /// The empty log stays. A copy of the directory then overwrites the log of an earlier copy, which SQLite
+    /// would otherwise replay over the newer file.
+    func closeWithEmptyLog() {
+        guard isOpen else { return }
+        setKeepsLogOnClose(false)
+        // SQLite truncates a persistent log only if `journal_size_limit` is set, as it is for both databases.
+        var isPersistent: CInt = 1
+        sqlite3_file_control(handle, "main", SQLITE_FCNTL_PERSIST_WAL, &isPersistent)
+        close()
+    }
+
     private func setOption(_ option: CInt, _ on: Bool) {
         guard let handle else { return }
         _ = am_sqlite_db_config(handle, option, on ? 1 : 0)
