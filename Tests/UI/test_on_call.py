@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Page, Route, expect
 
 from deployment import Deployment
-from samples import alert
+from samples import alert, silence
 from steps import click, copied, open_schedule, press, rows, shows, visit
 
 
@@ -31,6 +31,15 @@ def test_the_link_in_a_notification_finds_the_alerts_of_members_and_steps(
     }.items():
         visit(page, team.url, f"alerts?receiver={receiver}")
         expect(page.locator(".sent-group h2")).to_have_text(names)
+
+
+def test_the_link_in_a_handover_notice_lists_the_alerts_of_the_schedule(page: Page, team: Deployment) -> None:
+    team.api("silences", silence("alertname=db-down") | {"annotations": {"amserver_ack": "true"}})
+    for schedule in ("duty", "backup"):
+        visit(page, team.url, f"alerts?filter=%40receiver%3D%22{schedule}%22")
+        shows(page, ".filter", schedule)
+        expect(rows(page)).to_contain_text(["acknowledged by oncall"])
+        expect(rows(page)).to_have_count(1)
 
 
 def test_an_alert_escalates_is_acknowledged_and_given_back(page: Page, team: Deployment) -> None:

@@ -40,7 +40,8 @@ enum BuiltInTemplates {
         {{ define "__alertmanagerURL" -}}
         {{ .ExternalURL }}/#/
         {{- if \##(isChange) }}on-call
-        {{- else if eq (print .NotificationReason) "handover" }}alerts?receiver={{ .CommonLabels.on_call | urlquery }}
+        {{- else if eq (print .NotificationReason) "handover" -}}
+        alerts?filter={{ printf "@receiver=%q" (print .CommonLabels.on_call) | urlquery }}
         {{- else }}alerts?receiver={{ .Receiver | urlquery }}{{ end }}
         {{- end }}
         {{ define "__subject" -}}

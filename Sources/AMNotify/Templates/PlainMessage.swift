@@ -36,11 +36,20 @@ struct PlainMessage {
         var lines = [title, ""]
         append("Alerts Firing", listed.filter { !$0.isResolved }, to: &lines)
         append("Alerts Resolved", listed.filter(\.isResolved), to: &lines)
-        let receiver = URLEscape.queryComponent(Regexp.quoteMeta(notification.receiver))
-        let isChange = notification.isChangeNotice
-        lines.append("Alertmanager: \(externalURL)/#/\(isChange ? "on-call" : "alerts?receiver=" + receiver)")
+        lines.append("Alertmanager: \(externalURL)/#/\(linkedPage)")
         if let error { lines.append("The template of this message failed: \(error)") }
         return lines.joined(separator: "\n")
+    }
+
+    /// The same page as in the template `__alertmanagerURL`. A handover notice links to the list of the schedule's
+    /// alerts, because a receiver's page shows what that receiver was sent, and the new participant got nothing yet.
+    private var linkedPage: String {
+        if notification.isChangeNotice { return "on-call" }
+        guard notification.reason == .handover else {
+            return "alerts?receiver=" + URLEscape.queryComponent(Regexp.quoteMeta(notification.receiver))
+        }
+        let schedule = Quote.quote(notification.groupLabels["on_call"] ?? "")
+        return "alerts?filter=" + URLEscape.queryComponent("@receiver=" + schedule)
     }
 
     /// The text for a field that expects HTML.

@@ -303,7 +303,7 @@ import Testing
     @Test(arguments: [
         ("pushover", "{user_key: uu, token: tt}", "priority=0"),
         ("pushover", "{user_key: uu, token: tt}", "title=[ON CALL] two (rota)"),
-        ("pushover", "{user_key: uu, token: HUSH}", "url=http://am/#/alerts?receiver=rota"),
+        ("pushover", "{user_key: uu, token: HUSH}", "url=http://am/#/alerts?filter=%40receiver%3D%22rota%22"),
         ("ntfy", "{server_url: 'https://far', topic: HUSH}", #""priority":3"#),
         ("slack", "{api_url: 'https://far/HUSH', channel: c}", ##""color":"#2f6fde""##),
         ("msteamsv2", "{webhook_url: 'https://far/HUSH'}", #""color":"Accent""#),

@@ -153,6 +153,29 @@ struct BuiltInTextTests {
         }
     }
 
+    @Test(arguments: [
+        ("OnCallHandover", "rota", "rota"), ("OnCallReminder", "db.eu", "db.eu"),
+        ("OnCallHandover", #"a, "b" & (c\d)"#, "a%2C+%5C%22b%5C%22+%26+%28c%5C%5Cd%29"),
+    ])
+    func `only a handover notice links to the list of its schedule's alerts`(
+        alertname: String, schedule: String, encoded: String
+    ) throws {
+        let alert = Attempts.alert(["alertname": alertname, "on_call": schedule, "member": "two"])
+        let list = "http://am/#/alerts?filter=%40receiver%3D%22\(encoded)%22"
+        let names = ["__alerts_brief", "__alerts_brief_markdown", "slack.default.titlelink", Self.email]
+        let cases: [(NotifyReason, String)] = [
+            (.handover, list), (.firstNotification, "http://am/#/alerts?receiver=a"),
+        ]
+        for (reason, link) in cases {
+            let message = Message([alert], reason)
+            for text in try names.map({ try message.builtIn($0) }) + [message.fallback] {
+                // HTML writes a plus sign as an entity.
+                #expect(text.replacing("&#43;", with: "+").contains(link), "\(text)")
+                #expect(text.ranges(of: "/#/alerts?").count == 1, "\(text)")
+            }
+        }
+    }
+
     @Test(arguments: [1, 2]) func `an unconfirmed alert is marked in lists, and nowhere else`(count: Int)
         throws
     {

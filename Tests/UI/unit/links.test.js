@@ -57,6 +57,12 @@ const LINKS = [
   ["#/alerts?receiver=a%2Bb", "receiver", '@receiver=~"a+b|a\\\\+b"'],
   ["#/alerts?receiver=a&utm_source=mail", "receiver", "@receiver=a"],
   ["#/alerts?receiver=a&silenced=false", "alerts", "@receiver=a"],
+  ["#/alerts?filter=%40receiver%3D%22db.eu%22", "alerts", "@receiver=db.eu"],
+  [
+    "#/alerts?filter=%40receiver%3D%22a%2C+%5C%22b%5C%22+%26+%28c%5C%5Cd%29%22",
+    "alerts",
+    String.raw`@receiver="a, \"b\" & (c\\d)"`,
+  ],
   ["#/alerts?receiver=team.*", "alerts", '@receiver=~"team.*"'],
   ["#/alerts?receiver=[", "alerts", "invalid"],
   ["#/alerts?silenced=yes&amp;inhibited=FALSE", "alerts", "", "firing silenced"],
