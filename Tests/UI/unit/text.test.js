@@ -20,6 +20,7 @@ import {
   silenceAsCommand,
 } from "../../../Sources/CWebUI/ui/js/text/export.js";
 import { findLinks } from "../../../Sources/CWebUI/ui/js/text/links.js";
+import { isolateText, shortenMiddle } from "../../../Sources/CWebUI/ui/js/text/words.js";
 import examples from "../../Vectors/pages/urls.json" with { type: "json" };
 import { makeAlert, makeSilence, NOON } from "./samples.js";
 
@@ -140,5 +141,24 @@ test("the lines for Prometheus have the scheme, the port and the prefix of the p
   deepEqual(
     endOf("https://example.com/alerts/"),
     "['example.com:443']\n      scheme: https\n      path_prefix: /alerts/\n",
+  );
+});
+
+test("only right-to-left text is isolated, and its own controls cannot end that", () => {
+  deepEqual(["eu-1", "Prüfer 当番", "", "תורן", "مناوب 2", "a\u2069\u202eb", "\u2069תורן"].map(isolateText), [
+    "eu-1",
+    "Prüfer 当番",
+    "",
+    "\u2068תורן\u2069",
+    "\u2068مناوب 2\u2069",
+    "ab",
+    "\u2068תורן\u2069",
+  ]);
+});
+
+test("only a text over the limit loses its middle", () => {
+  deepEqual(
+    ["abcdef", "😀".repeat(6), "abcdefg"].map((text) => shortenMiddle(text, 6)),
+    ["abcdef", "😀".repeat(6), "ab…efg"],
   );
 });

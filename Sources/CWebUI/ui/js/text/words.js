@@ -28,6 +28,33 @@ export function listWords(words) {
 export const joinPresent = (parts, separator = ", ") => parts.filter(Boolean).join(separator);
 
 /**
+ * Replaces the middle of a longer text by an ellipsis, because names such as ARNs differ at their end.
+ * @param {string} text
+ * @param {number} maxLength in code points
+ */
+export function shortenMiddle(text, maxLength) {
+  const [letters, half] = [[...text], Math.floor(maxLength / 2)];
+  if (letters.length <= maxLength) return text;
+  return [...letters.slice(0, maxLength - half - 1), "…", ...letters.slice(-half)].join("");
+}
+
+/** The Unicode blocks of right-to-left scripts, and the right-to-left mark. */
+const RIGHT_TO_LEFT =
+  /[\u0590-\u08ff\u200f\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
+/** Embeddings, overrides and isolates. Unbalanced ones could end the isolation early or outlast it. */
+const DIRECTION_CONTROLS = /[\u202a-\u202e\u2066-\u2069]/g;
+
+/**
+ * Does for a part of a string what `<bdi>` does for an element. Without it, a Hebrew name in "by NAME, 59 min left"
+ * changes places with the number. Left-to-right text gets no invisible characters, which would be copied with it.
+ * @param {string} text
+ */
+export function isolateText(text = "") {
+  const plain = text.replace(DIRECTION_CONTROLS, "");
+  return RIGHT_TO_LEFT.test(plain) ? `\u2068${plain}\u2069` : plain;
+}
+
+/**
  * The entries of a typed list, without the white space around them.
  * @param {string} text
  */
