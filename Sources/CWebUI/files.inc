@@ -72,6 +72,9 @@ static const unsigned char ui_js_actions_alerts_js[] = {
 static const unsigned char ui_js_actions_clipboard_js[] = {
 #embed "ui/js/actions/clipboard.js"
 };
+static const unsigned char ui_js_actions_import_js[] = {
+#embed "ui/js/actions/import.js"
+};
 static const unsigned char ui_js_actions_overrides_js[] = {
 #embed "ui/js/actions/overrides.js"
 };
@@ -548,6 +551,7 @@ static const am_webui_file files[] = {
     {"index.html", "text/html; charset=utf-8", ui_index_html, sizeof ui_index_html},
     {"js/actions/alerts.js", "text/javascript; charset=utf-8", ui_js_actions_alerts_js, sizeof ui_js_actions_alerts_js},
     {"js/actions/clipboard.js", "text/javascript; charset=utf-8", ui_js_actions_clipboard_js, sizeof ui_js_actions_clipboard_js},
+    {"js/actions/import.js", "text/javascript; charset=utf-8", ui_js_actions_import_js, sizeof ui_js_actions_import_js},
     {"js/actions/overrides.js", "text/javascript; charset=utf-8", ui_js_actions_overrides_js, sizeof ui_js_actions_overrides_js},
     {"js/actions/pages.js", "text/javascript; charset=utf-8", ui_js_actions_pages_js, sizeof ui_js_actions_pages_js},
     {"js/actions/silences.js", "text/javascript; charset=utf-8", ui_js_actions_silences_js, sizeof ui_js_actions_silences_js},

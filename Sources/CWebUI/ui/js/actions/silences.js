@@ -7,14 +7,14 @@ import { serverUrl } from "../data/navigation.js";
 import { calendar } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
-import { describeExpiry, parseSilences } from "../model/silence.js";
+import { describeExpiry } from "../model/silence.js";
 import { tooLongText } from "../model/silence-policy.js";
 import { isoTime } from "../text/calendar.js";
 import { DAY, formatDuration, HOUR, MINUTE } from "../text/duration.js";
 import { silenceAsCommand } from "../text/export.js";
-import { capitalize, joinPresent, plural } from "../text/words.js";
+import { capitalize, plural } from "../text/words.js";
 import { copyMenu } from "./clipboard.js";
-import { applyChanges, createSilence, deleteSilence, postSilence, updateSilence } from "./write.js";
+import { applyChanges, deleteSilence, postSilence, updateSilence } from "./write.js";
 
 /** @param {Silence[]} silences */
 const nameOf = (silences) => (silences.length === 1 ? silences[0].noun : plural(silences.length, "silence"));
@@ -128,27 +128,4 @@ export function copySilencesMenu(silences) {
     JSON: () => silencesAsJson(silences),
     "amtool command": () => silences.map((silence) => silenceAsCommand(silence, serverUrl)).join("\n"),
   });
-}
-
-export function importSilences() {
-  askForText(
-    {
-      title: "Import silences",
-      label: "JSON from an export or from amtool",
-      action: "Import",
-      type: "lines",
-    },
-    (text) => {
-      const all = parseSilences(text);
-      const current = all.filter(({ endsAt }) => !(Date.parse(endsAt) <= now()));
-      const skipped = all.length - current.length;
-      applyChanges(
-        current.map((silence) => () => createSilence(silence)),
-        joinPresent([
-          `${plural(current.length, "silence")} imported`,
-          skipped && `${skipped} expired left out`,
-        ]),
-      );
-    },
-  );
 }

@@ -25,11 +25,12 @@ function showModal(label, className, view) {
 
 /**
  * If `submit` throws, the dialog stays open and shows the error. With `waits` it does so for the promise that
- * `submit` returns. While `isBlocked` says so, the action is disabled.
+ * `submit` returns. While `isBlocked` says so, the action is disabled. `other` is a last button, which also closes
+ * the dialog.
  * @param {{title: string, content: () => Child, action?: string, submit?: () => unknown, waits?: boolean,
- *   isBlocked?: () => boolean}} options
+ *   isBlocked?: () => boolean, other?: MenuItem}} options
  */
-export function openDialog({ title, content, action, submit, waits, isBlocked }) {
+export function openDialog({ title, content, action, submit, waits, isBlocked, other }) {
   let [problem, isBusy] = ["", false];
   showModal(title, "dialog", (close) => {
     /** @param {Event} event */
@@ -57,6 +58,11 @@ export function openDialog({ title, content, action, submit, waits, isBlocked })
         "div.actions",
         action && h("button.button.main", { disabled: isBlocked?.() }, action),
         button(action ? "Cancel" : "Close", close),
+        other &&
+          button(other.label, () => {
+            close();
+            other.action();
+          }),
       ),
     );
   });

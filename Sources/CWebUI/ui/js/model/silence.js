@@ -2,9 +2,27 @@
 
 import { isNegative, labelsTest, matcherFromApi, writeMatcher } from "../filter/matcher.js";
 import { formatDuration, SECOND } from "../text/duration.js";
-import { capitalize, joinPresent, listWords, plural, splitList } from "../text/words.js";
+import {
+  capitalize,
+  isolateText,
+  joinPresent,
+  listWords,
+  plural,
+  shortenMiddle,
+  splitList,
+} from "../text/words.js";
 import { unique } from "./collections.js";
 import { muteTest } from "./page-labels.js";
+
+/** The comments that the interface, amtool, links and buttons give an acknowledgement if the user writes none. */
+const DEFAULT_ACK_COMMENTS = [
+  "Acknowledged",
+  "Acknowledged.",
+  "Acknowledged with the link in a notification.",
+  "Acknowledged with the button of a notification.",
+];
+/** How many characters of its comment identify a silence in the result of an import. */
+const MAX_NAMING_COMMENT = 60;
 
 export class Silence {
   #searchText = "";
@@ -31,6 +49,15 @@ export class Silence {
   get noun() {
     if (this.standIn) return "override";
     return this.isAcknowledgement ? "acknowledgement" : "silence";
+  }
+
+  /** Its comment as far as a person wrote it. `Silence.writtenComment` in the server has the same rule. */
+  get writtenComment() {
+    const { comment } = this.raw;
+    if (!this.isAcknowledgement) return comment;
+    return DEFAULT_ACK_COMMENTS.includes(comment)
+      ? ""
+      : comment.replace(/ \(acknowledged with the link\)$/, "");
   }
 
   /** Whether it ends by itself or returns, in words. */
@@ -194,4 +221,28 @@ export function parseSilences(text) {
     if (missing) throw new Error(`Silence ${index + 1} has no "${missing}".`);
     return { ...entry, id: undefined };
   });
+}
+
+/**
+ * Chooses what the interface imports, and counts the rest. Overrides are left to amtool, because their order decides
+ * who is on call. So are acknowledgements, which the server accepts only while their alerts fire.
+ * @param {PostableSilence[]} silences in the order of the file
+ * @param {number} time
+ */
+export function planImport(silences, time) {
+  const named = silences.map((silence, index) => {
+    const comment = shortenMiddle(String(silence.comment).trim(), MAX_NAMING_COMMENT);
+    return { silence, name: `Silence ${index + 1}${comment && ` (${isolateText(comment)})`}` };
+  });
+  const kinds = Object.groupBy(named, ({ silence: { endsAt, annotations } }) => {
+    if (Date.parse(endsAt) <= time) return "expired";
+    if (annotations?.amserver_override) return "override";
+    return annotations?.amserver_ack ? "acknowledgement" : "ordinary";
+  });
+  return {
+    ordinary: kinds.ordinary ?? [],
+    expired: kinds.expired?.length ?? 0,
+    overrides: kinds.override?.length ?? 0,
+    acknowledgements: kinds.acknowledgement?.length ?? 0,
+  };
 }

@@ -1,13 +1,13 @@
 // The silences: how much longer, what, why, by whom, and how many alerts each one holds.
 
 import { copyText, downloadJson } from "../../actions/clipboard.js";
+import { importSilences } from "../../actions/import.js";
 import {
   changeComments,
   copySilencesMenu,
   expireSilences,
   extendMenu,
   extendSilences,
-  importSilences,
   silencesAsJson,
 } from "../../actions/silences.js";
 import { permissionNote } from "../../components/alert-buttons.js";
