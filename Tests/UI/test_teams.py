@@ -73,7 +73,9 @@ def test_one_team_pages_the_other_and_follows_the_page(
     link = fire(teams, "web")
     sign_in(page, teams, "developer", link)
     click(page.locator("#details"), "Page another team")
-    expect(page.get_by_label("What is wrong")).to_have_value("SlowCheckout: Checkout is <b>slow</b>")
+    expect(page.get_by_label("What is wrong")).to_have_value(
+        "SlowCheckout: Checkout is <b>slow</b> (team web)"
+    )
     expect(page.get_by_label("Link (optional)")).to_have_value(f"{teams.proxy.url}/#/{link}")
     page.get_by_label("Schedule").select_option("db")
     expect(page.locator(f"{DIALOG} li")).to_contain_text(
@@ -91,6 +93,9 @@ def test_one_team_pages_the_other_and_follows_the_page(
     page.get_by_label("Comment for the acknowledgement").fill("Failing over")
     click(page.locator("#details"), "Acknowledge")
     shows(page, ".toast", "acknowledged")
+    visit(page, teams.proxy.url, "alerts?receiver=db-1")
+    shows(page, ".sent-group", "Paged by developer@example.org.")
+    assert page.locator(".sent-group").inner_text().count("Checkout is <b>slow</b>") == 1
 
     sign_in(page, teams, "developer")
     shows(page, ".own-page", "Acknowledged by dba@example.org", "wrote: Failing over")
@@ -175,6 +180,32 @@ def test_an_engineer_sees_their_shifts_and_swaps_one(page: Page, teams: Deployme
     shows(page, "h1", f"Your next shift begins on {handover:%a %-d %b} 09:00")
     expect(page.locator(".on-duty")).to_have_count(0)
     assert [one["createdBy"] for one in teams.silences()] == ["dba@example.org"] * 2
+
+
+def test_whoever_is_on_call_hands_over_the_current_shift(page: Page, teams: Deployment) -> None:
+    sign_in(page, teams, "dba")
+    who, shift = page.get_by_label("Who"), page.get_by_label("Shift", exact=True)
+    press_on_schedule(page, "db", "Take over")
+    for member, index, result in (
+        ("db-2", "0", "db-2 takes db from db-1, now to"),
+        ("db-1", "1", "You take db from db-2"),
+    ):
+        who.select_option(member)
+        expect(shift).to_have_value(index)
+        shows(page, ".shift-preview", result)
+
+    shift.select_option("2")
+    who.select_option("db-2")
+    shows(page, ".shift-preview", "db-2 takes db from db-1")
+    expect(shift).to_have_value("2")
+    click(page, "Cancel")
+
+    press_on_schedule(page, "db", "Take over")
+    end = f"{teams.first_day + timedelta(days=9)}T12:00"
+    page.get_by_label("Until").fill(end)
+    who.select_option("db-3")
+    shows(page, ".shift-preview", "db-3 takes db from db-2")
+    expect(page.get_by_label("Until")).to_have_value(end)
 
 
 def test_escalating_passes_over_the_backup_who_asks(page: Page, teams: Deployment) -> None:

@@ -8,6 +8,7 @@ declare module "node:test" {
 }
 
 declare module "node:assert/strict" {
+  export function ok(value: unknown, message?: string): void;
   export function deepEqual(actual: unknown, expected: unknown, message?: string): void;
   export function throws(body: () => unknown, message: RegExp): void;
 }

@@ -14,7 +14,7 @@ import { h } from "../dom/h.js";
 import { matcherToApi, oneOf } from "../filter/matcher.js";
 import { distinctShifts, peopleOf, standInsFor } from "../model/shifts.js";
 import { DAY, WEEK } from "../text/duration.js";
-import { joinPresent } from "../text/words.js";
+import { isolateText, joinPresent } from "../text/words.js";
 import { deleteSilence, undoChanges } from "./write.js";
 
 const MOST_SHIFTS = 30;
@@ -22,7 +22,8 @@ const MOST_SHIFTS = 30;
 /** @typedef {{member: string, receiver?: string, away?: string, range: RangeFields, comment: string}} OverrideForm */
 
 /**
- * Asks who takes over, and for what time. It offers the user, and the first shift that is not theirs already.
+ * Asks who takes over, and for what time. It offers the user, and the first shift that the chosen person does not have
+ * already. So if whoever is on call chooses a colleague, it offers the current shift, unless they have set the time.
  * @param {ApiOnCall} schedule from now on
  * @param {ApiOnCall[]} all their participants can stand in too
  */
@@ -35,17 +36,33 @@ export function takeOver(schedule, all) {
     const range = new RangeFields({ from, to: Number.isFinite(to) ? to : Math.max(from, now()) + DAY });
     return { shift: String(index), range };
   };
+  /** @param {string} name */
+  const offerFor = (name) =>
+    fieldsOf(
+      Math.max(
+        shifts.findIndex((shift) => shift.member !== name),
+        0,
+      ),
+    );
   const member = ownName(members);
-  const firstOfOthers = shifts.findIndex((shift) => shift.member !== member);
-  const form = { member, receiver: schedule.receiver, comment: "", ...fieldsOf(Math.max(firstOfOthers, 0)) };
+  const form = {
+    member,
+    receiver: schedule.receiver,
+    comment: "",
+    isShiftChosen: false,
+    ...offerFor(member),
+  };
+  const renewOffer = () => {
+    if (!form.isShiftChosen && !form.range.isEdited) Object.assign(form, offerFor(form.member));
+  };
   const options = shifts.map((shift, index) => [
     String(index),
-    `${shift.member}, ${calendar.remainingSpan(shift)}`,
+    `${isolateText(shift.member)}, ${calendar.remainingSpan(shift)}`,
   ]);
   /** @param {string} index */
-  const chooseShift = (index) => Object.assign(form, fieldsOf(Number(index)));
+  const chooseShift = (index) => Object.assign(form, fieldsOf(Number(index)), { isShiftChosen: true });
   openOverrideDialog(`Take over ${schedule.receiver}`, "Take over", form, () => [
-    personField("Who", members, form, "member"),
+    personField("Who", members, form, "member", renewOffer),
     shifts.length > 1 && labelled("Shift", dropdown("Shift", options, form.shift, chooseShift)),
   ]);
 }
@@ -112,13 +129,19 @@ const ownName = (names) => names.find((name) => name === (ownShifts()?.member ??
  * @param {string[]} names
  * @param {Record<NoInfer<Key>, string>} form
  * @param {Key} key
+ * @param {() => void} [onChosen] runs when the form has the new name
  */
-function personField(label, names, form, key) {
+function personField(label, names, form, key, onChosen) {
+  /** @type {Props["oninput"]} */
+  const oninput = ({ target }) => {
+    form[key] = target.value;
+    onChosen?.();
+  };
   return labelled(
     label,
     h(
       "select.field",
-      { "aria-label": label, required: true, ...bindText(form, key) },
+      { "aria-label": label, required: true, value: form[key], oninput },
       h("option", { value: "" }, "Choose…"),
       names.map((name) => h("option", { value: name }, name)),
     ),

@@ -11,7 +11,6 @@ import { Query } from "../data/query.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
 import { unique } from "../model/collections.js";
-import { textsOf } from "../model/lines.js";
 import { MAX_PAGE_TEXT, pageTextFor } from "../model/manual-page.js";
 import { capitalize, messageOf } from "../text/words.js";
 
@@ -22,7 +21,7 @@ export const pageSchedule = (receiver) => openPageDialog("Send a page", { receiv
 
 /** @param {Alert} alert */
 export function pageAboutAlert(alert) {
-  const summary = pageTextFor(alert.name, textsOf(alert).summary);
+  const summary = pageTextFor(alert, store.lines.lineOf(alert));
   openPageDialog("Page another team", { receiver: "", summary, link: `${serverUrl}#/alert/${alert.id}` });
 }
 
@@ -53,7 +52,7 @@ function openPageDialog(title, form) {
         labelled(
           "What is wrong",
           h("textarea.field", {
-            rows: 3,
+            rows: 5,
             autofocus: Boolean(form.receiver),
             required: true,
             ...bindText(form, "summary"),

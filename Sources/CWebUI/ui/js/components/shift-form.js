@@ -8,7 +8,7 @@ import { calendar } from "../data/preferences.js";
 import { Query } from "../data/query.js";
 import { h } from "../dom/h.js";
 import { isoTime } from "../text/calendar.js";
-import { capitalize } from "../text/words.js";
+import { capitalize, isolateText } from "../text/words.js";
 import { bindText, labelled } from "./controls.js";
 
 export const INVALID_RANGE = "Enter an end that is after the start and in the future.";
@@ -27,6 +27,10 @@ export class RangeFields {
   get times() {
     const [from, to] = [this.#time("from"), this.#time("to")];
     return to > Math.max(from, now()) ? { startsAt: isoTime(from), endsAt: isoTime(to) } : undefined;
+  }
+
+  get isEdited() {
+    return this.#time("from") !== this.#offered.from || this.#time("to") !== this.#offered.to;
   }
 
   /** @param {string} [name] tells several ranges apart for screen readers */
@@ -105,7 +109,7 @@ export const withLocalTimes = (text) =>
 
 /** @param {ApiShiftChange["shifts"][number]} shift */
 const transferText = ({ receiver, replaces, startsAt, endsAt }) =>
-  `${receiver}${replaces ? ` from ${replaces}` : ""}, ${calendar.remainingSpan({ from: Date.parse(startsAt), to: Date.parse(endsAt) })}`;
+  `${receiver}${replaces ? ` from ${isolateText(replaces)}` : ""}, ${calendar.remainingSpan({ from: Date.parse(startsAt), to: Date.parse(endsAt) })}`;
 
 /** @param {ApiShiftChange} change */
 const effectOf = ({ shifts }) => shifts.map((shift) => `${shift.member} ${transferText(shift)}`).join("\n");

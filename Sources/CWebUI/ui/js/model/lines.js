@@ -9,7 +9,7 @@ import {
   sortLabelNames,
   tieRank,
 } from "./label-order.js";
-import { commonLabels } from "./labels.js";
+import { commonLabels, labelsText } from "./labels.js";
 import { isManualPage, PAGE_TARGET_LABEL } from "./page-labels.js";
 
 /** Labels are counted on this many alerts at most. */
@@ -244,6 +244,12 @@ export function lineText(line) {
 /** @param {Described} alert */
 export function textsOf({ annotations: { summary = "", description = "", message = "" } }) {
   return { summary: summary.trim(), detail: description.trim() || message.trim() };
+}
+
+/** @param {Described} alert */
+export function summaryOf(alert) {
+  const { summary, detail } = textsOf(alert);
+  return summary || detail || labelsText(alert.labels);
 }
 
 /**

@@ -1,20 +1,70 @@
 // The words for a manual page: whom it wakes, what holds it back, and what has become of it.
 
 import { formatDuration, SECOND } from "../text/duration.js";
-import { joinPresent, listWords } from "../text/words.js";
+import { isolateText, joinPresent, listWords, shortenMiddle } from "../text/words.js";
 import { unique } from "./collections.js";
+import { labelsAfter, tellsOfSource, textsOf } from "./lines.js";
+import { isManualPage } from "./page-labels.js";
 
 /** As in the server, which counts code points. */
 export const MAX_PAGE_TEXT = 500;
 
+/** What an alert's text keeps of a page however many labels it has, and the most that one label value takes. */
+const PAGE_PART = 200;
+
 /**
- * What the dialog offers for an alert about which another team should hear.
- * @param {string} name
- * @param {string} summary
+ * What the dialog offers for an alert about which another team should hear: its name, and the text and labels of its
+ * row. A long text is cut before the labels, because they say which database or pod it is. Of a manual page it offers
+ * only the text, since the new page has its own sender and target.
+ * @param {Alert} alert
+ * @param {AlertLine} line
  */
-export function pageTextFor(name, summary) {
-  const text = [...joinPresent([name, summary], ": ").replace(/\s+/g, " ").trim()];
-  return text.length > MAX_PAGE_TEXT ? `${text.slice(0, MAX_PAGE_TEXT - 1).join("")}…` : text.join("");
+export function pageTextFor(alert, line) {
+  if (isManualPage(alert.labels)) return shortenEnd(textsOf(alert).summary, MAX_PAGE_TEXT);
+  const start = joinPresent([alert.name, line.text], ": ");
+  const reserved = Math.min(line.text.length, PAGE_PART);
+  const room = MAX_PAGE_TEXT - [...`${alert.name}: …`].length - reserved;
+  const whole = start + pageLabelsText(line, line.text.length, room);
+  if ([...whole].length <= MAX_PAGE_TEXT) return whole;
+  const end = pageLabelsText(line, reserved, room);
+  return shortenEnd(start, MAX_PAGE_TEXT - [...end].length) + end;
+}
+
+/**
+ * The labels that the visible text does not contain, as far as they fit. Those of the line as other lists show it are
+ * chosen first. It is too short for all, so the others follow, unless they only describe the exporter.
+ * @param {AlertLine} line
+ * @param {number} visible how many characters of the text the page has
+ * @param {number} room in characters
+ */
+function pageLabelsText(line, visible, room) {
+  const missing = line.labels.filter(({ end }) => end > visible);
+  const wanted = unique([
+    ...missing.filter((label) => label === line.subject),
+    ...labelsAfter(line),
+    ...missing.filter(({ name, value, isHost }) => isHost || !tellsOfSource(name, value, {})),
+  ]);
+  /** @param {LineLabel} label */
+  const write = ({ name, value }) => `${name} ${shortenMiddle(value.replace(/\s+/g, " "), PAGE_PART)}`;
+  let left = room - " ()".length;
+  const chosen = wanted.filter((label) => {
+    const length = write(label).length + ", ".length;
+    if (length > left) return false;
+    left -= length;
+    return true;
+  });
+  const pairs = missing.filter((label) => chosen.includes(label)).map(write);
+  // Not the dot of a row, which the basic alphabet of SMS lacks.
+  return pairs.length > 0 ? ` (${pairs.join(", ")})` : "";
+}
+
+/**
+ * @param {string} text
+ * @param {number} maxLength in code points
+ */
+function shortenEnd(text, maxLength) {
+  const letters = [...text];
+  return letters.length > maxLength ? `${letters.slice(0, maxLength - 1).join("")}…` : text;
 }
 
 /**
@@ -29,7 +79,7 @@ export function comingWakeUps({ forecast }, time) {
     const media = unique(pages.map(({ medium, integration }) => medium ?? integration.split("[")[0]));
     const wait = Date.parse(at) - time;
     return {
-      who: `${member ?? receiver} (${listWords(media)})`,
+      who: `${isolateText(member ?? receiver)} (${listWords(media)})`,
       when: joinPresent([
         // The answer is a moment old, and "in 14 min" would contradict a step after 15.
         wait < SECOND
@@ -50,9 +100,9 @@ export function pageWarnings({ receiver, notOnCall, obstacles, forecast, onlyThi
   const sentences = obstacles.map(({ type, cause, until }) => {
     const end = until ? ` until ${calendar.moment(until)}` : "";
     return {
-      silence: `A silence${cause ? ` by ${cause}` : ""} mutes this page${end}.`,
-      inhibition: `${cause ? `The alert ${cause}` : "Another alert"} inhibits this page while it fires.`,
-      timeInterval: `The time interval ${cause} holds this page back${end}.`,
+      silence: `A silence${cause ? ` by ${isolateText(cause)}` : ""} mutes this page${end}.`,
+      inhibition: `${cause ? `The alert ${isolateText(cause)}` : "Another alert"} inhibits this page while it fires.`,
+      timeInterval: `The time interval ${isolateText(cause)} holds this page back${end}.`,
       // Only from a node of 0.6.0 behind the same load balancer.
       groupInterval: `It joins a group that was notified recently, and waits${end} (group_interval).`,
     }[type];
@@ -70,7 +120,7 @@ export function pageState({ state, acknowledgedBy, resolvedBy }) {
     pending: "Not delivered yet",
     failing: "Not delivered",
     delivered: "Delivered, not acknowledged yet",
-    acknowledged: `Acknowledged by ${acknowledgedBy}`,
-    resolved: resolvedBy ? `Resolved by ${resolvedBy}` : "Ended",
+    acknowledged: `Acknowledged by ${isolateText(acknowledgedBy)}`,
+    resolved: resolvedBy ? `Resolved by ${isolateText(resolvedBy)}` : "Ended",
   }[state];
 }
