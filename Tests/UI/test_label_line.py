@@ -100,7 +100,10 @@ def test_the_link_of_a_notification_shows_all_labels(page: Page, empty: Deployme
     visit(page, empty.url, "alerts?receiver=mail-platform")
     shows(page, ".sent-labels", "x…x", ":orders", *(" ".join(pair) for one in own for pair in one.items()))
     text = page.locator(".sent-group").inner_text()
-    assert {text.count(" ".join(pair)) for pair in shared.items()} == {1}
+    # The line of a lone alert repeats its first labels.
+    repeated = page.locator(".entry .pair").all_inner_texts() if count == 1 else []
+    pairs = [" ".join(pair) for pair in shared.items()]
+    assert {text.count(pair) - repeated.count(pair) for pair in pairs} == {1}
     assert "unseen" not in text
     expect(page.get_by_role("button", name="Silence")).to_be_in_viewport(ratio=1)
     assert page.evaluate("document.documentElement.scrollWidth") == 390

@@ -1,9 +1,11 @@
 """The page of a link on a small phone."""
 
+import pytest
 from playwright.sync_api import Page, expect
 
 from link_page import link_of
 from samples import alert, shop_alerts
+from steps import shows, visit
 
 
 def test_a_storm_leaves_its_summary_and_the_buttons_in_sight(page: Page) -> None:
@@ -53,3 +55,19 @@ def test_resolve_stands_beside_each_alert_and_asks_first(page: Page) -> None:
         page.get_by_role("link", name="1 other alert still fires").click()
         expect(page.locator("header")).to_contain_text("Payments")
         expect(page.locator("main")).not_to_contain_text("Blog")
+
+
+@pytest.mark.parametrize("comments", [[], ["Resizing, do not restart"]])
+def test_a_written_comment_is_shown_in_the_interface_only(page: Page, comments: list[str]) -> None:
+    with link_of([alert({"alertname": "DiskFull"})]) as link:
+        page.goto(link)
+        page.get_by_label("Comment").fill("".join(comments))
+        page.get_by_role("button", name="Acknowledge").click()
+        expect(page.get_by_role("status")).to_contain_text("Acknowledged by engineer-1")
+        page.goto(link)
+        assert "Resizing" not in page.content()
+        visit(page, link.partition("/ack/")[0], "alerts?receiver=engineer-1")
+        shows(page, ".standing", "Acknowledged by engineer-1")
+        expect(page.locator(".ack-note")).to_have_text(comments)
+        # An open page would log an error when the server stops.
+        page.goto("about:blank")

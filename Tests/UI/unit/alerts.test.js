@@ -14,6 +14,7 @@ import {
   condenseEvents,
   describeRest,
   explainGroup,
+  plannedNotifications,
 } from "../../../Sources/CWebUI/ui/js/model/explain.js";
 import { describeChanges, groupAlerts } from "../../../Sources/CWebUI/ui/js/model/groups.js";
 import { DEFAULT_SETTINGS } from "../../../Sources/CWebUI/ui/js/model/settings.js";
@@ -121,7 +122,7 @@ test("the rest of a group is named with the step that comes next", () => {
     ],
     [
       "2 other alerts of the group are not acknowledged, so it still escalates to us-2 (backup) at 13:00.",
-      "2 other alerts of the group are not acknowledged, so it still escalates to a call to us-1 at 12:05, then to us-2 (backup) at 13:00.",
+      "2 other alerts of the group are not acknowledged, so it still escalates to us-1 by call at 12:05, then to us-2 (backup) at 13:00.",
       "1 other alert of the group is not acknowledged, so it is still notified.",
       "",
     ],
@@ -256,6 +257,40 @@ test("a group that waits in a queue says so, also after an earlier notification"
     [
       `chat is yet to be notified: the message ${place}`,
       `chat was last notified at 12:00. A message ${place}`,
+    ],
+  );
+});
+
+test("a later integration is planned for the person, and a step for its receiver", () => {
+  const page = {
+    receiver: "on-call",
+    member: "eu-1",
+    reason: "not acknowledged",
+    integration: "twilio[0]",
+    at: isoTime(NOON),
+    if: "unacknowledged",
+  };
+  const forecast = [
+    { ...page, delayed: true, medium: "call" },
+    { ...page, delayed: true, medium: "sms" },
+    page,
+  ];
+  const group = {
+    key: "",
+    route: 0,
+    receiver: "on-call",
+    labels: {},
+    mutedBy: [],
+    waiting: "",
+    integrations: [],
+    forecast,
+  };
+  deepEqual(
+    plannedNotifications(group).map(({ title, note }) => `${title}, ${note}`),
+    [
+      "eu-1 is called, unless acknowledged",
+      "eu-1 is notified by sms, unless acknowledged",
+      "Escalates to on-call, unless acknowledged; eu-1 is on call",
     ],
   );
 });

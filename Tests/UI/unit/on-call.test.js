@@ -4,9 +4,12 @@ import { deepEqual } from "node:assert/strict";
 import { test } from "node:test";
 import { matcherFromApi } from "../../../Sources/CWebUI/ui/js/filter/matcher.js";
 import { stagesOf } from "../../../Sources/CWebUI/ui/js/model/chains.js";
+import { dutySentence } from "../../../Sources/CWebUI/ui/js/model/own-shifts.js";
 import { muteTest } from "../../../Sources/CWebUI/ui/js/model/page-labels.js";
 import { joinShifts, overridesOf, withoutPast } from "../../../Sources/CWebUI/ui/js/model/shifts.js";
 import { Silence } from "../../../Sources/CWebUI/ui/js/model/silence.js";
+import { Calendar } from "../../../Sources/CWebUI/ui/js/text/calendar.js";
+import { NOON } from "./samples.js";
 
 test("steps and later integrations are in the order of time, and steps after a failure are last", () => {
   const integrations = [
@@ -95,5 +98,23 @@ test("a pattern for the name mutes a page only if it spells out ManualPage", () 
   deepEqual(
     [mutes("alertname", ".+"), mutes("alertname", "A|ManualPage"), mutes("amserver_on_call", ".+")],
     [false, true, true],
+  );
+});
+
+test("the user's duty names its schedules, unless the only one is named on-call", () => {
+  /** @param {string[]} names */
+  const sentence = (...names) => {
+    const shifts = names.map((receiver) => ({ receiver }));
+    return dutySentence({ user: "eu-1", member: "eu-1", shifts }, new Calendar("UTC", false, () => NOON));
+  };
+  deepEqual(
+    [sentence("on-call"), sentence("OnCall"), sentence("db-on-call"), sentence("db", "web"), sentence()],
+    [
+      "You are on call",
+      "You are on call",
+      "You are on call for db-on-call",
+      "You are on call for db and web",
+      "",
+    ],
   );
 });

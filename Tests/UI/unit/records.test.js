@@ -207,3 +207,20 @@ test("one press is one acknowledgement, and a missed call is no failure", () => 
   const report = buildReport(records, { from: NOON, to: NOON + DAY }, STANDARD_SCALE, calendar);
   deepEqual([report.waits, report.authors, report.receivers[0].failed], [[5 * MINUTE], [["eu-1", 1]], 0]);
 });
+
+test("a story has the comment of an acknowledgement if a person wrote it", () => {
+  const notes = {
+    "Resizing, do not restart": "Resizing, do not restart",
+    "Acknowledged, but still looking": "Acknowledged, but still looking",
+    "Resizing (acknowledged with the link)": "Resizing",
+    Acknowledged: "",
+    "Acknowledged.": "",
+    "Acknowledged with the link in a notification.": "",
+    "Acknowledged with the button of a notification.": "",
+  };
+  for (const [comment, note] of Object.entries(notes)) {
+    const records = [...firedRecords(0, 10, DISK), { ...ackRecord(2, "alertname=Disk"), comment }];
+    const [{ events }] = storiesOf("Disk-page", records, STANDARD_SCALE);
+    deepEqual(events.find(({ title }) => title === "Acknowledged by eu-1")?.note, note);
+  }
+});

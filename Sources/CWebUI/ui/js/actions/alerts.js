@@ -137,21 +137,26 @@ export function silenceLink(wanted, scope = "alert") {
   });
 }
 
-/** @param {Alert} alert */
+/** @param {Alert | Story} alert */
 export const alertUrl = (alert) => `${serverUrl}#/alert/${alert.id}`;
 
-/** @param {Alert} alert */
+/**
+ * The API no longer has a resolved alert, so there is neither JSON nor a query for it.
+ * @param {Alert | Story} alert
+ */
 export function copyAlertMenu(alert) {
   return copyMenu({
     Link: () => alertUrl(alert),
     Text: () => alertAsText(alert, alertUrl(alert)),
     Markdown: () => alertAsMarkdown(alert, alertUrl(alert)),
-    JSON: () => JSON.stringify(alert.raw, null, 2),
-    "amtool command": () =>
-      amtoolCommand(
-        serverUrl,
-        ["alert", "query", "--active", "--silenced", "--inhibited"],
-        equalMatchers(alert.labels),
-      ),
+    ...("raw" in alert && {
+      JSON: () => JSON.stringify(alert.raw, null, 2),
+      "amtool command": () =>
+        amtoolCommand(
+          serverUrl,
+          ["alert", "query", "--active", "--silenced", "--inhibited"],
+          equalMatchers(alert.labels),
+        ),
+    }),
   });
 }

@@ -13,7 +13,7 @@ import { h } from "../dom/h.js";
 import { shiftsToSwap, swapPartners } from "../model/shifts.js";
 import { isoTime } from "../text/calendar.js";
 import { DAY } from "../text/duration.js";
-import { messageOf, plural } from "../text/words.js";
+import { isolateText, messageOf, plural } from "../text/words.js";
 import { expireChange } from "./overrides.js";
 import { deleteSilence, undoChanges } from "./write.js";
 
@@ -86,7 +86,7 @@ function openSwapDialog(runs, schedules) {
       const yours = runs.map((run, index) => [String(index), swapSpan(run)]);
       const theirs = [
         ["", "Choose…"],
-        ...other.runs.map((run, index) => [String(index), `${run.member}, ${swapSpan(run)}`]),
+        ...other.runs.map((run, index) => [String(index), `${isolateText(run.member)}, ${swapSpan(run)}`]),
       ];
       return [
         labelled("Your shifts", dropdown("Your shifts", yours, own.index, chooseOwn)),

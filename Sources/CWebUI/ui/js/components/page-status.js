@@ -11,6 +11,7 @@ import { redraw } from "../dom/render.js";
 import { withQuery } from "../model/address.js";
 import { comingWakeUps, pageState, pageWarnings } from "../model/manual-page.js";
 import { SECOND } from "../text/duration.js";
+import { isolateText } from "../text/words.js";
 import { timeText } from "./content.js";
 import { bindText, button, labelled } from "./controls.js";
 import { openDialog } from "./dialog.js";
@@ -72,7 +73,7 @@ export function pageStatus(page) {
       h("b", { class: [page.state === "failing" && "bad"] }, pageState(page)),
     ),
     page.acknowledgementComment &&
-      h("p.text", `${page.acknowledgedBy} wrote: ${page.acknowledgementComment}`),
+      h("p.text", `${isolateText(page.acknowledgedBy)} wrote: ${isolateText(page.acknowledgementComment)}`),
     page.deliveries.length > 0 &&
       h(
         "ul",

@@ -4,6 +4,7 @@ import { icon, textButton } from "../components/controls.js";
 import { signIn } from "../components/sign-in.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
+import { isolateText } from "../text/words.js";
 
 /** The last user that the server has named to this page. */
 let formerUser = "";
@@ -18,7 +19,7 @@ export function sessionBanner() {
       "div.banner",
       icon("problem"),
       h("strong", { role: "alert" }, "Your session has ended"),
-      h("span", `You are no longer signed in as ${formerUser}.`),
+      h("span", `You are no longer signed in as ${isolateText(formerUser)}.`),
       textButton("Sign in", signIn),
     )
   );

@@ -3,7 +3,7 @@
 
 import { compareText } from "../text/words.js";
 import { unique } from "./collections.js";
-import { labelsText } from "./labels.js";
+import { summaryOf } from "./lines.js";
 
 export const STATES = ["firing", "silenced", "inhibited", "muted"];
 
@@ -83,8 +83,7 @@ export class Alert {
   }
 
   get summary() {
-    const { summary, description, message } = this.annotations;
-    return summary?.trim() || description?.trim() || message?.trim() || labelsText(this.labels);
+    return summaryOf(this);
   }
 
   /** The state, with acknowledged alerts told apart. */

@@ -1,6 +1,6 @@
 // Why somebody was notified of an alert or not, what has happened to it, and what comes next.
 
-import { capitalize, formatNumber, joinPresent, listWords, plural } from "../text/words.js";
+import { capitalize, formatNumber, isolateText, joinPresent, listWords, plural } from "../text/words.js";
 import { unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
 import { deliveryTitle, describeRecord, isMissedCall, muteEvents } from "./records.js";
@@ -61,7 +61,7 @@ export const describePlace = ({ by, position, since }, calendar) =>
  */
 export function explainGroup(alert, group, calendar, open = 0) {
   const { own, others } = recipientsOf(group, alert.startsAt);
-  const who = group.onCall ? `${group.onCall} (${group.receiver})` : group.receiver;
+  const who = group.onCall ? `${isolateText(group.onCall)} (${group.receiver})` : group.receiver;
   if (group.mutedBy.length)
     return [`${who} is not notified because of the time interval ${listWords(group.mutedBy)}.`];
   if (alert.condition !== "firing" && open)
@@ -93,18 +93,17 @@ export function nextEscalation(groups, calendar) {
     .sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
   const named = unique([steps[0], steps.find(({ integration }) => !integration)]).flatMap((step) => {
     if (!step) return [];
-    const who = step.member ? `${step.member} (${step.receiver})` : step.receiver;
-    return `${wayOfStep(step)}${who} at ${calendar.moment(step.at)}`;
+    const who = step.member ? `${isolateText(step.member)} (${step.receiver})` : step.receiver;
+    return `${who}${wayOfStep(step)} at ${calendar.moment(step.at)}`;
   });
   return named.length ? `escalates to ${named.join(", then to ")}` : "";
 }
 
 /**
- * "a call to ", to stand before a name; empty for a whole receiver.
+ * " by call", to follow a name; empty for a whole receiver.
  * @param {{integration?: string, medium?: string}} step
  */
-const wayOfStep = ({ integration, medium }) =>
-  medium ? `a ${medium} to ` : integration ? `${integration} of ` : "";
+const wayOfStep = ({ integration, medium }) => (medium || integration ? ` by ${medium ?? integration}` : "");
 
 /**
  * What goes on after some alerts of a group were acknowledged.
@@ -150,23 +149,24 @@ export function pastEvents(alert, { groups, records }, now) {
     return hasHeld && end <= now && !alert.raw.status.silencedBy.includes(silence.id);
   });
   /** @param {Silence} silence */
-  const beginning = ({ startsAt, isAcknowledgement, raw }) => ({
+  const beginning = ({ startsAt, isAcknowledgement, raw }, comment = "") => ({
     at: Math.max(startsAt, alert.startsAt),
     title: isAcknowledgement ? "Acknowledged" : "Silenced",
-    note: `by ${raw.createdBy}`,
+    note: joinPresent([`by ${isolateText(raw.createdBy)}`, isolateText(comment)], ": "),
   });
   const events = [
     ...(attempts.length ? attempts : groups.filter(({ state }) => state === "active").flatMap(lastAttempts)),
     ...muteEvents(records),
     ...ended.flatMap((silence) => [
-      beginning(silence),
+      // The comment of one that still holds is shown above the timeline.
+      beginning(silence, silence.writtenComment),
       { at: silence.endFor(alert.id), title: `${capitalize(silence.noun)} ended` },
     ]),
   ];
   return [
     { at: alert.startsAt, title: "Started firing", tone: alert.severity.level },
     ...condenseEvents(events.filter(({ at }) => at >= alert.startsAt)),
-    ...alert.silences.map(beginning),
+    ...alert.silences.map((silence) => beginning(silence)),
   ];
 }
 
@@ -271,8 +271,13 @@ function describePage(page, group) {
   if (page.queued) return { title: `${name} is notified`, note: "when it is first in the queue" };
   if (page.if) {
     const condition = page.if === "failed" ? `if ${group.receiver} still fails` : "unless acknowledged";
+    if (page.delayed)
+      return {
+        title: `${name} is ${page.medium === "call" ? "called" : `notified${wayOfStep(page)}`}`,
+        note: condition,
+      };
     return {
-      title: `Escalates to ${page.delayed ? wayOfStep(page) : ""}${page.receiver}`,
+      title: `Escalates to ${page.receiver}`,
       note: joinPresent([condition, page.member && `${page.member} is on call`], "; "),
     };
   }

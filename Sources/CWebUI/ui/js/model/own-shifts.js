@@ -19,7 +19,8 @@ export function comingShifts(own, time) {
 }
 
 /**
- * "You are on call for db until Mon 4 Jan 09:00", or empty if the user is not on call.
+ * "You are on call for db until Mon 4 Jan 09:00", or empty if the user is not on call. If their only
+ * schedule is named "on-call", the name is left out.
  * @param {ApiOwnShifts | undefined} own
  * @param {Calendar} calendar
  */
@@ -27,9 +28,10 @@ export function dutySentence(own, calendar) {
   const current = comingShifts(own, calendar.now()).filter(({ from }) => from <= calendar.now());
   const parts = [...Map.groupBy(current, ({ to }) => to)].map(([to, shifts]) => {
     const until = Number.isFinite(to) ? ` until ${calendar.dateTime(to)}` : "";
-    return `for ${listWords(shifts.map(({ receiver }) => receiver))}${until}`;
+    const names = listWords(shifts.map(({ receiver }) => receiver));
+    return /^on[-_ ]?call$/i.test(names) && current.length === 1 ? until : ` for ${names}${until}`;
   });
-  return parts.length > 0 ? `You are on call ${parts.join(", and ")}` : "";
+  return parts.length > 0 ? `You are on call${parts.join(", and")}` : "";
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import { isoTime } from "../text/calendar.js";
 import { formatDuration } from "../text/duration.js";
-import { joinPresent, listWords, plural } from "../text/words.js";
+import { isolateText, joinPresent, listWords, plural } from "../text/words.js";
 import { indexBy, unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
 import { labelsText } from "./labels.js";
@@ -13,7 +13,7 @@ import { labelsText } from "./labels.js";
  */
 export function endTitle({ amserver_ended: cause, amserver_resolved_by: author } = {}) {
   if (cause) return cause[0].toUpperCase() + cause.slice(1);
-  return author ? `Resolved by ${author}` : "Resolved";
+  return author ? `Resolved by ${isolateText(author)}` : "Resolved";
 }
 
 /** @type {Record<string, string>} */
@@ -81,7 +81,7 @@ export function describeRecord(record) {
       return {
         at,
         title: CONFIG_TITLES[record.action],
-        note: record.changedBy && `by ${record.changedBy}`,
+        note: record.changedBy && `by ${isolateText(record.changedBy)}`,
         tone: record.action === "failed" ? "failed" : undefined,
       };
     case "member":
@@ -94,8 +94,7 @@ export function describeRecord(record) {
       };
     case "turn": {
       const { member, receiver, override } = record;
-      const cover =
-        override && `for ${override.replaces}; ${joinPresent([override.createdBy, override.comment], ": ")}`;
+      const cover = override && `for ${isolateText(override.replaces)}; ${authorText(override)}`;
       return { at, title: `${member} on call`, note: joinPresent([receiver, cover]) };
     }
   }
@@ -103,7 +102,7 @@ export function describeRecord(record) {
 
 /** @param {MuteRecord} record */
 export function muteTitle({ silence, inhibitedBy, timeIntervals }) {
-  if (silence) return `Silenced by ${silence.createdBy}`;
+  if (silence) return `Silenced by ${isolateText(silence.createdBy)}`;
   if (inhibitedBy) return `Inhibited by ${inhibitedBy.labels.alertname ?? "another alert"}`;
   return timeIntervals ? `Muted by the time interval ${listWords(timeIntervals)}` : "No longer muted";
 }
@@ -139,15 +138,18 @@ export function muteEvents(records) {
   );
 }
 
+/** @param {{createdBy?: string, comment?: string}} silence */
+const authorText = ({ createdBy, comment }) => joinPresent([createdBy, comment].map(isolateText), ": ");
+
 /**
  * Who changed a silence, then its author and comment. The author must not seem to have ended it.
  * @param {SilenceRecord} record
  */
 function silenceNote({ action, changedBy, byServer, createdBy, comment }) {
-  const author = joinPresent([createdBy, comment], ": ");
+  const author = authorText({ createdBy, comment });
   const actor = byServer ? "the server" : changedBy;
   if (action !== "expired" && (!actor || actor === createdBy)) return author;
-  return joinPresent([actor && `by ${actor}`, `author ${author}`]);
+  return joinPresent([actor && `by ${isolateText(actor)}`, `author ${author}`]);
 }
 
 /**
@@ -157,7 +159,9 @@ function silenceNote({ action, changedBy, byServer, createdBy, comment }) {
  */
 function deliveryWords(reason, way) {
   const missed = /^notification failed: (.*)\/\w+\[\d+\]$/.exec(reason ?? "")?.[1];
-  return missed ? [`by ${way}`, `because ${missed} was not reached`] : [reason, `by ${way}`];
+  return missed
+    ? [`by ${way}`, `because ${missed} was not reached`]
+    : [reason?.replace(/(?<=^escalated by ).+/s, isolateText), `by ${way}`];
 }
 
 /** Whether an error only says that nobody took a call. `FinalResult` in the server has the same words. */

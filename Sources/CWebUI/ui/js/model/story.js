@@ -1,8 +1,10 @@
 // What happened to alerts that no longer fire, told from the records of the history.
 
+import { isolateText } from "../text/words.js";
 import { clamp } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
 import { condenseEvents } from "./explain.js";
+import { summaryOf } from "./lines.js";
 import { describeRecord, endTitle, muteEvents, muteTitle } from "./records.js";
 
 /** One period in which an alert fired. */
@@ -41,10 +43,14 @@ export class Story {
     this.closedAt = last.endsAt ? Math.max(this.to, Date.parse(last.time)) : Infinity;
   }
 
+  get summary() {
+    return summaryOf(this);
+  }
+
   /** "Acknowledged by eu-1", or what muted it, or nothing. */
   get handling() {
     const silence = this.silences.find((one) => one.isAcknowledgement) ?? this.silences[0];
-    if (silence) return `${verbOf(silence)} by ${silence.raw.createdBy}`;
+    if (silence) return `${verbOf(silence)} by ${isolateText(silence.raw.createdBy)}`;
     const mute = this.mutes.findLast(({ action }) => action === "muted");
     return mute ? muteTitle(mute) : "";
   }
@@ -59,8 +65,8 @@ export class Story {
       ]),
       ...this.silences.map((silence) => ({
         at: clamp(silence.startsAt, this.from, this.to || Infinity),
-        title: `${verbOf(silence)} by ${silence.raw.createdBy}`,
-        note: silence.isAcknowledgement ? undefined : silence.raw.comment,
+        title: `${verbOf(silence)} by ${isolateText(silence.raw.createdBy)}`,
+        note: silence.writtenComment,
       })),
       ...(this.to ? [{ at: this.to, title: endTitle(this.annotations) }] : []),
     ];

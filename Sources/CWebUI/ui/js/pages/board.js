@@ -19,7 +19,7 @@ import { groupTitle } from "../model/labels.js";
 import { countSeverities, severityCount } from "../model/severity.js";
 import { nameCounts, namesFirst, sortByUrgency } from "../model/urgency.js";
 import { roughDuration } from "../text/duration.js";
-import { formatNumber, listWords, plural } from "../text/words.js";
+import { formatNumber, isolateText, listWords, plural } from "../text/words.js";
 
 /** Four rows of six. The tile of a critical group takes three, any other two. */
 const CELLS = 24;
@@ -120,7 +120,7 @@ function tile({ key, alerts, labels }) {
   const owner = worst.acknowledgement?.raw.createdBy;
   const isUnconfirmed = worst.isUnconfirmed && unacknowledged(alerts).every((alert) => alert.isUnconfirmed);
   const state = owner
-    ? [icon("acknowledged", "acknowledged by"), " ", owner]
+    ? [icon("acknowledged", "acknowledged by"), " ", isolateText(owner)]
     : isUnconfirmed && [icon("unconfirmed"), " unconfirmed"];
   return h(
     "article.tile",

@@ -1,6 +1,7 @@
 // Alerts and silences as text for tickets, chats and shells.
 
 import { equalMatchers, writeMatcher } from "../filter/matcher.js";
+import { isoTime } from "./calendar.js";
 import { writeDuration } from "./duration.js";
 
 /** @param {string[]} words */
@@ -10,9 +11,15 @@ export function shellCommand(words) {
     .join(" ");
 }
 
-/** @param {Alert} alert */
+/** @param {Alert | Story} alert */
+const timesOf = (alert) =>
+  "raw" in alert
+    ? [["since", alert.raw.startsAt]]
+    : [["since", isoTime(alert.from)], ...(alert.to ? [["until", isoTime(alert.to)]] : [])];
+
+/** @param {Alert | Story} alert */
 const factsOf = (alert) => [
-  ["since", alert.raw.startsAt],
+  ...timesOf(alert),
   ...Object.entries(alert.labels),
   ...Object.entries(alert.annotations),
 ];
@@ -21,7 +28,7 @@ const factsOf = (alert) => [
 const escapeMarkdown = (text) => text.replace(/[\\`*_[\]<>|~&]/g, "\\$&").replace(/[\r\n]+/g, " ");
 
 /**
- * @param {Alert} alert
+ * @param {Alert | Story} alert
  * @param {string} url
  */
 export function alertAsText(alert, url) {
@@ -31,7 +38,7 @@ export function alertAsText(alert, url) {
 }
 
 /**
- * @param {Alert} alert
+ * @param {Alert | Story} alert
  * @param {string} url
  */
 export function alertAsMarkdown(alert, url) {

@@ -70,7 +70,7 @@ export function detailsPanel(id) {
       ],
       h(
         "span.end",
-        alert && menuButton("Copy", () => copyAlertMenu(alert), { class: "bare" }),
+        (alert || story) && menuButton("Copy", () => copyAlertMenu(alert ?? story), { class: "bare" }),
         iconButton("close", "Close", closeDetails),
       ),
     ),

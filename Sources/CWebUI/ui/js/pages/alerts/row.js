@@ -18,6 +18,7 @@ import { labelsText, pickLabels } from "../../model/labels.js";
 import { labelsBeside } from "../../model/lines.js";
 import { withoutBorrowed } from "../../model/page-labels.js";
 import { roughDuration, SECOND } from "../../text/duration.js";
+import { isolateText } from "../../text/words.js";
 import { detailsLink } from "./details-link.js";
 
 /** No row has room for more. */
@@ -148,5 +149,5 @@ export function conditionText({ condition, silences, raw: { status } }) {
     return `inhibited by ${store.alertsById.get(status.inhibitedBy[0])?.name ?? "another alert"}`;
   if (condition === "muted") return `muted by ${status.mutedBy?.join(", ")}`;
   if (condition === "resolved" || !silence) return condition;
-  return `${condition} by ${silence.raw.createdBy}, ${roughDuration(silence.endsAt - now())} left`;
+  return `${condition} by ${isolateText(silence.raw.createdBy)}, ${roughDuration(silence.endsAt - now())} left`;
 }

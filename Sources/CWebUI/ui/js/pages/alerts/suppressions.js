@@ -10,7 +10,7 @@ import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { labelsTest, matcherFromApi } from "../../filter/matcher.js";
 import { formatDuration } from "../../text/duration.js";
-import { capitalize, listWords } from "../../text/words.js";
+import { capitalize, isolateText, listWords } from "../../text/words.js";
 import { detailsLink } from "./details-link.js";
 
 /**
@@ -34,7 +34,7 @@ function silenceBox(silence) {
     { key: silence.id, class: state },
     h(
       "p",
-      h("strong", `${capitalize(state)} by ${silence.raw.createdBy}`),
+      h("strong", `${capitalize(state)} by ${isolateText(silence.raw.createdBy)}`),
       ", ",
       timeText(silence.endsAt, `${formatDuration(silence.endsAt - now())} left`),
     ),

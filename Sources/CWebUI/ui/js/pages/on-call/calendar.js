@@ -9,7 +9,7 @@ import { h } from "../../dom/h.js";
 import { isPhone } from "../../dom/layout.js";
 import { distinctShifts, hasShortShifts, huesOfPeople, timesWithoutBackup } from "../../model/shifts.js";
 import { isoTime, parseTime } from "../../text/calendar.js";
-import { joinPresent } from "../../text/words.js";
+import { isolateText, joinPresent } from "../../text/words.js";
 
 const CALENDAR_VIEWS = { weeks: "Weeks", days: "Days" };
 
@@ -118,7 +118,7 @@ function shiftBar(shift, row, hue) {
     {
       class: [from <= now() && now() < to && "current", replaces && "override", !shift.member && "unknown"],
       style: { ...placeIn(shift, row), "--hue": hue },
-      title: joinPresent([replaces ? `${member} for ${replaces}` : member, time]),
+      title: joinPresent([joinPresent([member, replaces].map(isolateText), " for "), time]),
     },
     member,
     note && h("span.soft", ` ${note}`),

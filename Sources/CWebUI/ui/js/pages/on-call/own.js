@@ -11,6 +11,7 @@ import { changeSettings } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { comingShifts } from "../../model/own-shifts.js";
+import { isolateText } from "../../text/words.js";
 
 /** More would push the rest of the page off a phone's screen. */
 const FIRST_OWN_SHIFTS = 4;
@@ -70,7 +71,7 @@ function ownShiftLine({ receiver, from, to }) {
  */
 export function identityNote(own) {
   if (!own || own.member) return null;
-  const unknown = own.user && ` No receiver has the name or the user “${own.user}”.`;
+  const unknown = own.user && ` No receiver has the name or the user “${isolateText(own.user)}”.`;
   if (store.server.user) return unknown;
   const ask = () =>
     askForText({ title: "Who are you?", label: "Your name", action: "Save", value: store.user }, (creator) =>

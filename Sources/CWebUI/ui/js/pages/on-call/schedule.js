@@ -20,7 +20,7 @@ import {
   standInsFor,
   timesWithoutBackup,
 } from "../../model/shifts.js";
-import { joinPresent, plural } from "../../text/words.js";
+import { isolateText, joinPresent, plural } from "../../text/words.js";
 import { calendarView } from "./calendar.js";
 
 /**
@@ -138,7 +138,7 @@ function changeLine(parts, receiver, mayChange) {
     return h(
       "p",
       h("b", standIn),
-      absent && ` for ${absent}`,
+      absent && ` for ${isolateText(absent)}`,
       schedule !== receiver && ` in ${schedule}`,
       shifts.length > 1 && `, ${shifts.length} shifts`,
       `, ${span}`,
@@ -148,7 +148,11 @@ function changeLine(parts, receiver, mayChange) {
   return h(
     "li",
     { key: id },
-    h("div", sides, h("p.small.faint.text", linkedText(joinPresent([raw.createdBy, raw.comment], ": ")))),
+    h(
+      "div",
+      sides,
+      h("p.small.faint.text", linkedText(joinPresent([isolateText(raw.createdBy), raw.comment], ": "))),
+    ),
     mayChange &&
       (raw.annotations?.override_swap
         ? button("Undo swap", () => undoSwap(parts))

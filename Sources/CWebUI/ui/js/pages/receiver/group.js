@@ -6,7 +6,7 @@ import {
   noteIfForeign,
   silenceButton,
 } from "../../components/alert-buttons.js";
-import { ageText } from "../../components/content.js";
+import { ageText, linkedText } from "../../components/content.js";
 import { icon } from "../../components/controls.js";
 import { escalateButton } from "../../components/escalate-button.js";
 import { labelWords, wholeLine } from "../../components/line.js";
@@ -23,13 +23,21 @@ import { commonLabels, groupTitle } from "../../model/labels.js";
 import { labelsAfter, textsOf } from "../../model/lines.js";
 import { isManualPage } from "../../model/page-labels.js";
 import { isUnsent, recipientIn } from "../../model/sent.js";
-import { capitalize, formatNumber, joinPresent, plural } from "../../text/words.js";
+import {
+  capitalize,
+  formatNumber,
+  isolateText,
+  joinPresent,
+  plural,
+  shortenMiddle,
+} from "../../text/words.js";
 import { detailsLink } from "../alerts/details-link.js";
 import { conditionText } from "../alerts/row.js";
 
 const MOST_ENTRIES = 4;
-/** A longer label value loses its middle, because names such as ARNs differ at their end. */
-const MAX_VALUE_LENGTH = 100;
+const MAX_COMMENTS = 5;
+/** A longer label value loses its middle. Cloud IDs are shorter, and may differ only there. */
+const MAX_VALUE_LENGTH = 300;
 
 /**
  * @param {import("../../model/sent.js").SentGroup} group
@@ -47,28 +55,20 @@ export function sentGroupView(group, receiver, lines) {
   );
   const { summary } = textsOf(first);
   const hasSummary =
-    all.every((one) => textsOf(one).summary === summary) && lines.lineOf(first).text !== summary;
+    all.every((one) => textsOf(one).summary === summary) &&
+    !isManualPage(first.labels) &&
+    lines.lineOf(first).text !== summary.replace(/\s+/g, " ");
   const isFiring = alerts[0]?.state === "firing";
   const hidden = all.length - MOST_ENTRIES;
   const listed = all.slice(0, MOST_ENTRIES);
   const shared = isManualPage(first.labels) ? labels : { ...labels, ...commonLabels(all) };
+  // A lone alert shares all its labels, so its line would have none.
+  const notOnLines = all.length === 1 ? labels : shared;
   /** @param {Alert | Story} alert */
   const lineOf = (alert) => withShortValues(lines.lineOf(alert));
   /** @param {Alert | Story} alert */
   const entry = (alert) =>
-    h(
-      "div.entry",
-      { key: alert.id },
-      "raw" in alert ? alertSign(alert) : storySign(alert),
-      h(
-        "a",
-        { href: detailsLink(alert.id) },
-        (alert.name !== title || !lines.lineOf(alert).text) && h("span.name", alert.name),
-        wholeLine(lineOf(alert), shared),
-        !("raw" in alert) && alerts.length > 0 && h("span.ending", endingText(alert)),
-      ),
-      "raw" in alert && ageText(alert.startsAt),
-    );
+    sentEntry(alert, lineOf(alert), { title, notOnLines, hasEnding: alerts.length > 0 });
   return h(
     "section.sent-group",
     { key, class: [isFiring && `edge-${first.severity.level}`] },
@@ -102,15 +102,36 @@ export function sentGroupView(group, receiver, lines) {
 }
 
 /**
+ * @param {Alert | Story} alert
+ * @param {AlertLine} line
+ * @param {{title: string, notOnLines: Labels, hasEnding: boolean}} group
+ */
+function sentEntry(alert, line, { title, notOnLines, hasEnding }) {
+  const isBlank = !line.text && labelsAfter(line, notOnLines).length === 0;
+  return h(
+    "div.entry",
+    { key: alert.id },
+    "raw" in alert ? alertSign(alert) : storySign(alert),
+    h(
+      "a",
+      { href: detailsLink(alert.id) },
+      (alert.name !== title || isBlank) && h("span.name", alert.name),
+      wholeLine(line, notOnLines),
+      !("raw" in alert) && hasEnding && h("span.ending", endingText(alert)),
+    ),
+    "raw" in alert && ageText(alert.startsAt),
+  );
+}
+
+/**
  * @param {AlertLine} line
  * @returns {AlertLine}
  */
 function withShortValues(line) {
-  const labels = line.labels.map((label) => {
-    const [letters, half] = [[...label.value], MAX_VALUE_LENGTH / 2];
-    if (letters.length <= MAX_VALUE_LENGTH) return label;
-    return { ...label, value: [...letters.slice(0, half), "…", ...letters.slice(-half)].join("") };
-  });
+  const labels = line.labels.map((label) => ({
+    ...label,
+    value: shortenMiddle(label.value, MAX_VALUE_LENGTH),
+  }));
   return { ...line, labels };
 }
 
@@ -185,6 +206,7 @@ function standingOf(group, receiver) {
       alert.acknowledgement ? icon("acknowledged") : swatch(alert.state),
       `${capitalize(text)}.`,
     ]).slice(0, 3),
+    ...commentRows(alerts.length > 0 ? alerts : stories),
     [
       icon("unconfirmed"),
       unconfirmed > 0 &&
@@ -200,5 +222,28 @@ function standingOf(group, receiver) {
     sentAt && !isUnsent(group, receiver)
       ? lastMessage
       : [icon("minus"), state && !failed && `Not sent so far. It goes to ${state.onCall ?? state.receiver}.`],
+  ];
+}
+
+/**
+ * What people wrote when they acknowledged, the newest first. A later acknowledgement does not hide the comment of an
+ * earlier one that still holds.
+ * @param {(Alert | Story)[]} alerts
+ * @returns {Child[][]} marks and texts
+ */
+function commentRows(alerts) {
+  const written = unique(alerts.flatMap(({ silences }) => silences))
+    .filter((silence) => silence.isAcknowledgement && silence.writtenComment)
+    .sort((a, b) => b.startsAt - a.startsAt);
+  // One press of the button can create several acknowledgements.
+  const distinct = Map.groupBy(written, (one) => JSON.stringify([one.raw.createdBy, one.writtenComment]));
+  const rows = Array.from(distinct.values(), ([{ raw, writtenComment }]) => [
+    h("span.icon"),
+    [`${isolateText(raw.createdBy)} wrote: `, h("bdi.ack-note", linkedText(writtenComment))],
+  ]);
+  const hidden = rows.length - MAX_COMMENTS;
+  return [
+    ...rows.slice(0, MAX_COMMENTS),
+    [h("span.icon"), hidden > 0 && `and ${plural(hidden, "earlier comment")}`],
   ];
 }

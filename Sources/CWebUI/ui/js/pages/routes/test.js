@@ -15,7 +15,7 @@ import { labelsText } from "../../model/labels.js";
 import { inhibitorsOf, parseLabels } from "../../model/routes.js";
 import { isoTime, parseTime } from "../../text/calendar.js";
 import { amtoolCommand } from "../../text/export.js";
-import { plural } from "../../text/words.js";
+import { isolateText, plural } from "../../text/words.js";
 import { mutedNote } from "./tree.js";
 
 const MOST_EXAMPLES = 15;
@@ -118,7 +118,7 @@ function outcome({ matches, silencedBy, onCall, rules }, labels) {
       h(
         "a.link",
         { href: `#/silences/${id}` },
-        `Silenced by ${store.silencesById.get(id)?.raw.createdBy ?? id}`,
+        `Silenced by ${isolateText(store.silencesById.get(id)?.raw.createdBy ?? id)}`,
       ),
     ),
     textButton("Copy amtool command", () =>

@@ -1,0 +1,90 @@
+"""What a second responder finds behind the link in a notification, during and after the incident."""
+
+from playwright.sync_api import Page, expect
+
+from deployment import Deployment
+from samples import Json, alert, silence
+from steps import click, copied, shows, visit
+
+LINK = "alerts?receiver=mail-platform"
+# Whether the name is drawn to the left of the time that follows it in the sentence.
+IS_IN_ORDER = """(element, name) => {
+    const left = (text) => {
+        const walker = document.createTreeWalker(element, NodeFilter.SHOW_TEXT);
+        while (walker.nextNode()) {
+            const at = walker.currentNode.data.search(text);
+            if (at < 0) continue;
+            const range = new Range();
+            range.setStart(walker.currentNode, at);
+            range.setEnd(walker.currentNode, at + 1);
+            return range.getBoundingClientRect().left;
+        }
+    };
+    return left(name) < left(/[0-9]+[^0-9]+ left/);
+}"""
+
+
+def acknowledgement(matchers: str, author: str, comment: str, end: float = 60) -> Json:
+    return silence(matchers, 0, end, author, comment) | {"annotations": {"amserver_ack": "true"}}
+
+
+def test_the_lines_say_what_is_broken(page: Page, empty: Deployment) -> None:
+    page.set_viewport_size({"width": 390, "height": 844})
+    ids = [f"/subscriptions/{'0' * 120}/{group}/{'vm' * 70}" for group in ("shop-prod", "shop-test")]
+    empty.post_alerts(
+        [
+            alert({"alertname": "InstanceDown", "instance": "db1:9100", "cluster": "eu-1"}),
+            alert({"alertname": "Bare"}),
+            *(alert({"alertname": "MachineDown", "resource": one, "zone": "west"}) for one in ids),
+        ]
+    )
+    visit(page, empty.url, LINK)
+    lone, bare, group = (
+        page.locator(".sent-group", has_text=name) for name in ("InstanceDown", "Bare", "MachineDown")
+    )
+    expect(lone.locator(".entry a")).to_have_text("instance db1:9100")
+    expect(lone.locator(".sent-labels")).to_have_text("instance db1:9100")
+    expect(bare.locator(".entry a")).to_have_text("Bare")
+    for one in ids:
+        expect(group.locator(".entries")).to_contain_text(one)
+    expect(group.locator(".entries")).not_to_contain_text("west")
+    assert page.evaluate("document.documentElement.scrollWidth") == 390
+
+
+def test_a_comment_stays_in_view_and_a_resolved_alert_is_copied(page: Page, empty: Deployment) -> None:
+    labels, comment = {"alertname": "DiskFull"}, "Resizing, <b>do not</b> restart"
+    empty.post_alerts([alert(labels, summary="The disk is full")])
+    fingerprint = empty.fingerprint(**labels)
+    empty.await_record("kind=notification")
+    first = empty.api("silences", acknowledgement("alertname=DiskFull", "eu-1", comment))["silenceID"]
+    empty.api("silences", acknowledgement("alertname=~Disk.*", "eu-2", "Acknowledged.", end=120))
+    visit(page, empty.url, LINK)
+    shows(page, ".standing", "Acknowledged by eu-2", f"eu-1 wrote: {comment}")
+    expect(page.locator(".ack-note")).to_have_count(1)
+
+    assert empty.server.json("DELETE", f"/api/v2/silence/{first}", None, 60)[0] == 200
+    visit(page, empty.url, f"alert/{fingerprint}")
+    shows(page, ".timeline", f"by eu-1: {comment}")
+
+    empty.post_alerts([alert(labels, end=0)])
+    shows(page, "#details", "What happened", "Resolved at", comment)
+    click(page.locator("#details"), "Copy", "Text")
+    lines = copied(page).splitlines()
+    assert lines[0] == "DiskFull: The disk is full"
+    assert [line.partition(":")[0] for line in lines[1:4]] == ["since", "until", "alertname"]
+    assert lines[-1].endswith(f"#/alert/{fingerprint}")
+    visit(page, empty.url, LINK)
+    shows(page, ".standing", "Resolved at", f"eu-1 wrote: {comment}")
+
+
+def test_a_right_to_left_name_does_not_reorder_its_sentence(page: Page, empty: Deployment) -> None:
+    name = "תורן"
+    empty.post_alerts([alert({"alertname": "DiskFull"})])
+    empty.api("silences", acknowledgement("alertname=DiskFull", name, "Acknowledged"))
+    for link, place in {
+        LINK: ".standing li",
+        "alerts": ".reason",
+        f"alert/{empty.fingerprint(alertname='DiskFull')}": ".suppression p",
+    }.items():
+        visit(page, empty.url, link)
+        assert page.locator(place, has_text=name).evaluate(IS_IN_ORDER, name), link
