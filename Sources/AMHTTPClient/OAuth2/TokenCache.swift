@@ -23,10 +23,17 @@ final class TokenCache: Sendable {
         case kept(CachedToken)
     }
 
+    /// One client of a token endpoint.
+    private struct Registration: Hashable {
+        var tokenURL: String
+        var clientID: String
+    }
+
     private struct Storage {
         var states: [OAuth2Options: State] = [:]
-        /// For each token URL, whether it expects the client credentials in a header or in the body.
-        var styles: [String: TokenForm.Style] = [:]
+        /// Whether an endpoint expects a client's credentials in a header or in the body. That may differ
+        /// between the clients of one endpoint. Source: RFC 7591 §2.
+        var styles: [Registration: TokenForm.Style] = [:]
         /// Increases whenever all tokens are forgotten, so that a fetch that began earlier does not cache its
         /// token.
         var generation = 0
@@ -45,10 +52,11 @@ final class TokenCache: Sendable {
 
     init(files: SecretFiles = SecretFiles()) { self.files = files }
 
-    /// Forgets all tokens. Called at a reload.
+    /// Forgets all tokens, and where each client sends its credentials. Called at a reload.
     func forget() {
         storage.withLock { storage in
             storage.generation += 1
+            storage.styles = [:]
             // The order does not matter: each entry is checked by itself.
             for (options, state) in storage.states {
                 if case .kept = state { storage.states[options] = nil }
@@ -195,20 +203,21 @@ extension TokenCache {
             let body = TokenForm.assertion(text, tokenRequest.options)
             return try await requestToken(tokenRequest, HTTPFields(), body, readsErrorCode: false, send)
         }
-        let url = tokenRequest.options.tokenURL
-        if let style = storage.withLock({ $0.styles[url] }) {
+        let client = Registration(
+            tokenURL: tokenRequest.options.tokenURL, clientID: tokenRequest.options.clientID)
+        if let style = storage.withLock({ $0.styles[client] }) {
             return try await requestToken(tokenRequest, style, send)
         }
         // It is not known yet where this endpoint expects the credentials. Try the header, then the body, and
         // remember which worked.
         do throws(TransportFailure) {
             let token = try await requestToken(tokenRequest, .header, send)
-            storage.withLock { $0.styles[url] = .header }
+            storage.withLock { $0.styles[client] = .header }
             return token
         } catch {
             if error.kind == .cancelled || error.kind == .timeout { throw error }
             let token = try await requestToken(tokenRequest, .parameters, send)
-            storage.withLock { $0.styles[url] = .parameters }
+            storage.withLock { $0.styles[client] = .parameters }
             return token
         }
     }

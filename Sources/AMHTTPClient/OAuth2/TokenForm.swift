@@ -42,6 +42,9 @@ enum TokenForm {
     /// The request of a client with a signed assertion. Source: prometheus/common config/oauth_assertion.go.
     static func assertion(_ text: String, _ options: OAuth2Options) -> [UInt8] {
         var form: [String: String] = [:]
+        // Most servers read the scopes here (RFC 7521 §4.1), and Google reads the assertion's claim. A `scope`
+        // in `endpoint_params` replaces this one.
+        if !options.scopes.isEmpty { form["scope"] = options.scopes.joined(separator: " ") }
         for parameter in options.parameters { form[parameter.name] = parameter.value }
         form["grant_type"] = "urn:ietf:params:oauth:grant-type:jwt-bearer"
         form["assertion"] = text

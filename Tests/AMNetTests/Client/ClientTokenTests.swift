@@ -133,6 +133,54 @@ import Testing
         server.stop()
     }
 
+    /// Gets a token from an endpoint that accepts the secret in only one way.
+    /// - Returns: The ways that were tried, in order.
+    private static func triedStyles(_ cache: TokenCache, client: String, accepted: TokenForm.Style)
+        async throws
+        -> [TokenForm.Style]
+    {
+        let options = OAuth2Options(
+            clientID: client, grant: .clientCredentials(secret: .inline("s")),
+            tokenURL: "http://127.0.0.1:1/token")
+        let tried = Mutex<[TokenForm.Style]>([])
+        let token: String = try await cache.authorization(
+            options, userAgent: "a", timeoutMilliseconds: 600_000
+        ) {
+            (request) throws(TransportFailure) in
+            let style: TokenForm.Style = request.headers["Authorization"] == nil ? .parameters : .header
+            tried.withLock { $0.append(style) }
+            guard style == accepted else { return IncomingResponse(status: 401) }
+            return IncomingResponse(status: 200, body: Array(#"{"access_token":"t"}"#.utf8))
+        }
+        cache.forget(token, of: options)
+        return tried.withLock { $0 }
+    }
+
+    @Test func `the way to send the secret is remembered for each client, until a reload`() async throws {
+        let cache = TokenCache()
+        #expect(try await Self.triedStyles(cache, client: "a", accepted: .header) == [.header])
+        #expect(
+            try await Self.triedStyles(cache, client: "b", accepted: .parameters) == [.header, .parameters])
+        #expect(try await Self.triedStyles(cache, client: "a", accepted: .header) == [.header])
+        #expect(try await Self.triedStyles(cache, client: "b", accepted: .parameters) == [.parameters])
+        cache.forget()
+        #expect(try await Self.triedStyles(cache, client: "b", accepted: .header) == [.header])
+    }
+
+    @Test func `an assertion is sent with the scopes, unless a parameter replaces them`() {
+        var options = OAuth2Options(
+            clientID: "c", grant: .jwtBearer(.init(key: .inline(""))), tokenURL: "http://127.0.0.1:1/token")
+        func scopes(_ options: OAuth2Options) -> [String] {
+            let body: String = String(decoding: TokenForm.assertion("jwt", options), as: UTF8.self)
+            return URLQuery.parse(body).parameters.filter { $0.0 == "scope" }.map(\.1)
+        }
+        #expect(scopes(options) == [])
+        options.scopes = ["a", "b"]
+        #expect(scopes(options) == ["a b"])
+        options.parameters = [.init(name: "scope", value: "c")]
+        #expect(scopes(options) == ["c"])
+    }
+
     @Test func `a shared proxy that cannot reach the endpoint is bypassed`()
         async
     {
@@ -197,6 +245,7 @@ import Testing
                 == #"{"alg":"RS384","kid":"k1","typ":"JWT"}"#)
         let claims = try JSONValue(parsing: parts[1] ?? [])
         #expect(claims["role"] == .array([.number("1"), .bool(true)]))
+        #expect(claims["scope"] == .string("a b"))
         #expect(claims["sub"] == .string("c id"))
         #expect(claims["aud"] == .string(server.url("/token")))
         // OpenSSL verifies the signature.
