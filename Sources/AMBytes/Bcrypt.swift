@@ -27,9 +27,11 @@ package enum Bcrypt {
     /// Source: Go bcrypt.CompareHashAndPassword.
     package static func matches(password: String, hash: String) -> Bool {
         // An invalid hash matches no password; it was reported when the configuration was loaded.
-        guard let parts = try? parts(of: Array(hash.utf8)), parts.tail.count == 53 else { return false }
+        guard let parts = try? parts(of: Array(hash.utf8)), parts.tail.count >= 53 else { return false }
         guard !password.utf8.contains(0) else { return false }
-        var tail = parts.tail
+        // Go ignores what follows the salt and the digest, such as the `%` that zsh shows after output without
+        // a line break.
+        var tail = Array(parts.tail.prefix(53))
         // The last of the salt's 22 characters has four unused bits. Clears them, because libcrypt clears
         // them in the hash that it computes, and the two hashes would otherwise differ.
         guard let last = letters.firstIndex(of: tail[21]) else { return false }
