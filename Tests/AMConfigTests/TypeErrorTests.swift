@@ -80,6 +80,9 @@ struct TypeErrorTests {
         ("route: {a\n", "yaml: line 1: did not find expected ',' or '}'"),
         ("a: b: c\n", "yaml: mapping values are not allowed in this context"),
         ("a: 1\nb: \"\\q\"\n", "yaml: line 2: found unknown escape character"),
+        ("a: 1\nb: \"ü isn\\'t\"\n", "yaml: line 2: found unknown escape character" + apostropheHint),
+        ("a: 1\nb: \"\\q\\'\"\n", "yaml: line 2: found unknown escape character"),
+        (#"{route: {receiver: a\'}, receivers: [{name: "a\\'"}]}"#, nil),
         ("\u{FEFF}" + hook, nil),
         (hook.replacing("\n", with: "\r\n"), nil),
         ("--- {route: {receiver: a}, receivers: [{name: a}]}\n---\n- x\n", nil),
@@ -88,6 +91,8 @@ struct TypeErrorTests {
         ("global: {smtp_smarthost: ':25'}\n", "no routes provided"),
         ("global: {slack_app_token_file: a, slack_api_url_file: b}\n", slackBoth),
     ]
+
+    private static let apostropheHint = #" (\' is not an escape in YAML: write ' without the backslash)"#
 
     private static let slackBoth =
         "at most one of slack_app_token/slack_app_token_file & slack_api_url/slack_api_url_file"

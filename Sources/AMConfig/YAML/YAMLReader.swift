@@ -189,7 +189,13 @@ struct YAMLReader: ~Copyable {
         guard let problem = state.problem else {
             return .yaml(place + "unknown problem parsing YAML content")
         }
-        return .yaml(place + String(cString: problem))
+        let text = String(cString: problem)
+        // Go accepts `\'` in a double-quoted string, and libyaml does not. The scanner has stopped at the
+        // backslash, with the next character in its buffer.
+        if text == "found unknown escape character", state.buffer.pointer?[1] == UInt8(ascii: "'") {
+            return .yaml(place + text + #" (\' is not an escape in YAML: write ' without the backslash)"#)
+        }
+        return .yaml(place + text)
     }
 
     private static func text(_ chars: UnsafePointer<UInt8>?) -> String {
