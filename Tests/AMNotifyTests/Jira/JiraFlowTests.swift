@@ -160,4 +160,29 @@ import Testing
         ]
         #expect(found == expected)
     }
+
+    /// Each row has the header of every response, whether the search finds an issue, and whether the attempt
+    /// fails.
+    private static let logins: [(String, Bool, Bool)] = [
+        ("AUTHENTICATED_FAILED", false, true), ("OUT, AUTHENTICATED_FAILED", false, true),
+        ("OK", false, false),
+        ("OUT", false, false), ("AUTHENTICATED_FAILED", true, false),
+    ]
+
+    @Test(arguments: logins, [true, false])
+    func `an empty search is a failure only if Jira has rejected the credentials`(
+        login: (reason: String, isFound: Bool, fails: Bool), isResolved: Bool
+    ) async throws {
+        let jira: OneAttempt.Service = Self.service(login.isFound ? Self.issue("new") : "[]")
+        let end = try await OneAttempt("jira", Self.entry, isResolved: isResolved) { request in
+            jira(request).map { response in
+                var response: IncomingResponse = response
+                response.headers.add("x-seraph-loginreason", login.reason)
+                return response
+            }
+        }
+        let failure: String =
+            "failed, authError: failed to look up existing issues: Jira rejected the credentials"
+        #expect(end.outcome.hasPrefix(login.fails ? failure : "delivered"))
+    }
 }

@@ -122,9 +122,10 @@ package struct Jira: Integration {
         body.texts("fields", ["status"])
         body.text("jql", query(project, group, isFiring: rendering.notification.isFiring))
         body.integer("maxResults", 2)
+        var found: IncomingResponse
         let answer: [UInt8]
         do throws(DeliveryFailure) {
-            var found = try await send(
+            found = try await send(
                 "POST", searchURL(isCloud), body.body(), rendering.notification, context)
             // Jira Cloud on a custom domain responds with 410, because it no longer has the Data Center
             // search API.
@@ -136,7 +137,10 @@ package struct Jira: Integration {
             throw error.prefixed("HTTP request to JIRA API: ")
         }
         let issues = try Self.list("issues", of: answer, "issueSearchResult", "issue")
-        guard let first = issues.first else { return nil }
+        guard let first = issues.first else {
+            try Self.checkLogin(found)
+            return nil
+        }
         let issue = JiraIssue(first)
         if issues.count > 1 {
             rendering.warn(
@@ -147,6 +151,19 @@ package struct Jira: Integration {
                 ])
         }
         return issue
+    }
+
+    /// Jira Cloud treats a request with an expired token as anonymous, so a search succeeds and finds nothing.
+    /// Only a header shows the difference.
+    /// - Throws: An error if Jira has rejected the credentials.
+    private static func checkLogin(_ response: IncomingResponse) throws(DeliveryFailure) {
+        let reasons: [String] = response.headers.all
+            .filter { $0.name.equalsIgnoringASCIICase("X-Seraph-LoginReason") }
+            .flatMap { $0.value.split(separator: ",") }.map { String($0).trimmingWhiteSpace() }
+        guard reasons.contains("AUTHENTICATED_FAILED") else { return }
+        throw DeliveryFailure(
+            "Jira rejected the credentials, which may have expired (X-Seraph-LoginReason: AUTHENTICATED_FAILED)",
+            mayRetry: false, reason: .authError)
     }
 
     /// The search for the group's issue, in Jira's query language.
