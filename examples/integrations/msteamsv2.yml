@@ -1,6 +1,6 @@
 # Microsoft Teams (workflow)
 #
-# Posts an adaptive card of up to 28,000 bytes to a workflow.
+# Posts an adaptive card of up to 24,000 bytes to a workflow.
 route:
   receiver: teams
 receivers:

@@ -4,8 +4,9 @@ internal import AMText
 
 /// Keeps messages within the limits of Microsoft Teams, for connectors and workflows.
 enum TeamsCard {
-    /// The maximum request size, in bytes. Teams rejects messages of about 28 KB.
-    static let maxRequestBytes = 28_000
+    /// The maximum request size, in bytes. Teams accepts 28,672 bytes, but has counted 28,897 for a request of
+    /// 24,453, and a workflow responds with 202 before it posts the card, so a rejection would go unnoticed.
+    static let maxRequestBytes = 24_000
 
     /// A request whose text lists as many alerts as Teams accepts.
     /// - Parameter body: Makes the request from a title and a text.

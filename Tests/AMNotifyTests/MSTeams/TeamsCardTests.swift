@@ -4,7 +4,7 @@ import AMNotify
 import AMText
 import Testing
 
-/// Messages to Microsoft Teams, which accepts 28 KB, and reports a rejection in a response with status 200.
+/// Messages to Microsoft Teams, which accepts about 24 KB, and reports a rejection in a response with status 200.
 @Suite struct TeamsCardTests {
     private static let kinds = ["msteams", "msteamsv2"]
 
@@ -37,7 +37,8 @@ import Testing
                 let listed = text.split(separator: "pod = ").count - 1
                 let left = count - listed
                 let remark = left == 0 ? "" : "\(left) more alerts are not shown."
-                let isUsed = left == 0 || (attempts.sent.last?.body.count ?? 0) > 26_000
+                let size = attempts.sent.last?.body.count ?? 0
+                let isUsed = size <= 24_000 && (left == 0 || size > 22_000)
                 let hasResolved = text.contains("Alerts Resolved")
                 if result != "delivered" || !text.hasSuffix(remark) || !isUsed || hasResolved != (count == 50)
                 {
