@@ -24,16 +24,19 @@ struct AWSAccess: Sendable {
         "PriorRequestNotComplete", "RequestTimeout", "RequestTimeoutException",
     ]
 
-    /// - Throws: A retryable error if no region is configured or reading a profile file times out.
+    /// - Throws: A retryable error if no region is configured, reading a profile file times out, or CA
+    ///   certificates cannot be read.
     init(
-        _ signing: SNSSection.Signing, _ client: HTTPClientOptions, _ notification: Notification,
-        _ context: IntegrationContext
+        _ entry: SNS, _ notification: Notification, _ context: IntegrationContext
     ) async throws(DeliveryFailure) {
+        let signing: SNSSection.Signing = entry.signing
+        let profile: AWSProfile = try await AWSProfile(named: signing.profile, context)
         self.signing = signing
-        self.client = client
         self.notification = notification
         self.context = context
-        profile = try await AWSProfile(named: signing.profile, context)
+        self.profile = profile
+        client = try await AWSClientOptions.make(
+            from: entry.http, usesAWSClient: entry.usesAWSClient, profile, context)
         let regions = [
             signing.region, context.machine.variable("AWS_REGION") ?? "",
             context.machine.variable("AWS_DEFAULT_REGION") ?? "", profile["region"],
@@ -77,23 +80,35 @@ struct AWSAccess: Sendable {
         let body = form.body
         let sender = AttemptHTTPClient(notification, over: context, by: client).withUserAgent(
             "aws-sdk-go-v2/1 \(context.userAgent)")
-        for number in 1... {
+        let result: Result<IncomingResponse, TransportFailure> = await retrying { number in
             let fields = [
                 HTTPFields.Field("Amz-Sdk-Invocation-Id", invocation),
                 HTTPFields.Field("Amz-Sdk-Request", "attempt=\(number); max=\(Self.tries)"),
             ]
             let signed = keys.map { sign(url, service, fields, body, $0) } ?? fields
-            let result = await sender.send("POST", url.description, body, signed, as: Self.contentType)
-            if number < Self.tries, Self.isWorthAnotherTry(result), await pause(after: number) { continue }
-            switch result {
-            case .success(let answer):
-                let message = AWSResponse.text(of: "Message", in: answer.body) ?? ""
-                try StatusRule.check(answer, details: message)
-                return answer.body
-            case .failure(let failure): throw failure.delivery(ownLimit: nil, isURLShown: true)
-            }
+            return await sender.send("POST", url.description, body, signed, as: Self.contentType)
         }
-        return []
+        switch result {
+        case .success(let answer):
+            let message = AWSResponse.text(of: "Message", in: answer.body) ?? ""
+            try StatusRule.check(answer, details: message)
+            return answer.body
+        case .failure(let failure): throw failure.delivery(ownLimit: nil, isURLShown: true)
+        }
+    }
+
+    /// Sends a request up to `tries` times, and returns the last result.
+    /// - Parameters:
+    ///   - statuses: The statuses that are retried besides the usual ones.
+    ///   - send: Sends the request with this number, counted from 1.
+    func retrying(
+        alsoAfter statuses: Set<Int> = [], _ send: (Int) async -> Result<IncomingResponse, TransportFailure>
+    ) async -> Result<IncomingResponse, TransportFailure> {
+        for number in 1..<Self.tries {
+            let result: Result<IncomingResponse, TransportFailure> = await send(number)
+            guard Self.isWorthAnotherTry(result, statuses), await pause(after: number) else { return result }
+        }
+        return await send(Self.tries)
     }
 
     private static let contentType = "application/x-www-form-urlencoded"
@@ -121,11 +136,15 @@ struct AWSAccess: Sendable {
         return url.host.hasSuffix(usual) ? String(url.host.dropLast(usual.count)) : url.host
     }
 
-    private static func isWorthAnotherTry(_ result: Result<IncomingResponse, TransportFailure>) -> Bool {
+    private static func isWorthAnotherTry(
+        _ result: Result<IncomingResponse, TransportFailure>, _ statuses: Set<Int>
+    ) -> Bool {
         switch result {
         case .failure(let failure): return failure.kind == .connection
         case .success(let answer):
-            if [500, 502, 503, 504].contains(answer.status) { return true }
+            if [500, 502, 503, 504].contains(answer.status) || statuses.contains(answer.status) {
+                return true
+            }
             guard answer.status >= 400 else { return false }
             return busy.contains(AWSResponse.text(of: "Code", in: answer.body) ?? "")
         }

@@ -114,10 +114,24 @@ struct AWSProfile: Sendable {
                 isInside = !words.isEmpty && headings.contains(words)
                 continue
             }
-            guard isInside, let equals = line.firstIndex(of: "=") else { continue }
-            let key = String(line[..<equals]).trimmingWhiteSpace().lowercased()
-            values[key] = String(line[line.index(after: equals)...]).trimmingWhiteSpace()
+            guard isInside, let separator = line.firstIndex(where: { $0 == "=" || $0 == ":" }) else {
+                continue
+            }
+            let key = String(line[..<separator]).trimmingWhiteSpace().lowercased()
+            values[key] = value(line[line.index(after: separator)...])
         }
         return values
+    }
+
+    /// Returns a value without its comment and its surrounding quotes. A comment follows a space or a tab.
+    /// Source: aws-sdk-go-v2 internal/ini/strings.go.
+    private static func value(_ text: Substring) -> String {
+        let comment: String.Index? = [" #", " ;", "\t#", "\t;"].compactMap {
+            text.firstRange(of: $0)?.lowerBound
+        }.min()
+        let value: String = String(text[..<(comment ?? text.endIndex)]).trimmingWhiteSpace()
+        let isQuoted: Bool =
+            value.count > 1 && value.first == value.last && (value.first == "\"" || value.first == "'")
+        return isQuoted ? String(value.dropFirst().dropLast()) : value
     }
 }

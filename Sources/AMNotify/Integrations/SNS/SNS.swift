@@ -44,7 +44,7 @@ package struct SNS: Integration {
         let address = try Self.text(apiURL, "api_url", rendering)
         let id = Self.deduplicationID(notification)
         let (form, isFIFO) = try form(rendering, id: id)
-        let access = try await AWSAccess(signing, client(context), notification, context)
+        let access = try await AWSAccess(self, notification, context)
         let url = try Self.url(address, access.region, context)
         let keys = try await access.keys()
         var subjects: ArraySlice<String?> =
@@ -61,16 +61,6 @@ package struct SNS: Integration {
             }
         }
         return Receipt(keep: isFIFO ? [LogEntry.ReceiverPair(key: Self.lastID, value: .text(id))] : nil)
-    }
-
-    /// The configured client, or the defaults of the AWS library if those are requested.
-    private func client(_ context: IntegrationContext) -> HTTPClientOptions {
-        let bundle = context.machine.variable("AWS_CA_BUNDLE") ?? ""
-        guard usesAWSClient || !bundle.isEmpty else { return http }
-        var options = HTTPClientOptions()
-        options.proxy = .environment
-        if !bundle.isEmpty { options.tls.ca = .file(bundle) }
-        return options
     }
 
     private static func url(

@@ -22,14 +22,15 @@ package struct SNSSection: Sendable {
     package var message = ""
     /// Message attributes. Empty ones are not sent.
     package var attributes: [String: String] = [:]
-    /// Whether to use the defaults of the AWS library instead of `http_config`.
+    /// Whether to [connect as the AWS SDK does](delivery.md#amazon-sns), which also trusts the profile's
+    /// `ca_bundle`.
     package var usesAWSClient = false
 
     /// The `sigv4` settings: the region and the credentials with which requests are signed.
     package struct Signing: Sendable, Hashable {
         /// The AWS region. Default: the region of the environment or the profile.
         package var region = ""
-        /// The access key. Default: the AWS credential chain (environment, profile, instance role).
+        /// The access key. Default: [the credentials of the machine](delivery.md#amazon-sns).
         package var accessKey = ""
         /// The secret key. Required with `access_key`.
         package var secretKey = Secret()
