@@ -1,31 +1,39 @@
 internal import AMBytes
 internal import AMText
 
-/// The fields of one request or email of a dry run, with secrets redacted.
+/// The fields of one request or email of a dry run.
 package struct DryRunMessage: Sendable {
     package struct Field: Sendable, Equatable {
         /// The field's path, such as `payload.summary`, `attachments[0].title`, `subject` or
         /// `header.content-type`.
         package let path: String
-        /// The value as a string. A JSON number or boolean is given as its JSON text.
-        package let value: String
+        /// The value as it would be sent, for comparisons only. A JSON number or boolean is given as its JSON
+        /// text.
+        package let revealed: String
+        /// The value with secrets hidden, for output.
+        package fileprivate(set) var redacted: String = SecretRedactor.mask
         /// Whether the field is message content. False for the URL, request headers, and a raw body that is
         /// also split into fields.
         package let isContent: Bool
 
         init(_ path: String, _ value: String, isContent: Bool = true) {
             self.path = path
-            self.value = value
+            revealed = value
             self.isContent = isContent
         }
+
+        /// Whether the whole value is a secret, such as a token or the topic of ntfy.
+        package var isSecret: Bool { redacted == SecretRedactor.mask && revealed != redacted }
     }
 
     /// All fields, in the order in which they are written.
     package let fields: [Field]
 
     private init(_ fields: [Field], _ redactor: SecretRedactor) {
-        self.fields = fields.map {
-            Field($0.path, redactor.hide($0.value), isContent: $0.isContent)
+        self.fields = fields.map { field in
+            var field: Field = field
+            field.redacted = redactor.hide(field.revealed)
+            return field
         }
     }
 

@@ -1,5 +1,6 @@
 import AMConfig
 import AMCore
+import AMNotify
 import AMText
 
 /// A difference between a notification and an expectation.
@@ -117,10 +118,9 @@ extension TestSuite.TextCondition {
     func fault(_ texts: MessageTexts) -> String? {
         guard let path else {
             let all = texts.contents
-            let isThere = all.contains { $0.contains(value) }
-            if isThere == (check == .contains) { return nil }
-            let shown = all.map { Self.shown($0) }.joined(separator: ", ")
-            return "\(check.rawValue): \(Quote.quote(value)) is \(isThere ? "" : "not ")in \(shown)"
+            if isMet(by: all) { return nil }
+            let verb = check == .lacks ? "is" : "is not"
+            return "\(check.rawValue): \(Quote.quote(texts.redacted(value))) \(verb) in \(Self.shown(all))"
         }
         switch texts.text(at: path) {
         case .none:
@@ -129,12 +129,18 @@ extension TestSuite.TextCondition {
         case .ambiguous(let places):
             return "\(path) is one of several: \(places.joined(separator: ", "))"
         case .texts(let all):
-            // A notification may consist of several requests. It lacks a text only if all of them do.
-            if check == .lacks ? all.allSatisfy(isMet) : all.contains(where: isMet) { return nil }
+            if isMet(by: all) { return nil }
             let word = check == .equals ? "" : "\(check.rawValue) "
-            let got = all.map { Self.shown($0) }.joined(separator: ", ")
-            return "\(path): expected \(word)\(Quote.quote(value)), got \(got)"
+            return "\(path): expected \(word)\(Quote.quote(texts.redacted(value))), got \(Self.shown(all))"
         }
+    }
+
+    /// A notification lacks a text only if none of the fields has it, as they are sent. The other checks also
+    /// accept the redacted text, so that a suite can expect `<secret>` and need not contain secrets.
+    private func isMet(by fields: [DryRunMessage.Field]) -> Bool {
+        check == .lacks
+            ? fields.allSatisfy { isMet($0.revealed) }
+            : fields.contains { isMet($0.revealed) || isMet($0.redacted) }
     }
 
     private func isMet(_ text: String) -> Bool {
@@ -149,8 +155,8 @@ extension TestSuite.TextCondition {
     /// The maximum length of a text in a report, in Unicode scalars.
     private static let maxShown = 2_000
 
-    private static func shown(_ text: String) -> String {
-        let cut = Truncate.runes(text, maxShown)
-        return Quote.quote(cut.text)
+    /// Cuts the redacted texts, because a secret that was cut first would no longer be recognized.
+    private static func shown(_ fields: [DryRunMessage.Field]) -> String {
+        fields.map { Quote.quote(Truncate.runes($0.redacted, maxShown).text) }.joined(separator: ", ")
     }
 }

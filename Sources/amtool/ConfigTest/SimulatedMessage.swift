@@ -29,20 +29,28 @@ struct SimulatedMessage: Sendable {
 /// The rendered fields of a message, by path.
 struct MessageTexts {
     private let fields: [DryRunMessage.Field]
+    private let dryRun: DryRun
 
-    init(_ rehearsal: DryRun) { fields = rehearsal.messages.flatMap(\.fields) }
+    init(_ dryRun: DryRun) {
+        fields = dryRun.messages.flatMap(\.fields)
+        self.dryRun = dryRun
+    }
+
+    /// Hides the message's secrets in another text.
+    func redacted(_ text: String) -> String { dryRun.redacted(text) }
 
     /// The result of a search by path.
     enum TextMatch: Equatable {
         case none
-        /// One text for each request with this path.
-        case texts([String])
+        /// One field for each request with this path.
+        case texts([DryRunMessage.Field])
         /// The searched path is a suffix of all these paths.
         case ambiguous([String])
     }
 
-    /// The values of the fields that users read.
-    var contents: [String] { fields.filter(\.isContent).map(\.value) }
+    /// The fields that users read. A field that is wholly a secret, such as the topic of ntfy, only addresses
+    /// the message.
+    var contents: [DryRunMessage.Field] { fields.filter { $0.isContent && !$0.isSecret } }
 
     /// The paths of the fields that users read, in order and without duplicates.
     var places: [String] {
@@ -54,11 +62,11 @@ struct MessageTexts {
         return fields.map(\.path).filter { seen.insert($0).inserted }
     }
 
-    /// Returns the values of the field with this path, or else of the only field whose path ends with it.
+    /// Returns the field with this path, or else the only field whose path ends with it.
     func text(at path: String) -> TextMatch {
         let wanted = Self.steps(path)
         let exact = fields.filter { Self.steps($0.path) == wanted }
-        if !exact.isEmpty { return .texts(exact.map(\.value)) }
+        if !exact.isEmpty { return .texts(exact) }
         let ending = fields.filter { field in
             let steps = Self.steps(field.path)
             return steps.count > wanted.count && Array(steps.suffix(wanted.count)) == wanted
@@ -66,7 +74,7 @@ struct MessageTexts {
         let places = Self.unique(ending)
         switch places.count {
         case 0: return .none
-        case 1: return .texts(ending.map(\.value))
+        case 1: return .texts(ending)
         default: return .ambiguous(places)
         }
     }

@@ -70,7 +70,7 @@ import Testing
         return Shown(
             script: String(decoding: dryRun.script, as: UTF8.self), count: dryRun.count,
             isDelivered: isDelivered,
-            texts: dryRun.messages.flatMap(\.fields).map { "\($0.path)=\($0.value)" })
+            texts: dryRun.messages.flatMap(\.fields).map { "\($0.path)=\($0.redacted)" })
     }
 
     /// Each row has kind, entry, number of requests, expected texts.
