@@ -4,8 +4,7 @@ internal import AMText
 extension ConfigReview {
     /// Finds named intervals that never match, or that always match.
     mutating func reviewIntervals() {
-        var never: Set<[UInt8]> = []
-        var always: Set<[UInt8]> = []
+        var constant = ConstantIntervals()
         for (key, list) in namedIntervals {
             for (index, interval) in list.enumerated() {
                 let path = ConfigPath().key(key).index(index)
@@ -18,14 +17,15 @@ extension ConfigReview {
                         "an element of time interval \(Quote.quote(interval.name)) never matches: \(words)")
                 }
                 if empty.allSatisfy({ $0.words != nil }) {
-                    never.insert(name)
+                    constant.never.insert(name)
                     let why: NeverMatchReason? = empty.max { $0.severity < $1.severity }
+                    if why?.severity == .note { constant.past.insert(name) }
                     let words = why?.words ?? "it has no elements"
                     add(
                         why?.severity ?? .warning, "interval-never", at: path,
                         "time interval \(Quote.quote(interval.name)) never matches: \(words)")
                 } else if interval.elements.contains(where: \.isEverything) {
-                    always.insert(name)
+                    constant.always.insert(name)
                     add(
                         .warning, "interval-always", at: path,
                         "time interval \(Quote.quote(interval.name)) matches at every moment")
@@ -40,28 +40,8 @@ extension ConfigReview {
                 }
             }
         }
-        reviewMuting(never: never, always: always)
+        reviewMuting(below: settings.route, at: ConfigPath().key("route"), above: [], constant)
         reviewLists()
-    }
-
-    /// Finds routes that never notify because of their intervals.
-    private mutating func reviewMuting(never: Set<[UInt8]>, always: Set<[UInt8]>) {
-        var silent: [(path: ConfigPath, words: String)] = []
-        walk(settings.route, at: ConfigPath().key("route")) { route, path in
-            let muting = Set(route.muteTimeIntervals.map { Array($0.utf8) })
-            let active = route.activeTimeIntervals.map { Array($0.utf8) }
-            let muted = path.key("mute_time_intervals")
-            if !muting.isDisjoint(with: always) {
-                silent.append((muted, "it is muted at every moment"))
-            } else if !active.isEmpty && active.allSatisfy(never.contains) {
-                silent.append((path.key("active_time_intervals"), "it is active at no moment"))
-            } else if !active.isEmpty && active.allSatisfy(muting.contains) {
-                silent.append((muted, "it is muted whenever it is active"))
-            }
-        }
-        for (path, words) in silent {
-            add(.warning, "route-never-tells", at: path, "this route never notifies: \(words)")
-        }
     }
 
     /// Finds routes with two intervals that were probably meant to be combined with AND, and not with OR.

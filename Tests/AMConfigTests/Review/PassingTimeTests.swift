@@ -107,4 +107,50 @@ struct PassingTimeTests {
             "", Self.rotation("a", "summer, t") + Self.rotation("b", "summer"), Self.past)
         #expect(Self.findings(loaded, in: 2031).contains("warning shift-unreachable"))
     }
+
+    private static let holiday: String = "matchers: [team=db], active_time_intervals: [past], continue: true"
+
+    /// Each row has the routes below one that matches `env=prod`, and the severity of `route-never-tells`.
+    private static let holidayRoutes: [(String, String)] = [
+        ("{\(holiday)}, {matchers: [team=db], mute_time_intervals: [past]}", "note"),
+        ("{\(holiday)}, {matchers: ['team=~\"db|web\"', env=prod], receiver: on-call}", "note"),
+        ("{\(holiday)}, {matchers: [team=web], receiver: nobody}, {matchers: [x=y]}, {receiver: a}", "note"),
+        ("{\(holiday)}, {receiver: nobody, continue: true}, {receiver: a}", "note"),
+        // No later route gets all of its alerts.
+        ("{\(holiday)}", "warning"),
+        ("{\(holiday)}, {matchers: [team=web]}", "warning"),
+        ("{\(holiday)}, {matchers: [team=db, severity=critical]}", "warning"),
+        ("{\(holiday)}, {matchers: [x=y], receiver: nobody}, {receiver: a}", "warning"),
+        ("{active_time_intervals: [past]}, {receiver: a}", "warning"),
+        // The later route cannot notify.
+        ("{\(holiday)}, {receiver: nobody}", "warning"),
+        ("{\(holiday)}, {active_time_intervals: [past]}", "warning"),
+        ("{\(holiday)}, {mute_time_intervals: [always]}", "warning"),
+        // Past years are not the only cause.
+        ("{\(holiday), mute_time_intervals: [past]}, {receiver: a}", "warning"),
+        ("{active_time_intervals: [past, impossible], continue: true}, {receiver: a}", "warning"),
+        ("{active_time_intervals: [mixed], continue: true}, {receiver: a}", "warning"),
+    ]
+
+    @Test(arguments: holidayRoutes)
+    func `a past route is a note only if a later route delivers its alerts`(routes: String, severity: String)
+        throws
+    {
+        let impossible: String = "{months: [february], days_of_month: ['30']}"
+        let loaded = try Loading.load(
+            """
+            route: {receiver: a, routes: [{matchers: [env=prod], routes: [\(routes)]}]}
+            receivers:
+            - {name: a, webhook_configs: [{url: 'http://a/'}]}
+            - {name: on-call, on_call: [{receivers: [a]}]}
+            - {name: nobody}
+            time_intervals:
+            - {name: past, time_intervals: [\(Self.past)]}
+            - {name: impossible, time_intervals: [\(impossible)]}
+            - {name: mixed, time_intervals: [\(Self.past), \(impossible)]}
+            - {name: always, time_intervals: [{weekdays: ['sunday:saturday']}]}
+            """)
+        let found: Set<String> = Self.findings(loaded, in: 2031).filter { $0.hasSuffix("route-never-tells") }
+        #expect(found == ["\(severity) route-never-tells"])
+    }
 }
