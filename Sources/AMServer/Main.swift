@@ -108,6 +108,7 @@ enum Program {
     /// - Returns: Its exit code.
     private static func finish(_ result: CheckConfigCommand.CommandResult, _ program: String) -> Int32 {
         write(result.out, on: 1)
+        for warning in result.warnings { write("\(program): warning: \(warning)\n", on: 2) }
         if !result.problem.isEmpty { write("\(program): error: \(result.problem)\n\n", on: 2) }
         return result.code
     }

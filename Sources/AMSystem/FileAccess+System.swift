@@ -31,6 +31,23 @@ package enum SystemFile {
         try read(descriptor: STDIN_FILENO, path: "/dev/stdin", limit: limit)
     }
 
+    /// Examines standard input without reading from it.
+    /// - Parameter path: A file that the caller reads by its name. If standard input is that file, as with
+    ///   `/dev/stdin`, it counts as absent.
+    /// - Returns: Whether it is present, which a terminal and `/dev/null` are not, and whether it is a regular
+    ///   file that has content and is at its beginning.
+    package static func standardInputStatus(besides path: String) -> (isPresent: Bool, isUnreadFile: Bool) {
+        var (input, named) = (stat(), stat())
+        guard fstat(STDIN_FILENO, &input) == 0, input.st_mode & S_IFMT != S_IFCHR else {
+            return (false, false)
+        }
+        if stat(path, &named) == 0, named.st_dev == input.st_dev, named.st_ino == input.st_ino {
+            return (false, false)
+        }
+        let hasContent: Bool = input.st_mode & S_IFMT == S_IFREG && input.st_size > 0
+        return (true, hasContent && lseek(STDIN_FILENO, 0, SEEK_CUR) == 0)
+    }
+
     private static func read(descriptor file: Int32, path: String, limit: Int) throws(FileAccess.Failure)
         -> [UInt8]
     {

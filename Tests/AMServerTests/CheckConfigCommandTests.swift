@@ -41,7 +41,8 @@ import Testing
         return CheckConfigRun.Environment(
             files: files, zones: ZoneDatabase { _ in nil }, year: 2026, address: { _ in nil },
             isFolder: { $0 == "folder" ? true : contents[$0] == nil ? nil : false },
-            standardInput: { input.map { Array($0.utf8) } })
+            standardInput: { input.map { Array($0.utf8) } },
+            standardInputStatus: { _ in (input != nil, false) })
     }
 
     /// Output, error and exit code of a command line in one text.

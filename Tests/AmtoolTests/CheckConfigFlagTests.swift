@@ -34,6 +34,10 @@ struct CheckConfigFlagTests {
         let outcome: FakeMachine.Outcome = await FakeMachine(files: Self.files).run(
             ["check-config"] + arguments.split(separator: " ").map(String.init))
         #expect(outcome.out.contains(part) && outcome.code == code, "\(outcome)")
-        #expect(outcome.errors == (code == 1 ? "amtool: error: failed to validate 1 file(s)\n\n" : ""))
+        // Standard input is a pipe, which is not read beside an access file.
+        let unread: String =
+            "amtool: warning: no configuration was checked; name /dev/stdin to check standard input\n"
+        let warning: String = arguments.hasSuffix("access.yml") ? unread : ""
+        #expect(outcome.errors == (code == 1 ? "amtool: error: failed to validate 1 file(s)\n\n" : warning))
     }
 }

@@ -110,7 +110,9 @@ final class FakeMachine: Sendable {
                 writtenFiles.withLock { $0[path] = String(decoding: bytes, as: UTF8.self) }
                 return .success(())
             },
-            hasInput: { files["/dev/stdin"] != nil }, zones: { [zones] in zones },
+            hasInput: { files["/dev/stdin"] != nil },
+            inputStatus: { _ in (files["/dev/stdin"] != nil, false) },
+            zones: { [zones] in zones },
             userName: { "user" }, now: { Self.now }, steady: { 5 },
             isTerminal: { [terminals] in terminals.contains($0) }, width: { [width] in width },
             out: { [self] in put($0, on: 1) }, errors: { [self] in put($0, on: 2) },

@@ -49,7 +49,10 @@ package struct CheckConfigOptions: Sendable {
             },
             .string(
                 "web.access-file", path.appending(path: \.accessFile),
-                help: "The server's access file, to be checked too."
+                help: """
+                    The server's access file, to be checked too. With this flag, no configuration is checked \
+                    from a pipe unless /dev/stdin is named.
+                    """
             )
             .placeholder("FILE"),
             .string(

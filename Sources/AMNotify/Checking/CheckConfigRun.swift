@@ -19,11 +19,15 @@ package struct CheckConfigRun {
         let isFolder: (String) -> Bool?
         /// All of standard input, or nil if it cannot be read to its end.
         let standardInput: () -> [UInt8]?
+        /// Whether there is a standard input other than the file at this path, and whether it is a regular file
+        /// that has content and is at its beginning. Reads nothing.
+        let standardInputStatus: (String) -> (isPresent: Bool, isUnreadFile: Bool)
 
         package init(
             files: FileAccess, zones: ZoneDatabase, year: Int,
             address: @escaping @Sendable (String) -> IPAddress?, isFolder: @escaping (String) -> Bool?,
-            standardInput: @escaping () -> [UInt8]?
+            standardInput: @escaping () -> [UInt8]?,
+            standardInputStatus: @escaping (String) -> (isPresent: Bool, isUnreadFile: Bool)
         ) {
             self.files = files
             self.zones = zones
@@ -31,6 +35,7 @@ package struct CheckConfigRun {
             self.address = address
             self.isFolder = isFolder
             self.standardInput = standardInput
+            self.standardInputStatus = standardInputStatus
         }
     }
 
@@ -41,6 +46,8 @@ package struct CheckConfigRun {
 
         package static let noInput: Failure = Failure(text: "Failed to read from standard input")
     }
+
+    private static let standardInputPath: String = "/dev/stdin"
 
     private let options: CheckConfigOptions
     private let additions: ConfigAdditions
@@ -59,14 +66,16 @@ package struct CheckConfigRun {
 
     private var explains: Bool { options.explains || options.isStrict }
 
-    /// Checks the files and the access file, or standard input if none is named.
+    /// Checks the files, or standard input if none is named, and the access file.
     /// - Parameters:
     ///   - log: Gets the lines that a server would log while it reads a file.
+    ///   - warn: Gets a message for standard error that does not affect the exit code.
     ///   - write: Gets the report, in which control characters are already visible.
     package func report(
-        on paths: [String], log: (LogLine) -> Void = { _ in }, write: ([UInt8]) -> Void
+        on paths: [String], log: (LogLine) -> Void = { _ in }, warn: (String) -> Void,
+        write: ([UInt8]) -> Void
     ) throws(Failure) {
-        let checked: [CheckedConfig] = try check(paths)
+        let checked: [CheckedConfig] = try check(paths, warn: warn)
         for file in checked {
             file.warnings.forEach(log)
             if options.writesJSON { continue }
@@ -81,7 +90,7 @@ package struct CheckConfigRun {
         if options.isStrict, checked.contains(where: isDoubtful) { throw Failure(text: "", exitCode: 2) }
     }
 
-    private func check(_ paths: [String]) throws(Failure) -> [CheckedConfig] {
+    private func check(_ paths: [String], warn: (String) -> Void) throws(Failure) -> [CheckedConfig] {
         for path in paths {
             switch environment.isFolder(path) {
             case nil: throw Failure(text: "path '\(path)' does not exist")
@@ -97,16 +106,37 @@ package struct CheckConfigRun {
             explains: explains, review: review)
         wanted.findsOwnNames = options.showsIncompatibilities
         let check = ConfigCheck(wanted, adding: additions, files: environment.files)
-        var checked: [CheckedConfig] = paths.map { check.check(path: $0) }
+        var checked: [CheckedConfig] = paths.map { path in
+            // A socket or another user's pipe cannot be opened by that name.
+            guard path == Self.standardInputPath,
+                let bytes = (try? environment.files.read(path)) ?? environment.standardInput()
+            else { return check.check(path: path) }
+            return check.check(bytes, path: path)
+        }
+        if paths.isEmpty, readsStandardInput(warn: warn) {
+            guard let bytes = environment.standardInput() else { throw .noInput }
+            checked.append(check.check(bytes, path: Self.standardInputPath))
+        }
         if !options.accessFile.isEmpty {
             let file = AccessFile(dialect: dialect, address: environment.address)
             checked.append(
                 CheckedConfig(
                     path: options.accessFile, as: file, files: environment.files, explains: explains))
         }
-        guard checked.isEmpty else { return checked }
-        guard let bytes = environment.standardInput() else { throw .noInput }
-        return [check.check(bytes, path: "/dev/stdin")]
+        return checked
+    }
+
+    /// Whether standard input is the configuration, given that none is named.
+    ///
+    /// The access file can be checked alone. Then a pipe may be one that a CI runner never closes, and a file
+    /// that is partly read may be the calling script, or the list over which it loops.
+    private func readsStandardInput(warn: (String) -> Void) -> Bool {
+        if options.accessFile.isEmpty { return true }
+        let (isPresent, isUnreadFile) = environment.standardInputStatus(options.accessFile)
+        if isPresent, !isUnreadFile {
+            warn("no configuration was checked; name \(Self.standardInputPath) to check standard input")
+        }
+        return isUnreadFile
     }
 
     private func isDoubtful(_ file: CheckedConfig) -> Bool {

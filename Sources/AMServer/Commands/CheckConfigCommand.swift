@@ -18,6 +18,8 @@ struct CheckConfigCommand {
         /// The message for standard error, or empty if there is none.
         var problem = ""
         var code: Int32 = 0
+        /// Messages for standard error that do not affect the exit code.
+        var warnings: [String] = []
     }
 
     let options: Options
@@ -54,7 +56,7 @@ struct CheckConfigCommand {
             try CheckConfigRun(
                 options.check, adding: options.additions, dialect: features.dialect, in: environment
             )
-            .report(on: options.files, write: { result.out += $0 })
+            .report(on: options.files, warn: { result.warnings.append($0) }, write: { result.out += $0 })
         } catch {
             (result.problem, result.code) = (error.text, error.exitCode)
         }

@@ -13,10 +13,12 @@ extension Tool {
             isFolder: system.isFolder,
             standardInput: {
                 system.hasInput() ? try? system.readWhole(ToolEnvironment.standardInputPath).get() : nil
-            })
+            }, standardInputStatus: system.inputStatus)
         do throws(CheckConfigRun.Failure) {
             try CheckConfigRun(options.check, adding: additions, dialect: features.dialect, in: environment)
-                .report(on: options.arguments, log: log, write: system.out)
+                .report(
+                    on: options.arguments, log: log,
+                    warn: { system.errors(Array("amtool: warning: \($0)\n".utf8)) }, write: system.out)
         } catch {
             throw ToolError(error.text, hasBlankLine: error != .noInput, code: error.exitCode)
         }

@@ -27,6 +27,7 @@ extension ToolEnvironment {
                 var status = stat()
                 return fstat(0, &status) == 0 && status.st_mode & S_IFMT != S_IFCHR
             },
+            inputStatus: { SystemFile.standardInputStatus(besides: $0) },
             zones: { ZoneFiles.database() }, userName: userName, now: { SystemClock.wall() },
             steady: { SystemClock.uptime() },
             isTerminal: { isatty($0) == 1 }, width: { columns(environment) },

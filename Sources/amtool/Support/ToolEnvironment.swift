@@ -14,6 +14,8 @@ struct ToolEnvironment: Sendable {
     var writeFile: @Sendable (String, [UInt8]) -> Result<Void, ToolError>
     /// Whether standard input can be read to its end: not a terminal, and not `/dev/null`.
     var hasInput: @Sendable () -> Bool
+    /// See `SystemFile.standardInputStatus`.
+    var inputStatus: @Sendable (String) -> (isPresent: Bool, isUnreadFile: Bool)
     var zones: @Sendable () -> ZoneDatabase
     /// The name of the current user.
     var userName: @Sendable () -> String
