@@ -11,8 +11,10 @@ package struct MachineAddresses: Sendable, Equatable {
         package var prefix: Int
         package var isUp: Bool
 
+        /// - Parameter interface: The interface's name, or the address's label, which `getifaddrs` reports
+        ///   instead. The label `eth0:1` belongs to `eth0`, because no interface has a colon in its name.
         package init(interface: String, address: IPAddress, prefix: Int, isUp: Bool = true) {
-            self.interface = interface
+            self.interface = String(interface.prefix { $0 != ":" })
             self.address = address
             self.prefix = prefix
             self.isUp = isUp

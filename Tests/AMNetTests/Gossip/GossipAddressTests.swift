@@ -117,6 +117,20 @@ import Testing
             ])
     }
 
+    @Test(arguments: [
+        ("eth0:1", "eth0", true), ("eth0:private", "eth0", true), ("eth0.100:1", "eth0.100", true),
+        ("eth0.100", "eth0", false), ("eth0.100:1", "eth0", false), ("eth0:1", "eth0.100", false),
+        ("eth01:1", "eth0", false),
+    ])
+    func `a label belongs to its interface, and a VLAN does not`(name: String, route: String, wins: Bool) {
+        let entries = [
+            entry(route, "8.8.8.8", 24), entry(name, "192.168.130.1", 17), entry("docker0", "172.17.0.1", 16),
+        ]
+        #expect(choice(entries, route) == (wins ? "192.168.130.1:9094 found" : "172.17.0.1:9094 found"))
+        #expect(choice(entries, route, listen: "172.17.0.1:9094") == "172.17.0.1:9094")
+        #expect(choice(entries, route, advertise: "8.8.8.8:9094") == "8.8.8.8:9094")
+    }
+
     @Test func `the loopback interface is found`() {
         let loopback = MachineAddresses.current().entries.first { $0.address.description == "127.0.0.1" }
         #expect(loopback?.prefix == 8)
