@@ -5,6 +5,9 @@ internal import AMText
 /// Decides which nodes the cluster lacks. A peer is *lost* if it vanished without leaving and nobody has
 /// replaced it, or if its configured address has never answered.
 ///
+/// A member can vanish only after it has answered this process. Peers list a killed node as alive for some
+/// seconds, so its replacement hears of it, and would otherwise report its own predecessor.
+///
 /// `FailedPeers` cannot tell: it lists the addresses to retry, including those of replaced nodes.
 struct LostPeers: Sendable {
     private struct Change: Sendable {
@@ -15,15 +18,21 @@ struct LostPeers: Sendable {
         var at: Now
     }
 
+    private struct LiveMember: Sendable {
+        var endpoint: Endpoint
+        /// When it last answered, or else when it joined.
+        var seenAt: Now
+        var hasAnswered = false
+    }
+
     private let settings: ClusterSettings
     private let maxCount: Int
     /// The latest joins and departures, the oldest first.
     private var changes: [Change] = []
     /// The peers that have vanished and were not replaced, which follow from `changes`.
     private var vanished: [Change] = []
-    /// The live peers, each with the time when it joined or last answered a ping. Shadows are left out,
-    /// because they notify nobody.
-    private var live: [NodeName: (endpoint: Endpoint, seenAt: Now)] = [:]
+    /// The members that count as alive, including this node.
+    private var live: [NodeName: LiveMember] = [:]
     /// The latest addresses at which a node has answered, the oldest first.
     private var answered: [Endpoint] = []
     /// The configured addresses that have never answered, each with the time of its first failed join.
@@ -36,7 +45,9 @@ struct LostPeers: Sendable {
 
     /// The lost peers, the oldest first. Each is listed for at most `--cluster.reconnect-timeout`.
     func all(at now: SteadyTime) -> [ClusterView.LostPeer] {
-        let silent = unanswered.compactMap { one in one.failedAt.map { (endpoint: one.endpoint, since: $0) } }
+        // A node that has just joined may not have been pinged yet.
+        let silent = unanswered.filter { members(at: $0.endpoint).isEmpty }
+            .compactMap { one in one.failedAt.map { (endpoint: one.endpoint, since: $0) } }
         return (vanished.map { (endpoint: $0.endpoint, since: $0.at) } + silent)
             .filter {
                 settings.reconnectTimeout <= .zero || now - $0.since.steady < settings.reconnectTimeout
@@ -48,21 +59,22 @@ struct LostPeers: Sendable {
     mutating func update(with notice: GossipNotice, at now: Now) {
         switch notice {
         case .joined(let member):
-            markAnswered(member.endpoint)
-            guard member.name != settings.gossip.name,
-                !member.name.description.hasPrefix(ShadowOptions.namePrefix)
-            else { return }
+            live[member.name] = LiveMember(endpoint: member.endpoint, seenAt: now)
             add(.joined, of: member, at: now)
-            live[member.name] = (member.endpoint, now)
-        case .gone(let member):
-            // A killed pod's replacement can join before the pod is declared dead, so date the departure back.
-            guard let seenAt = live.removeValue(forKey: member.name)?.seenAt else { return }
-            add(member.state == .left ? .left : .vanished, of: member, at: seenAt)
-        case .pinged(let name, _), .pingedIndirectly(let name): live[name]?.seenAt = now
-        case .pingedOnlyOnStream(let member): live[member.name]?.seenAt = now
-        case .joinEnded(let endpoint, let failure):
+        case .gone(let member): remove(member)
+        case .pinged(let name, _), .pingedIndirectly(let name): recordAnswer(of: name, at: now)
+        case .pingedOnlyOnStream(let member):
+            // This is reported at the end of the probe, by when the node's replacement may have joined.
+            let back = GoDuration(settings.gossip.probeInterval) * -1
+            recordAnswer(of: member.name, at: Now(wall: now.wall + back, steady: now.steady + back))
+        case .joinEnded(let endpoint, failure: nil):
+            markAnswered(endpoint)
+            // A node that restarts under a new name shares its address with its old process for a while. Then
+            // only a ping shows which of them answers.
+            let names = members(at: endpoint)
+            if names.count == 1 { recordAnswer(of: names[0], at: now) }
+        case .joinEnded(let endpoint, _):
             guard let i = unanswered.firstIndex(where: { $0.endpoint == endpoint }) else { return }
-            if failure == nil { return markAnswered(endpoint) }
             unanswered[i].failedAt = unanswered[i].failedAt ?? now
         default: break
         }
@@ -70,11 +82,38 @@ struct LostPeers: Sendable {
 
     // MARK: Members
 
+    private func members(at endpoint: Endpoint) -> [NodeName] {
+        live.filter { $0.value.endpoint == endpoint }.keys.sorted()
+    }
+
+    private mutating func recordAnswer(of name: NodeName, at moment: Now) {
+        guard var known = live[name] else { return }
+        if !known.hasAnswered { markAnswered(known.endpoint) }
+        known.hasAnswered = true
+        if known.seenAt.steady < moment.steady { known.seenAt = moment }
+        live[name] = known
+    }
+
+    /// A killed pod's replacement can join before the pod is declared dead, so a departure is dated back to
+    /// the last answer.
+    private mutating func remove(_ member: Member) {
+        guard let known = live.removeValue(forKey: member.name) else { return }
+        if member.state == .left {
+            markAnswered(member.endpoint)
+            add(.left, of: member, at: known.seenAt)
+        } else if known.hasAnswered {
+            add(.vanished, of: member, at: known.seenAt)
+        } else if let join = changes.lastIndex(where: { $0.name == member.name }) {
+            // It may have been dead all along, so it has replaced nobody.
+            changes.remove(at: join)
+            vanished = vacancies().filter { $0.kind == .vanished }
+        }
+    }
+
     private mutating func add(_ kind: Change.Kind, of member: Member, at moment: Now) {
-        // A node that restarts under a new name shares its address with its old process until that is declared
-        // dead. The address has a node throughout, so neither the join nor the departure counts.
-        guard member.endpoint != settings.gossip.advertised,
-            !live.values.contains(where: { $0.endpoint == member.endpoint })
+        // Shadows notify nobody, so they are neither missed nor a replacement.
+        guard member.name != settings.gossip.name,
+            !member.name.description.hasPrefix(ShadowOptions.namePrefix)
         else { return }
         let index = changes.firstIndex { $0.at.steady > moment.steady } ?? changes.count
         changes.insert(

@@ -66,10 +66,44 @@ struct LostPeerTests {
         #expect(Self.lost(Self.play(steps)) == "")
     }
 
-    /// The replacement is not asked. It cannot tell its predecessor from a node that has just crashed.
-    @Test(.long, arguments: ["kill c, add d", "kill b, kill c, add d, wait, add e"])
+    @Test(arguments: [
+        "kill c, add d", "kill b, kill c, add d, wait, add e", "kill c, add d, kill b, add e",
+        "kill c, add d, kill d, add e",
+    ])
     func `a node that is replaced before it is declared dead is not lost`(steps: String) {
-        #expect(Self.lost(Self.play(steps), askingFirst: 3) == "")
+        #expect(Self.lost(Self.play(steps)) == "")
+    }
+
+    /// In the first two cases a node only hears of the dead one, which is among its configured peers. In the
+    /// last, the dead node may have answered nothing but a join.
+    @Test(arguments: ["kill c, start b", "kill c, start a, start b", "start b, kill c"])
+    func `a node that stays down is lost for a peer that has just started`(steps: String) {
+        #expect(Self.lost(Self.play(steps)) == "c")
+    }
+
+    @Test func `a member that has never answered replaces nobody`() {
+        var scene = Self.play("kill c")
+        scene.add(peers: [0])
+        // Long enough for its join to arrive, and too short for a ping.
+        scene.run(to: scene.seconds + 0.002)
+        #expect(scene.nodes[0].value.view().cluster?.peers.count == 3)
+        scene.kill(3)
+        scene.run(to: scene.seconds + 30)
+        #expect(Self.lost(scene) == "c")
+    }
+
+    /// The moment of the crash varies over one probe.
+    @Test(arguments: [6.2, 6.4, 6.6, 6.8, 7, 7.2])
+    func `a quick restart is no loss if only streams get through`(second: Double) {
+        var scene = ClusterScene(.simple(), count: 2)
+        scene.lossOneIn = 1
+        scene.run(to: second)
+        scene.restart(1) {
+            $0.cluster?.gossip = GossipSettings(name: NodeName("b1"), advertised: ClusterScene.endpoint(1))
+        }
+        scene.run(to: 40)
+        #expect(scene.nodes[0].value.view().cluster?.peers.map(\.name) == ["a", "b1"])
+        #expect(Self.lost(scene) == "")
     }
 
     @Test(arguments: [
