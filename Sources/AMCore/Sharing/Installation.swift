@@ -3,7 +3,7 @@ import AMGossip
 import AMText
 
 /// Distinguishes the nodes that an operator set up together (an *installation*) from foreign nodes
-/// (*strangers*), in a cluster without `--cluster.label`.
+/// (*strangers*). `--cluster.label` cannot do that, because installations from one chart have the same label.
 ///
 /// Two clusters merge when a node of one gets a former address of the other. With shared alerts, each would
 /// then send the other's pages to its own receivers. So an installation has an ID, which its nodes keep on
@@ -14,8 +14,8 @@ struct Installation: Sendable {
     struct Node: Sendable {
         var name: NodeName
         var endpoint: Endpoint
-        /// The hash of the configuration that the node started with, or 0 if it runs an old version that
-        /// shares alerts with every node.
+        /// The hash of the configuration that the node started with, or 0 if it runs a version before 0.4.0,
+        /// which shares alerts with every node.
         var configuration: UInt64
     }
 
@@ -44,10 +44,10 @@ struct Installation: Sendable {
     private let startedAt: Timestamp
     private let maxNodes: Int
 
-    /// Returns nil if all nodes are assumed to belong together. That is the case if `--cluster.label` keeps
-    /// foreign nodes out, or if the hash of the configuration is unknown (0).
+    /// Returns nil if the hash of the configuration is unknown (0). All nodes are then assumed to belong
+    /// together.
     init?(_ options: EngineOptions, configuration: UInt64, at now: Timestamp) {
-        guard options.cluster?.gossip.form.label.isEmpty == true, configuration != 0 else { return nil }
+        guard configuration != 0 else { return nil }
         id = options.installation ?? UInt64(max(1, (now - Timestamp.epoch).nanoseconds))
         (storedID, startedAt, maxNodes) = (options.installation, now, options.limits.sharing.peers)
     }
@@ -55,8 +55,8 @@ struct Installation: Sendable {
     /// The nodes that have sent a message and belong to another installation.
     var strangers: [Node] { nodes.filter { claims[$0.name].map { !isOwn($0.id) } ?? false } }
 
-    /// Whether an ID belongs to this installation. 0 does, because old versions that share with every node
-    /// send it.
+    /// Whether an ID belongs to this installation. 0 does, because nodes that share with every node send it:
+    /// all before 0.4.0, and up to 0.9.0 those with a cluster label.
     func isOwn(_ other: UInt64) -> Bool { other == id || other == 0 || formerIDs.contains(other) }
 
     /// Returns the ID if it must be written to disk. A node that has always been alone stores none.

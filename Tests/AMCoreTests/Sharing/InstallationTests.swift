@@ -4,8 +4,10 @@ import AMTesting
 import AMText
 import Testing
 
-/// Which nodes of a cluster without a label share their alerts.
+/// Which nodes of a cluster share their alerts.
 @Suite struct InstallationTests {
+    private static let labels = ["", "monitoring/main"]
+
     /// With the hash 0 a node behaves as one of version 0.3.0.
     private static func file(_ hash: UInt64) -> Settings {
         var settings = Settings.simple(wait: 5, interval: 60)
@@ -14,11 +16,15 @@ import Testing
     }
 
     /// Nodes with these files, which start one after the other.
-    private static func network(_ files: [UInt64], lists: [Int: [Int]] = [:]) -> SharingNetwork {
+    private static func network(_ files: [UInt64], lists: [Int: [Int]] = [:], label: String = "")
+        -> SharingNetwork
+    {
         var network = SharingNetwork()
         network.peerLists = lists
+        let form = WireForm(label: Array(label.utf8), isCompressing: false)
         for (number, hash) in files.enumerated() {
-            network.add("node-\(number)", settings: file(hash))
+            network.add(
+                "node-\(number)", settings: file(hash), change: { $0.gossip.form = form })
             network.run(to: network.seconds + 20)
         }
         return network
@@ -52,13 +58,32 @@ import Testing
         #expect(network.warnings(1).contains { $0.hasPrefix("node-0 at 10.0.0.1:9094 belongs to another") })
     }
 
-    @Test func `two clusters that meet at a listed address each share among themselves`() {
-        var network = Self.network([1, 1, 2, 2], lists: [0: [1, 3], 1: [0], 2: [3], 3: [2]])
+    @Test(arguments: labels)
+    func `two clusters that meet at a listed address each share among themselves`(label: String) {
+        var network = Self.network([1, 1, 2, 2], lists: [0: [1, 3], 1: [0], 2: [3], 3: [2]], label: label)
         #expect(Self.spread(&network, within: 40) == [2, 2, 2, 2] && network.warnings(1).count == 2)
     }
 
-    @Test func `a rolling reload keeps sharing`() {
-        var network = Self.network([1, 1, 1], lists: [0: [], 1: [0], 2: [1]])
+    /// As under prometheus-operator, all pods have a label and list each other. The hash 0 stands for a
+    /// release that shares with every node.
+    @Test(arguments: [(0, 2), (1, 2), (1, 0)] as [(UInt64, UInt64)], [true, false])
+    func `labelled pods keep sharing through a rollout`(files: (old: UInt64, new: UInt64), isEmpty: Bool) {
+        var network = Self.network([files.old, files.old, files.old], label: "monitoring/main")
+        network.post("Lasting", to: 2, until: 9000)
+        for node in [2, 1, 0] {
+            network.stop(node)
+            if isEmpty {
+                (network.nodes[node].disk, network.nodes[node].options.installation) = (.init(), nil)
+            }
+            network.start(node, settings: Self.file(files.new))
+            network.run(to: network.seconds + 5)
+            #expect(Self.spread(&network) == [3, 3, 3])
+            #expect(network.names(node).contains { $0.hasPrefix("Lasting") })
+        }
+    }
+
+    @Test(arguments: labels) func `a rolling reload keeps sharing`(label: String) {
+        var network = Self.network([1, 1, 1], lists: [0: [], 1: [0], 2: [1]], label: label)
         for node in 0..<3 {
             network.reload(node, Self.file(2))
             network.run(to: network.seconds + 30)
@@ -96,8 +121,9 @@ import Testing
         #expect(Self.spread(&network) == [3, 3, 3])
     }
 
-    @Test func `a stranger belongs to the installation once it has the same file`() {
-        var network = Self.network([1, 1, 2], lists: [0: [1, 2], 1: [0], 2: []])
+    @Test(arguments: labels)
+    func `a stranger belongs to the installation once it has the same file`(label: String) {
+        var network = Self.network([1, 1, 2], lists: [0: [1, 2], 1: [0], 2: []], label: label)
         #expect(Self.spread(&network) == [2, 2, 1])
         network.reload(2, Self.file(1))
         network.run(to: 100)

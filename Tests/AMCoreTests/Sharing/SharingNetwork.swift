@@ -302,7 +302,8 @@ struct SharingNetwork {
         nextConnection += 1
         connections[number] = (from, process, dial.id)
         if !dial.awaitsAnswer { later(from, 1, .inputs([.gossip(.ended(dial.id, .written))])) }
-        let event = Self.read(dial.bytes, StreamReader.accepting(label: []), .accepted(number))
+        let label = nodes[node].options.cluster?.gossip.form.label ?? []
+        let event = Self.read(dial.bytes, StreamReader.accepting(label: label), .accepted(number))
         turn(node, [.gossip(event)])
     }
 
