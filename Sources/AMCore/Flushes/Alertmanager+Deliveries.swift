@@ -103,7 +103,7 @@ extension Alertmanager {
             cancelAttempt(id)
             let result = DeliveryOutcome.Result.failed(
                 text: DeliveryOutcome.deadlineExceeded, retry: true, reason: .contextDeadlineExceeded)
-            let seconds = (now.steady - delivery.startedAt).inSeconds
+            let seconds = (now.steady - delivery.startedAt.steady).inSeconds
             settleAttempt(DeliveryOutcome(id: id, result: result, seconds: seconds), ofFlush: number, i)
         }
     }
@@ -176,7 +176,7 @@ extension Alertmanager {
             return
         }
         flush.deliveries[i] = Delivery(
-            receiver: old.receiver, role: old.role, integration: old.integration, startedAt: now.steady)
+            receiver: old.receiver, role: old.role, integration: old.integration, startedAt: now)
         advance(&flush, i)
     }
 
@@ -209,9 +209,9 @@ extension Alertmanager {
     private func notifiedAt(_ delivery: borrowing Delivery, after replaced: LogEntry?) -> Timestamp {
         // If the node was suspended during the attempt, use the attempt's start, because notifications that
         // peers sent meanwhile are newer. Do the same if the flush was replaced during the attempt.
-        let (startedAt, isOutdated) = (delivery.startedAt, delivery.isOutdated)
-        let wasPaused = stoodStill(since: startedAt)
-        let sentAt = wasPaused || isOutdated ? now.wall + (startedAt - now.steady) : now.wall
+        let (startedAt, isOutdated) = (delivery.start(by: now), delivery.isOutdated)
+        let wasPaused = stoodStill(since: delivery.startedAt.steady)
+        let sentAt = wasPaused || isOutdated ? startedAt : now.wall
         // If the clock was set back, the entry must still replace the previous one. Otherwise the
         // notification would be repeated.
         let previous = wasPaused ? delivery.comparedWith : replaced?.timestamp ?? .zero

@@ -225,7 +225,7 @@ struct Flush: Sendable {
     /// Adds a delivery for each integration of a receiver, or only for `queuedIntegration` if that is set. A delivery
     /// that was taken over from a replaced flush and is not finished continues, with its role updated.
     /// - Returns: The indices of the deliveries whose stages must run now.
-    mutating func address(_ recipient: FlushPlan.Recipient, at now: SteadyTime) -> [Int] {
+    mutating func address(_ recipient: FlushPlan.Recipient, at now: Now) -> [Int] {
         let (receiver, earlier) = (recipient.receiver, deliveries.indices)
         return receiver.integrations.compactMap { integration in
             let role = recipient.role(of: integration)

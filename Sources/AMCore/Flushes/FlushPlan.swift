@@ -51,7 +51,7 @@ enum FlushPlan: Sendable {
 
 extension Flush {
     /// Adds the deliveries of the flush's plan, and returns the indices of those whose stages must run now.
-    mutating func addressRecipients(_ tables: Tables, at now: SteadyTime) -> [Int] {
+    mutating func addressRecipients(_ tables: Tables, at now: Now) -> [Int] {
         switch plan {
         case .ordinary:
             remaining.isEmpty

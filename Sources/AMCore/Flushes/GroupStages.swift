@@ -36,7 +36,7 @@ extension Alertmanager {
 
     /// Gives the flush a delivery for each integration of its recipients, and runs their stages.
     mutating func beginDeliveries(_ flush: inout Flush) -> StageResult {
-        for i in flush.addressRecipients(tables, at: now.steady) { advance(&flush, i) }
+        for i in flush.addressRecipients(tables, at: now) { advance(&flush, i) }
         return .pass
     }
 

@@ -76,7 +76,7 @@ extension Alertmanager {
         counters.count(delivery)
         let sent = flush.sentPositions(of: i)
         guard !sent.isEmpty else {
-            flush.deliveries[i].startedAt = now.steady
+            flush.deliveries[i].startedAt = now
             record(&flush, i, keep: nil)
             return .drop
         }

@@ -10,7 +10,7 @@ struct OwedNotice: Sendable {
 
     init(_ notice: HandoverNotice, to integration: IntegrationRef, of receiver: Receiver, at now: Now) {
         self.notice = notice
-        delivery = Delivery(receiver: receiver, role: .own, integration: integration, startedAt: now.steady)
+        delivery = Delivery(receiver: receiver, role: .own, integration: integration, startedAt: now)
         delivery.prepare(Decision.Message(reason: .handover), after: nil)
         delivery.resume(nil, at: now.wall)
         let entry: QueueItem.Entry = QueueItem.Entry(LogKey(notice.groupKey, delivery.id))
@@ -85,7 +85,7 @@ struct Handovers: Sendable {
         if let deadline = changes.nextDeadline { times.append(deadline) }
         for i in owed.indices where owed[i].delivery.state != .queued {
             if case .delivering(let id) = owed[i].delivery.state {
-                let deadline = owed[i].delivery.startedAt + limits.handoverAttempt
+                let deadline = owed[i].delivery.startedAt.steady + limits.handoverAttempt
                 if deadline <= now.steady { actions.append(.cancel(timeout(of: id))) }
                 times.append(deadline)
                 continue

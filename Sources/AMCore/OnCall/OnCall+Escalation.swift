@@ -124,7 +124,7 @@ extension OnCall {
             var unanswered: (since: Timestamp, failsAt: Timestamp)?
             switch delivery.state {
             case .delivering:
-                let since = now.wall + (delivery.startedAt - now.steady)
+                let since = delivery.start(by: now)
                 // A suspended node could not read the response, so the timeout restarts when it resumes.
                 unanswered = (since, max(since, tables.gapTracker.resumedAt) + limits.unansweredAttempt)
             case .waiting, .failed: guard delivery.attempts > 0 else { return nil }

@@ -26,7 +26,7 @@ extension OnCall {
         let hashes = (delivery.sent?.alerts ?? []).filter { $0.silence != nil }.map {
             AlertHash.hash(of: $0.labels)
         }
-        let sentAt = delivery.isOutdated ? moment.wall + (delivery.startedAt - moment.steady) : moment.wall
+        let sentAt = delivery.isOutdated ? delivery.start(by: moment) : moment.wall
         return tables.notificationLog.entry(
             for: .silenced(hashes, groupKey: groupKey, delivery.id), at: sentAt,
             life: limits.silenceNotice * 2)

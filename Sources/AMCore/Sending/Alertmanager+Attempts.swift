@@ -7,7 +7,7 @@ extension Alertmanager {
     mutating func beginAttempt(
         of delivery: inout Delivery, sending notification: Notification, for owner: AttemptTable.Owner
     ) -> Notification {
-        delivery.begin(notification.id, at: now.steady)
+        delivery.begin(notification.id, at: now)
         attempts.begin(notification, for: owner)
         backlog.attemptBegan(of: delivery.id, weight: notification.weight)
         var notification = notification
@@ -65,7 +65,7 @@ extension Alertmanager {
     ///   does not count as an attempt.
     mutating func endAttempt(of delivery: inout Delivery, _ outcome: DeliveryOutcome) -> Attempt? {
         if let index = queues.index(of: delivery.id) {
-            sendToQueue(index, event(of: outcome, startedAt: delivery.startedAt, inQueue: index))
+            sendToQueue(index, event(of: outcome, startedAt: delivery.startedAt.steady, inQueue: index))
         } else {
             queues.throttled.updateRejections(outcome, of: delivery.id, at: now.wall)
         }
@@ -96,8 +96,8 @@ extension Alertmanager {
     mutating func countTakeover(of delivery: Delivery, deliveredAt: Timestamp) {
         guard delivery.lastFault?.isMalfunction == true, let position = cluster?.position,
             localFailures.addTakeover(
-                of: delivery.id, triedAt: now.wall + (delivery.startedAt - now.steady),
-                deliveredAt: deliveredAt, position: position)
+                of: delivery.id, triedAt: delivery.start(by: now), deliveredAt: deliveredAt,
+                position: position)
         else { return }
         counters[delivery.id].failed[delivery.lastReason, default: 0] += 1
     }

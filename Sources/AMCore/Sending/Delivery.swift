@@ -49,7 +49,7 @@ struct Delivery: Sendable {
     private(set) var integration: IntegrationRef
     var state = State.waiting
     /// When the current attempt began.
-    var startedAt: SteadyTime
+    var startedAt: Now
     /// How many attempts have ended.
     private(set) var attempts = 0
     /// The error message of the last failure.
@@ -92,7 +92,7 @@ struct Delivery: Sendable {
     /// The alerts of the latest attempt, for its event and for the next attempt.
     var sent: SentAlerts?
 
-    init(receiver: Receiver, role: Role, integration: IntegrationRef, startedAt: SteadyTime) {
+    init(receiver: Receiver, role: Role, integration: IntegrationRef, startedAt: Now) {
         self.receiver = receiver
         self.role = role
         self.integration = integration
@@ -145,8 +145,19 @@ struct Delivery: Sendable {
             ? sent : nil
     }
 
-    mutating func begin(_ id: DeliveryID, at now: SteadyTime) {
+    mutating func begin(_ id: DeliveryID, at now: Now) {
         (state, startedAt, wasInBacklog) = (.delivering(id), now, false)
+    }
+
+    /// Returns when the current attempt began, according to the wall clock of `now`.
+    ///
+    /// That is the stored time, unless the clock was set meanwhile. A time computed from the steady clock is
+    /// slightly off, because the two clocks are read one after the other. It could fall just before the event
+    /// that caused the attempt, such as a takeover, which would then be notified again.
+    func start(by now: Now) -> Timestamp {
+        let computed = now.wall + (startedAt.steady - now.steady)
+        let wasClockSet = !ClusterTime.areNear(computed - startedAt.wall, .zero, ClusterTime.jitter)
+        return wasClockSet ? computed : startedAt.wall
     }
 
     /// Counts the attempt in flight as ended. The caller decides what happens next.
@@ -161,7 +172,7 @@ struct Delivery: Sendable {
     func cancellation(of id: DeliveryID, _ reason: FailureReason, at now: SteadyTime) -> DeliveryOutcome {
         DeliveryOutcome(
             id: id, result: .failed(text: "", retry: false, reason: reason),
-            seconds: (now - startedAt).inSeconds)
+            seconds: (now - startedAt.steady).inSeconds)
     }
 
     /// Call when the notification missed its `sendDeadline` and was not sent. That does not count as an
