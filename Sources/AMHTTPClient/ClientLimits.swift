@@ -21,6 +21,17 @@ package struct ClientLimits: Sendable {
     /// How long an unfinished handshake counts against the two handshake limits. After that, the next one may
     /// begin, so a distant or hanging host does not hold up the others.
     package var handshakePatience = GoDuration.milliseconds(20)
+    /// The same for a request that `ConnectionGate` has held for longer than `lateAfter`. A storm to a
+    /// distant HTTP/1.1 host then makes up for the time that it took to learn the version.
+    package var lateHandshakePatience: GoDuration = .milliseconds(5)
+    package var lateAfter: GoDuration = .milliseconds(100)
+    /// How long an unfinished handshake counts against `handshakesPerHost` if it may negotiate HTTP/2; see
+    /// `ConnectionGate`.
+    package var gatePatience: GoDuration = .seconds(1)
+    /// The longest time that a request waits for such handshakes.
+    package var maxGateWait: GoDuration = .seconds(3)
+    /// How long a destination is known to speak HTTP/1.1 after it has last declined HTTP/2.
+    package var http1Lifetime: GoDuration = .seconds(3_600)
     /// The timeout for a TLS handshake. Source: prometheus/common config, TLSHandshakeTimeout.
     package var handshakeMilliseconds = 10_000
     /// The time between two requests to a server whose handshakes hang; see `HandshakeThrottle`.
@@ -35,7 +46,7 @@ package struct ClientLimits: Sendable {
     package var waiting = 100_000
     /// Unused connections that are kept open.
     package var idleConnections = 256
-    /// How long a connection may be idle and still be reused.
+    /// How long an idle connection stays open.
     package var idleSeconds = 300
     /// The shortest time between two replacements of an origin's connections; see `ConnectionGenerations`.
     /// Without it, the handshakes of retries could keep an overloaded receiver from recovering.

@@ -92,7 +92,10 @@ static void load(void) {
         *(void **)functions[i].place = found;
     }
     /* A libcurl with another TLS library may still load OpenSSL, for SSH. quictls is a patched OpenSSL. */
-    if (strstr(tls, "OpenSSL/") == tls || strstr(tls, "quictls/") == tls) am_tls_load(library);
+    if (strstr(tls, "OpenSSL/") == tls || strstr(tls, "quictls/") == tls) {
+        am_tls_load(library);
+        am_connection_load(library);
+    }
 }
 
 /* Loads libcurl once. Only entry points call this; the other functions need a handle that those have created. */

@@ -13,6 +13,7 @@
 #include <dlfcn.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -27,13 +28,17 @@
     each(OPENSSL_sk_new_null) each(OPENSSL_sk_push) each(X509_STORE_CTX_free) each(X509_STORE_CTX_get0_cert) \
     each(X509_STORE_CTX_get0_param) each(X509_STORE_CTX_get1_certs) each(X509_STORE_CTX_init) \
     each(X509_STORE_CTX_new) each(X509_STORE_CTX_set0_trusted_stack) each(X509_STORE_CTX_set_error) \
-    each(X509_VERIFY_PARAM_set1)
+    each(X509_VERIFY_PARAM_set1) each(SSL_CTX_get_ex_data) each(SSL_CTX_set_ex_data) each(X509_up_ref) \
+    each(X509_get_ext) each(X509_get_ext_by_NID) each(X509V3_EXT_print) each(BIO_ctrl) each(BIO_free) each(BIO_new) \
+    each(BIO_s_mem)
 
 #define DECLARE(name) __typeof__(name) *name;
 static struct { FUNCTIONS(DECLARE) } ssl;
 
 /* The ex_data index under which a store keeps its `am_authorities`. Negative if libcurl does not use OpenSSL. */
 static int owner_index = -1;
+/* The ex_data index under which an SSL_CTX keeps the certificate of its server. */
+static int certificate_index = -1;
 
 typedef struct Unparsed {
     struct Unparsed *next;
@@ -47,9 +52,15 @@ struct am_authorities {
     Unparsed *unparsed;
 };
 
+static void free_certificate(void *parent, void *kept, CRYPTO_EX_DATA *all, int index, long number, void *pointer) {
+    (void)parent, (void)all, (void)index, (void)number, (void)pointer;
+    ssl.X509_free(kept);
+}
+
 void am_tls_load(void *libcurl) {
 #define FIND(name) if (!(*(void **)&ssl.name = dlsym(libcurl, #name))) return;
     FUNCTIONS(FIND)
+    certificate_index = ssl.CRYPTO_get_ex_new_index(CRYPTO_EX_INDEX_SSL_CTX, 0, NULL, NULL, NULL, free_certificate);
     owner_index = ssl.CRYPTO_get_ex_new_index(CRYPTO_EX_INDEX_X509_STORE, 0, NULL, NULL, NULL, NULL);
 }
 
@@ -163,9 +174,18 @@ static bool verify_with_each_anchor(X509_STORE_CTX *failed) {
     return is_valid;
 }
 
+/* libcurl checks the host name after the handshake, and closes the connection before it reports a mismatch. Its own
+   way to keep the names, CURLOPT_CERTINFO, prints the whole chain in each handshake. */
+static void keep_certificate(SSL_CTX *context, X509 *certificate) {
+    X509 *previous = ssl.SSL_CTX_get_ex_data(context, certificate_index);
+    if (!certificate || !ssl.SSL_CTX_set_ex_data(context, certificate_index, certificate)) return;
+    ssl.X509_up_ref(certificate);
+    ssl.X509_free(previous);
+}
+
 /* A chain ends at its first anchor. That is a certificate that the server has sent, or the issuer of one. */
-static int verify(X509_STORE_CTX *context, void *unused) {
-    (void)unused;
+static int verify(X509_STORE_CTX *context, void *tls_context) {
+    keep_certificate(tls_context, ssl.X509_STORE_CTX_get0_cert(context));
     am_authorities *authorities = ssl.X509_STORE_get_ex_data(ssl.X509_STORE_CTX_get0_store(context), owner_index);
     const OPENSSL_STACK *sent = (const OPENSSL_STACK *)ssl.X509_STORE_CTX_get0_untrusted(context);
     ssl.ERR_set_mark();
@@ -184,7 +204,7 @@ static int verify(X509_STORE_CTX *context, void *unused) {
 
 bool am_tls_prepare(void *context, am_authorities *authorities) {
     ssl.SSL_CTX_set_options(context, SSL_OP_LEGACY_SERVER_CONNECT);
-    ssl.SSL_CTX_set_cert_verify_callback(context, verify, NULL);
+    ssl.SSL_CTX_set_cert_verify_callback(context, verify, context);
     /* This store overrides the context's ordinary one, which some versions of libcurl fill or replace later. */
     return ssl.SSL_CTX_ctrl(context, SSL_CTRL_SET_VERIFY_CERT_STORE, 1, authorities->store) == 1;
 }
@@ -195,4 +215,22 @@ void am_tls_release(void *context) { ssl.SSL_CTX_free(context); }
 
 bool am_tls_is_established(void *context) {
     return ssl.SSL_CTX_ctrl(context, SSL_CTRL_SESS_CONNECT_GOOD, 0, NULL) > 0;
+}
+
+char *am_tls_copy_names(void *context) {
+    X509 *certificate = ssl.SSL_CTX_get_ex_data(context, certificate_index);
+    int position = certificate ? ssl.X509_get_ext_by_NID(certificate, NID_subject_alt_name, -1) : -1;
+    if (position < 0) return NULL;
+    char *names = NULL;
+    ssl.ERR_set_mark();
+    BIO *text = ssl.BIO_new(ssl.BIO_s_mem());
+    if (text && ssl.X509V3_EXT_print(text, ssl.X509_get_ext(certificate, position), 0, 0) > 0) {
+        char *start = NULL;
+        long length = ssl.BIO_ctrl(text, BIO_CTRL_INFO, 0, &start);
+        names = length > 0 ? calloc((size_t)length + 1, 1) : NULL;
+        if (names) memcpy(names, start, (size_t)length);
+    }
+    ssl.BIO_free(text);
+    ssl.ERR_pop_to_mark();
+    return names;
 }

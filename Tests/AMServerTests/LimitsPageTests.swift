@@ -93,6 +93,14 @@ import Testing
             ("dialing a failed address", ["\(Int(client.failedAddressLifetime.inSeconds) / 60) minutes"]),
             ("a TLS handshake", [seconds(client.handshakeMilliseconds)]),
             ("TLS handshakes at a time", [count(client.handshakesPerHost), count(client.handshakes)]),
+            (
+                "handshakes that may negotiate",
+                [
+                    count(client.handshakesPerHost), "\(Int(client.gatePatience.inSeconds)) s",
+                    "\(Int(client.maxGateWait.inSeconds)) s",
+                ]
+            ),
+            ("an idle HTTP connection", ["\(client.idleSeconds / 60) minutes"]),
             ("response headers", ["\(client.headerBytes >> 10) KiB"]),
             ("an attempt", ["\(engine.minFlushTimeout.nanoseconds / 1_000_000_000) s"]),
             ("pause between attempts", ["0.5 s", "\(engine.maxRetryDelay.nanoseconds / 1_000_000_000) s"]),

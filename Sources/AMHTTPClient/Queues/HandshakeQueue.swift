@@ -14,21 +14,26 @@ struct HandshakeQueue<Item> {
     /// Represents one request in the queue, from `add` until `remove`.
     final class Ticket {
         fileprivate var queued: FairQueue<(Item, Ticket)>.Ticket?
+        fileprivate var isLate: Bool = false
     }
 
     private let queue: FairQueue<(Item, Ticket)>
     private let patience: GoDuration
-    /// The requests whose handshake is in progress, oldest first, each with the time at which it stops
-    /// counting against the limits.
+    private let latePatience: GoDuration
+    /// The requests whose handshake is in progress, ordered by the time at which they stop counting against
+    /// the limits.
     private var begun: [(ticket: Ticket, countsUntil: SteadyTime)] = []
 
     init(_ limits: ClientLimits) {
         queue = FairQueue(total: limits.handshakes, perHost: limits.handshakesPerHost)
         patience = limits.handshakePatience
+        latePatience = limits.lateHandshakePatience
     }
 
-    func add(_ item: Item, owner: String, host: String) -> Ticket {
+    /// - Parameter isLate: Whether the handshake counts only for `ClientLimits.lateHandshakePatience`.
+    func add(_ item: Item, owner: String, host: String, isLate: Bool = false) -> Ticket {
         let ticket = Ticket()
+        ticket.isLate = isLate
         ticket.queued = queue.add((item, ticket), owner: owner, host: host)
         return ticket
     }
@@ -37,11 +42,12 @@ struct HandshakeQueue<Item> {
     mutating func next(at now: SteadyTime) -> Item? {
         while let oldest = begun.first, oldest.countsUntil <= now { remove(oldest.ticket) }
         guard let (item, ticket) = queue.next(at: now) else { return nil }
-        begun.append((ticket, now + patience))
+        let end: SteadyTime = now + (ticket.isLate ? latePatience : patience)
+        begun.insert((ticket, end), at: begun.firstIndex { end < $0.countsUntil } ?? begun.count)
         return item
     }
 
-    /// When the oldest handshake stops counting against the limits, so that `next` may return another
+    /// When the next handshake stops counting against the limits, so that `next` may return another
     /// request. Nil if no request is waiting.
     var dueAt: SteadyTime? { queue.waiting > 0 ? begun.first?.countsUntil : nil }
 

@@ -7,11 +7,7 @@ import AMText
 /// handshake was aborted, requests wait, and one *probe* starts per `ClientLimits.probeInterval`. As soon as
 /// any request has a connection, all continue.
 struct HandshakeThrottle {
-    /// Requests with another proxy or `server_name` may reach a server that works.
-    struct Destination: Hashable {
-        let origin: String
-        let connectionKey: Int
-    }
+    typealias Destination = ConnectionDestination
 
     private struct State {
         var end: SteadyTime

@@ -33,9 +33,13 @@ import Testing
     /// The number of requests on each connection.
     private var requests: [Int] { servers.map(\.requests) }
 
-    private func send(to host: String = "far.test", timeout: Int = 0) -> Task<String, Never> {
+    /// Requests with another `minVersion` have the same origin and generation, but their own connection.
+    private func send(to host: String = "far.test", timeout: Int = 0, minVersion: String = "") -> Task<
+        String, Never
+    > {
         var request = OutgoingRequest(method: "POST", url: "https://\(host)/", timeoutMilliseconds: timeout)
         request.options.tls.insecureSkipVerify = true
+        request.options.tls.minVersion = minVersion
         request.options.proxy = .url(proxy?.url() ?? "", noProxy: "")
         return Task { [client, request] in await client.status(of: request) }
     }
@@ -68,6 +72,49 @@ import Testing
         if abort == .cancellation { await cancel(stalled) }
         for _ in 0..<3 { #expect(try await send(on: 1).value == "200") }
         if abort == .displacement { #expect(await stalled.value == "connection") }
+    }
+
+    @Test func `a connection that has responded since a request was sent outlives that request`() async throws
+    {
+        try serve(responses: [1, 100])
+        #expect(try await send(on: 0).value == "200")
+        let (hanging, working) = (try await send(on: 0), try await send(on: 0))
+        servers[0].respond()
+        #expect(await working.value == "200")
+        await cancel(hanging)
+        // That response does not count for a later request.
+        await cancel(try await send(on: 0))
+        #expect(try await send(on: 1).value == "200")
+    }
+
+    @Test func `a silent connection is replaced although another one of its origin responds`() async throws {
+        try serve(responses: [1, 100, 100])
+        #expect(try await send(on: 0).value == "200")
+        let stalled = try await send(on: 0)
+        for _ in 0..<3 { #expect(await send(minVersion: "TLS13").value == "200") }
+        await cancel(stalled)
+        #expect(try await send(on: 2).value == "200")
+        #expect(requests == [2, 3, 1])
+    }
+
+    @Test func `a connection is closed after five idle minutes, but not while a request waits`() async throws
+    {
+        try serve(responses: [1, 100])
+        #expect(try await send(on: 0).value == "200")
+        for _ in 0..<2 {
+            clock.advance(milliseconds: 299_999)
+            await client.catchUp()
+            let slow = try await send(on: 0)
+            await client.catchUp()
+            clock.advance(milliseconds: 300_000)
+            await client.catchUp()
+            servers[0].respond()
+            #expect(await slow.value == "200")
+        }
+        clock.advance(milliseconds: 300_000)
+        await client.catchUp()
+        try await pollWhile { proxy?.openConnections != 0 }
+        #expect(try await send(on: 1).value == "200")
     }
 
     @Test func `other requests and origins keep their connections`() async throws {

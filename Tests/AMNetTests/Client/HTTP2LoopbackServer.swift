@@ -6,7 +6,8 @@ import Synchronization
 final class HTTP2LoopbackServer: Sendable {
     let port: UInt16
     private let server: OpenSSLServer
-    private let seen = Mutex(0)
+    /// The stream of each request.
+    private let streams = Mutex<[[UInt8]]>([])
 
     /// `answers` is the number of requests to answer.
     init?(_ identity: OpenSSLServer.Identity, answers: Int) {
@@ -17,7 +18,10 @@ final class HTTP2LoopbackServer: Sendable {
     }
 
     /// The number of requests received.
-    var requests: Int { seen.withLock { $0 } }
+    var requests: Int { streams.withLock { $0.count } }
+
+    /// Responds to the newest request with `:status: 200` and the flag that ends the stream.
+    func respond() { send([0, 0, 1, 1, 5] + streams.withLock { $0[$0.count - 1] } + [0x88]) }
 
     func stop() { server.stop() }
 
@@ -32,12 +36,8 @@ final class HTTP2LoopbackServer: Sendable {
             switch head[3] {
             case 4 where head[4] & 1 == 0: send([0, 0, 0, 4, 1, 0, 0, 0, 0])
             case 1:
-                let number = seen.withLock { seen in
-                    seen += 1
-                    return seen
-                }
-                // `:status: 200` with the flag that ends the stream.
-                if number <= answers { send([0, 0, 1, 1, 5] + head[5...] + [0x88]) }
+                streams.withLock { $0.append(Array(head[5...])) }
+                if requests <= answers { respond() }
             default: break
             }
         }

@@ -54,6 +54,7 @@ final class LoopbackServer: Sendable {
     /// All requests so far.
     var received: [Received] { state.withLock { $0.received } }
     var connections: Int { state.withLock { $0.connections } }
+    var openConnections: Int { state.withLock { $0.open.count } }
     func url(_ path: String = "/") -> String { "http://127.0.0.1:\(port)\(path)" }
 
     /// Stops listening and closes all connections.

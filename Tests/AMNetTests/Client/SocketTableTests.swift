@@ -1,3 +1,4 @@
+import AMSystem
 import AMTesting
 import CCurl
 import Glibc
@@ -7,7 +8,7 @@ import Testing
 
 /// The table under the orders of events that libcurl can cause.
 @Suite(.exclusive) final class SocketTableTests {
-    private let table = SocketTable(wakeEvent: -1)
+    private let table = SocketTable(wakeEvent: -1, limits: ClientLimits()) { SystemClock.steady() }
     private let tally = DialTally()
     private var pair: [Int32] = [-1, -1]
     private var opened: [Int32] = []

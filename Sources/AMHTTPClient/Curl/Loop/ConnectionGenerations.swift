@@ -2,9 +2,9 @@ import AMText
 
 /// Keeps new requests off the connections of an origin that may be dead.
 ///
-/// If a request gets no response, a firewall may have dropped its connection, or the server may have stalled.
-/// libcurl keeps such a connection for HTTP/2, where every later request would hang as well. So each origin
-/// has a generation, which is a part of the connection key. Once it is raised, new requests share new
+/// If no response at all arrives on a connection, a firewall may have dropped it, or the server may have
+/// stalled. libcurl keeps such a connection for HTTP/2, where every later request would hang as well. So each
+/// origin has a generation, which is a part of the connection key. Once it is raised, new requests share new
 /// connections. The old ones finish their requests, and expire like any idle connection.
 struct ConnectionGenerations {
     private struct Generation {

@@ -21,11 +21,16 @@ final class QueuedRequest {
     var heapIndex = -1
     /// The current hop's entry in the `FairQueue`, while it is queued or in flight.
     var ticket: FairQueue<QueuedRequest>.Ticket?
+    /// Set once the current hop has reached the `ConnectionGate`. It keeps its position there during its DNS
+    /// lookup and while it tries further addresses.
+    var gateTicket: ConnectionGate.Ticket?
+    /// Whether the gate has held the current hop for longer than `ClientLimits.lateAfter`.
+    var isLate: Bool = false
     /// Set while the request waits for a TLS connection.
     var handshake: HandshakeQueue<QueuedRequest>.Ticket?
     /// Set once the `HandshakeThrottle` has held the current hop. It is not held again, for example after
     /// its DNS lookup.
-    var throttled: HandshakeThrottle.Destination?
+    var throttled: ConnectionDestination?
     /// The latest TLS handshake while connecting. With an HTTPS proxy there may be two: one with the proxy,
     /// then one with the server.
     var lastHandshake: TLSHandshake?
@@ -35,8 +40,8 @@ final class QueuedRequest {
     var awaited: TransferLoop.BackgroundFetch?
     /// The addresses to dial for the current hop, or nil before the lookup.
     var plan: DialPlan?
-    /// Whether the current hop is being sent again because a reused connection broke. It then needs a new
-    /// connection.
+    /// Whether the current hop is being sent again because a reused connection broke or was busy. It then
+    /// needs a new connection.
     var isRetry: Bool = false
     /// The transfer that sends it, or nil while it waits.
     var transfer: Transfer?
@@ -70,8 +75,8 @@ final class QueuedRequest {
     /// Forgets the addresses. A connection attempt that is between two of them counts as failed.
     func dropPlan() { plan.take()?.dial?.failed(.unknown) }
 
-    func destination(with profile: ClientProfile) -> HandshakeThrottle.Destination {
-        HandshakeThrottle.Destination(origin: place.origin, connectionKey: profile.connectionKey)
+    func destination(with profile: ClientProfile) -> ConnectionDestination {
+        ConnectionDestination(origin: place.origin, connectionKey: profile.connectionKey)
     }
 
     /// The URL that the caller requested.

@@ -8,7 +8,7 @@ extension TransferLoop {
     func detachTransfer(_ transfer: Transfer, from origin: String) {
         countDial(of: transfer)
         let isHTTP1: Bool = usedHTTP1(transfer)
-        if transfer.awaitsResponse, let generation = transfer.generation {
+        if transfer.awaitsSilentConnection, let generation = transfer.generation {
             generations.retire(generation, of: origin, at: clock())
         }
         curl_multi_remove_handle(multi, transfer.easy)

@@ -34,7 +34,9 @@ extension TransferLoop {
         case .inline: outcome.caSource = "inline"
         case .file(let path): outcome.caSource = "file \(path)"
         }
-        if code == CURLE_PEER_FAILED_VERIFICATION { outcome.certificateNames = certificateNames(easy) }
+        if code == CURLE_PEER_FAILED_VERIFICATION {
+            outcome.certificateNames = job.lastHandshake?.certificateNames ?? ""
+        }
         return job.failure(outcome.kind, outcome.cause)
     }
 
@@ -48,17 +50,5 @@ extension TransferLoop {
         guard let text = am_curl_get_str(easy, ip), text.pointee != 0 else { return "" }
         let host = String(cString: text)
         return (host.utf8.contains(UInt8(ascii: ":")) ? "[\(host)]" : host) + ":\(number(easy, port))"
-    }
-
-    private func certificateNames(_ easy: UnsafeMutableRawPointer) -> String {
-        let label = "X509v3 Subject Alternative Name:"
-        var line = am_curl_get_certinfo(easy)
-        while let entry = line {
-            if let text = entry.pointee.data.map({ String(cString: $0) }), text.hasPrefix(label) {
-                return String(text.dropFirst(label.count))
-            }
-            line = entry.pointee.next
-        }
-        return ""
     }
 }

@@ -80,7 +80,9 @@ extension TransferLoop {
         }
         if proxyRoute.usesTLS(to: job.hop.url), job.handshake == nil {
             if profile.needsRoots, rootsText == nil { return wait(job, for: .authorities) }
-            job.handshake = handshakes.add(job, owner: job.request.owner, host: job.place.origin)
+            if holdAtGate(job, profile, through: proxyRoute) { return }
+            job.handshake = handshakes.add(
+                job, owner: job.request.owner, host: job.place.origin, isLate: job.isLate)
             return
         }
         if !holdIfThrottled(job, profile) { start(job, profile, through: proxyRoute) }
@@ -96,6 +98,7 @@ extension TransferLoop {
         do {
             let store = proxyRoute.usesTLS(to: job.hop.url) ? try trustStore(of: profile) : nil
             transfer.generation = store == nil ? nil : generations.current(of: job.place.origin, at: clock())
+            transfer.setVersion(versionOffer(for: job, profile, through: proxyRoute))
             try transfer.prepare(job, through: proxyRoute, trusting: store)
         } catch {
             release(transfer)
@@ -160,6 +163,7 @@ extension TransferLoop {
         if let ticket = job.ticket.take() { queue.remove(ticket) }
         if let reading = job.awaited.take() { pendingFetches[reading]?.remove(job.id) }
         if let destination = job.throttled.take() { throttle.remove(job.id, to: destination) }
+        resetGate(for: job)
         recordAbortedDial(of: job)
         endTransfer(of: job)
         job.dropPlan()
@@ -204,10 +208,12 @@ extension TransferLoop {
             }
             if transfer.needsRetry, !job.isRetry {
                 throttle.recordLostConnection(of: job.id, to: job.destination(with: transfer.profile))
-                job.isRetry = true
+                job.isRetry = !returnToGate(job, after: transfer)
                 endTransfer(of: job)
-                return launch(job)
+                if job.isRetry { launch(job) }
+                return
             }
+            forgetHTTP1(of: transfer)
             return dialNextOrFail(job, transfer, failure(of: transfer, code, job))
         }
         var broken: TransportFailure?

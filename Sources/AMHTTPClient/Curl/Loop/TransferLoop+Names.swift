@@ -68,7 +68,8 @@ extension Transfer {
     /// Whether the transfer was aborted because the host is not resolved yet. Which error code reports that
     /// depends on libcurl's version.
     var lacksAddresses: Bool {
-        wasDeniedSocket
+        guard !hasMetBusyConnection else { return false }
+        return wasDeniedSocket
             || [CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_RESOLVE_PROXY, CURLE_ABORTED_BY_CALLBACK].contains(
                 result)
     }

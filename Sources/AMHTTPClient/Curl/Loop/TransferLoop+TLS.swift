@@ -18,9 +18,10 @@ extension TransferLoop {
     /// Returns true if the request has to wait, because handshakes with its server hang. The wait has the
     /// timeout of a handshake. A request that is released gets that time again, to finish its own handshake.
     func holdIfThrottled(_ job: QueuedRequest, _ profile: ClientProfile) -> Bool {
-        let destination: HandshakeThrottle.Destination = job.destination(with: profile)
+        let destination: ConnectionDestination = job.destination(with: profile)
         guard job.throttled == nil, throttle.hold(job.id, to: destination) else { return false }
         job.throttled = destination
+        resetGate(for: job)
         endHandshake(of: job)
         limitWait(of: job, toMilliseconds: limits.handshakeMilliseconds)
         return true

@@ -32,6 +32,9 @@ final class TransferLoop {
     /// The profile of the last request, which the next one often shares.
     var lastProfile: ClientProfile?
     let queue: FairQueue<QueuedRequest>
+    var gate: ConnectionGate
+    /// The destinations that have declined HTTP/2.
+    var http1Destinations: ExpiringTable<ConnectionDestination, Void>
     var handshakes: HandshakeQueue<QueuedRequest>
     var throttle: HandshakeThrottle
     var generations: ConnectionGenerations
@@ -55,7 +58,7 @@ final class TransferLoop {
         self.limits = limits
         self.clock = clock
         self.environment = environment
-        sockets = SocketTable(wakeEvent: inbox.wakeEvent)
+        sockets = SocketTable(wakeEvent: inbox.wakeEvent, limits: limits, clock: clock)
         roots = SystemRoots(environment: environment)
         self.dials = dials
         self.files = files
@@ -65,6 +68,8 @@ final class TransferLoop {
         queue = FairQueue(
             total: limits.total, perHost: limits.perHost, maxWaiting: limits.waiting,
             patience: limits.patience, hungAfter: limits.hungAfter)
+        gate = ConnectionGate(limits)
+        http1Destinations = ExpiringTable(lifetime: limits.http1Lifetime)
         handshakes = HandshakeQueue(limits)
         throttle = HandshakeThrottle(limits)
         generations = ConnectionGenerations(limits)
@@ -112,7 +117,9 @@ final class TransferLoop {
             runDueTimer()
             collectDone()
             expire()
+            sockets.shutDownExpired()
             resumeThrottled()
+            resumeGated()
             startAdmitted()
             startOverdue()
             if let end, jobs.isEmpty || uptime >= end { break }
@@ -166,7 +173,10 @@ final class TransferLoop {
     private func sleepLimit() -> Int32 {
         let now: UInt64 = uptime
         var nearest: UInt64? = curlDue.map { now + $0 - min($0, SystemClock.uptime()) }
-        let queues = [queue.dueAt, queue.displacementDueAt, handshakes.dueAt, throttle.dueAt]
+        let queues = [
+            queue.dueAt, queue.displacementDueAt, gate.dueAt, handshakes.dueAt, throttle.dueAt,
+            sockets.nextExpiry,
+        ]
         let overdue = queues.compactMap { $0 }.min().map { UInt64($0.nanoseconds) }
         for moment in [deadlines.nearest, overdue, end].lazy.compactMap({ $0 }) {
             nearest = min(nearest ?? moment, moment)

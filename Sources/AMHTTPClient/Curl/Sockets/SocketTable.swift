@@ -1,4 +1,5 @@
 import AMSystem
+import AMText
 import CCurl
 import Glibc
 
@@ -6,7 +7,8 @@ import Glibc
 ///
 /// The socket of an idle connection stays in the epoll set, so that the next request on it costs no system
 /// call. If the server closes the connection meanwhile, or sends data on an HTTP/1.1 connection, the socket
-/// is shut down and removed from the set.
+/// is shut down and removed from the set. So is one that stays idle for `ClientLimits.idleSeconds`, because
+/// libcurl checks the age of its connections only when a request starts.
 ///
 /// This works only for sockets that libcurl opens and closes through this table. Other sockets, such as those
 /// of its resolver, are removed as soon as libcurl stops waiting for them.
@@ -22,6 +24,8 @@ final class SocketTable {
         var dial: ClientDial?
         /// Whether it has carried an HTTP/1.x response.
         var isHTTP1 = false
+        /// When it is shut down, or nil if it is not idle.
+        var expiry: SteadyTime?
 
         /// The events that end the connection while it is idle. With HTTP/1.1, any data does, because
         /// libcurl 7.88 would read it as the next response. With HTTP/2, data such as a PING is left for
@@ -34,8 +38,14 @@ final class SocketTable {
     /// How long sent bytes may stay unacknowledged, in milliseconds.
     private var unacknowledgedLimit: Int32 = 30_000
     private var events = [epoll_event](repeating: epoll_event(), count: 256)
+    private let idleTime: GoDuration
+    private let clock: HTTPClient.Clock
+    /// When `shutDownExpired` must be called next. No socket expires earlier.
+    private(set) var nextExpiry: SteadyTime?
 
-    init(wakeEvent: Int32) {
+    init(wakeEvent: Int32, limits: ClientLimits, clock: @escaping HTTPClient.Clock) {
+        idleTime = .seconds(Int64(limits.idleSeconds))
+        self.clock = clock
         epoll = epoll_create1(Int32(EPOLL_CLOEXEC))
         if epoll < 0 { SystemError.exit("cannot create an epoll set", errno) }
         control(EPOLL_CTL_ADD, wakeEvent, EPOLLIN.rawValue)
@@ -54,9 +64,12 @@ final class SocketTable {
         if what & CURL_POLL_OUT != 0, what != CURL_POLL_REMOVE { mask |= EPOLLOUT.rawValue }
         slots[Int(fd)].wanted = mask
         if mask != 0 {
+            slots[Int(fd)].expiry = nil
             register(mask, on: fd)
         } else if slots[Int(fd)].own == nil {
             register(0, on: fd)
+        } else {
+            beginIdleTime(of: fd)
         }
     }
 
@@ -92,7 +105,29 @@ final class SocketTable {
     /// response came so soon that libcurl never waited for it.
     func watchWhileIdle(_ fd: Int32, isHTTP1: Bool) {
         slots[Int(fd)].isHTTP1 = isHTTP1
-        if slots[Int(fd)].wanted == 0 { register(slots[Int(fd)].idleEndings, on: fd) }
+        guard slots[Int(fd)].wanted == 0 else { return }
+        register(slots[Int(fd)].idleEndings, on: fd)
+        beginIdleTime(of: fd)
+    }
+
+    private func beginIdleTime(of fd: Int32) {
+        let expiry: SteadyTime = clock() + idleTime
+        slots[Int(fd)].expiry = expiry
+        if nextExpiry == nil { nextExpiry = expiry }
+    }
+
+    /// Shuts down the connections that have been idle for too long.
+    func shutDownExpired() {
+        guard let due = nextExpiry else { return }
+        let now: SteadyTime = clock()
+        guard due <= now else { return }
+        for index in slots.indices {
+            guard let expiry = slots[index].expiry, expiry <= now else { continue }
+            slots[index].expiry = nil
+            register(0, on: Int32(index))
+            if slots[index].own?.isOpen == true { shutDown(Int32(index)) }
+        }
+        nextExpiry = slots.lazy.compactMap(\.expiry).min()
     }
 
     /// Shuts down an idle connection. libcurl detects that before reusing it, and closes the socket.

@@ -94,8 +94,6 @@ extension Transfer {
         let key = wanted + (named?.user.map { " \($0.name) \($0.password ?? "")" } ?? "")
         guard proxy != key else { return }
         proxy = key
-        // gRPC has no other version to use.
-        if !profile.options.requiresHTTP2 { setVersion(hasHTTPSProxy: named?.scheme == "https") }
         set(CURLOPT_PROXY, text: wanted, for: "proxy_url")
         set(CURLOPT_PROXYUSERNAME, text: named?.user?.name, for: "proxy_url")
         set(CURLOPT_PROXYPASSWORD, text: named?.user.map { $0.password ?? "" }, for: "proxy_url")

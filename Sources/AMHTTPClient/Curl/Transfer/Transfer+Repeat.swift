@@ -20,12 +20,14 @@ extension Transfer {
         job?.dropPlan()
     }
 
-    /// Whether the request has lost a reused connection, and libcurl has not retried it. That happens if the
-    /// connection breaks while a large body is written. Behind a proxy, libcurl 7.88 also reuses a connection
-    /// that is still in its handshake, and then fails with CURLE_FAILED_INIT.
+    /// Whether the request has lost a reused connection or could not use it, and libcurl has not retried it.
+    /// A request loses its connection if that breaks while a large body is written.
     var needsRetry: Bool {
-        dial == nil && header.isEmpty
-            && [CURLE_SEND_ERROR, CURLE_RECV_ERROR, CURLE_GOT_NOTHING, CURLE_HTTP2, CURLE_FAILED_INIT]
-                .contains(result)
+        guard dial == nil, header.isEmpty else { return false }
+        return hasMetBusyConnection || hasMetUnfinishedConnection
+            || [CURLE_SEND_ERROR, CURLE_RECV_ERROR, CURLE_GOT_NOTHING, CURLE_HTTP2].contains(result)
     }
+
+    /// Behind a proxy, libcurl 7.88 reuses a connection that is still in its handshake, and then fails.
+    var hasMetUnfinishedConnection: Bool { dial == nil && result == CURLE_FAILED_INIT }
 }

@@ -51,7 +51,6 @@ extension Transfer {
         setDataCallbacks(me)
         setSocketCallbacks(me)
         setSendingCallback(me)
-        setVersion(hasHTTPSProxy: false)
     }
 
     /// The transfer whose address libcurl passes to a callback.
@@ -89,18 +88,23 @@ extension Transfer {
         set(CURLOPT_CLOSESOCKETDATA, pointer: Unmanaged.passUnretained(loop.sockets).toOpaque())
     }
 
-    /// Makes libcurl call `beginSending` whenever the request has a connection.
+    /// Makes libcurl call `beginSending` whenever the request has a connection. A result other than 0
+    /// aborts the transfer.
     private func setSendingCallback(_ me: UnsafeMutableRawPointer) {
         let onRequest: am_curl_prereq_cb = { user, _, _, _, _ in
-            Transfer.of(user)?.beginSending()
+            guard let transfer = Transfer.of(user) else { return 0 }
+            if transfer.rejectsConnection() { return 1 }
+            transfer.beginSending()
             return 0
         }
         if am_curl_set_prereq_cb(easy, onRequest) == CURLE_OK {
             return set(AM_CURLOPT_PREREQDATA, pointer: me)
         }
-        // libcurl before 7.80 lacks that callback, so detect the connection in the progress callback.
+        // libcurl before 7.80 lacks that callback, so detect the connection in the progress callback. That is
+        // also called between the choice of a connection and the first byte that is sent.
         let onProgress: am_curl_progress_cb = { user, _, _, _, _ in
             guard let transfer = Transfer.of(user) else { return 0 }
+            if transfer.rejectsConnection() { return 1 }
             var time: curl_off_t = 0
             am_curl_get_off(transfer.easy, CURLINFO_PRETRANSFER_TIME_T, &time)
             if time > exchange(&transfer.timeUntilSending, with: time) { transfer.beginSending() }
@@ -115,6 +119,8 @@ extension Transfer {
         sendCount += 1
         if let dial { dial.connected() } else { prepareRetry() }
         guard let job else { return }
+        claimConnection(for: job)
+        if let ticket = job.gateTicket { loop.gate.remove(ticket) }
         if let dial { loop.recordConnection(dial, of: job) }
         loop.throttle.recordConnection(of: job.id, to: job.destination(with: profile))
         loop.endHandshake(of: job)
@@ -137,22 +143,5 @@ extension Transfer {
         let dial = self.dial ?? job?.plan?.dial ?? ClientDial(job?.request.dialer ?? "", loop.dials)
         self.dial = dial
         return loop.sockets.open(address.pointee, for: dial)
-    }
-
-    /// Chooses the HTTP version. CURLOPT_PIPEWAIT stays off: it makes a request wait to see whether another
-    /// request's new connection offers HTTP/2, so one hanging handshake would hold up all requests to that
-    /// host.
-    func setVersion(hasHTTPSProxy: Bool) {
-        // A libcurl that was built without HTTP/2 rejects this option, and HTTP/1.1 is used instead.
-        let offersHTTP2 =
-            profile.options.enableHTTP2 && !(hasHTTPSProxy && CurlLibrary.stallsBehindHTTPSProxy)
-            && am_curl_set_long(easy, CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_2TLS)) == CURLE_OK
-        if !offersHTTP2 { set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1), for: "enable_http2") }
-        set(CURLOPT_SSL_ENABLE_ALPN, offersHTTP2 ? 1 : 0, for: "enable_http2")
-        guard profile.options.requiresHTTP2 else { return }
-        set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE), for: "gRPC")
-        // Use each connection only once, because libcurl 7.88 fails the second request on a connection that
-        // began with HTTP/2 without negotiation.
-        set(CURLOPT_FORBID_REUSE, 1)
     }
 }

@@ -3,8 +3,8 @@ import CCurl
 /// How each kind of state that libcurl can keep between requests is handled.
 ///
 /// - Connections and proxy tunnels are reused only by requests with equal `ClientProfile.connectionKey`.
-///   `SocketTable` shuts down those that the server has closed, and `ConnectionGenerations` retires those
-///   on which a request got no response.
+///   `SocketTable` shuts down those that the server has closed or that stay idle, and
+///   `ConnectionGenerations` retires those that have stopped responding.
 /// - Addresses come from the request's own `DialPlan`. A request without one gets no socket for a name.
 /// - Failed lookups and TLS sessions: see `configureCaches`.
 /// - Parsed CAs come from `TrustStore`, which overrides any that libcurl has.
@@ -12,7 +12,9 @@ import CCurl
 ///   set, not even to 0: a build may lack them, and setting `CURLOPT_ALTSVC_CTRL` creates an Alt-Svc cache.
 /// - Authentication keeps no state: `Authorization` is an ordinary header, and a proxy gets Basic
 ///   credentials with each request.
-/// - The HTTP version is negotiated for each connection, and redirects are followed by `RedirectRule`.
+/// - The HTTP version is negotiated for each connection, but old versions remember it for the host: see
+///   `versionOffer` and `rejectsConnection`.
+/// - Redirects are followed by `RedirectRule`.
 /// - The options of a handle belong to its profile, and `prepare` sets all that depend on the request.
 /// - Error details and the retry count stay in a handle: see `isReusable`.
 extension Transfer {

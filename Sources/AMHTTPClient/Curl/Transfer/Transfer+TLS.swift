@@ -43,9 +43,6 @@ extension Transfer {
         set(CURLOPT_SSL_CTX_DATA, pointer: Unmanaged.passUnretained(self).toOpaque(), for: "tls_config")
         // An encrypted key must fail and not ask for a password on the terminal.
         set(CURLOPT_KEYPASSWD, text: "")
-        // Collect the certificate's names for error messages. This costs a little time per handshake, and
-        // none per request.
-        if checks == 1 { set(CURLOPT_CERTINFO, 1) }
     }
 
     /// Makes handshakes trust only the CAs of `store`. The handshake callback in `setFixedTLSOptions`

@@ -19,6 +19,7 @@ final class Transfer {
 
     // The option values that were last set on the handle, so that only changes are passed to libcurl.
     var form: Form?
+    var offer: VersionOffer?
     var url = ""
     var proxy = ""
     var trusted: TrustStore?
@@ -55,6 +56,10 @@ final class Transfer {
     /// The last CURLINFO_PRETRANSFER_TIME_T from libcurl, which increases each time the request is sent.
     var timeUntilSending: curl_off_t = 0
     var needsFreshConnection = false
+    /// Whether `rejectsConnection` has aborted the transfer.
+    var hasMetBusyConnection: Bool = false
+    /// The number of responses that its connection had received when the request was sent.
+    var responsesBeforeSending: Int = 0
     /// The generation of connections that the request may use. Nil without TLS, where no HTTP/2 connection
     /// is reused.
     var generation: Int?
@@ -81,9 +86,6 @@ final class Transfer {
         curl_slist_free_all(addresses)
         errorText.deallocate()
     }
-
-    /// Whether the request was sent, and has neither a response nor an error.
-    var awaitsResponse: Bool { sendCount > 0 && status == 0 && result == nil }
 
     func setBody(_ bytes: [UInt8]) {
         // libcurl needs a pointer even for an empty body.
@@ -115,6 +117,7 @@ final class Transfer {
         result = nil
         dial = nil
         wasDeniedSocket = false
+        hasMetBusyConnection = false
     }
 
     /// Handles a line of the response header.
@@ -135,7 +138,10 @@ final class Transfer {
         let isEnd = bytes.count <= 2 && bytes.allSatisfy { $0 == 0x0D || $0 == 0x0A }
         if isEnd {
             let found = HeaderBlock.status(header)
-            if found >= 200 { status = found }
+            if found >= 200 {
+                status = found
+                countResponse()
+            }
         }
         return bytes.count
     }

@@ -14,7 +14,7 @@ pytestmark = pytest.mark.parametrize("version", LIBCURLS)
 SWIFT_TESTS = ROOT / ".build-debug/debug/AMServerPackageTests.xctest"
 SUITES = (
     r"^AMNetTests\."
-    r"(Client(Address|Connection|Generation|Isolation|Loopback|Reuse|Throttle|TLS|Token)|Trust)Tests"
+    r"(Client(Address|Connection|Generation|Isolation|Loopback|Reuse|Throttle|TLS|Token|Version)|Trust)Tests"
 )
 
 
