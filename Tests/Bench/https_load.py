@@ -3,16 +3,19 @@
 import argparse
 import os
 import re
+import sys
 import time
 from dataclasses import dataclass
 from itertools import product
 from pathlib import Path
 from statistics import median
 
+from scenarios.delivery.tls import distance
 from scenarios.delivery.tls.site import PROTOCOLS, Site
-from scenarios.support import TIMEOUT
+from scenarios.support import TIMEOUT, free_port
 
 START, END = "<!-- written by https_load.py from here on -->", "<!-- written by https_load.py up to here -->"
+ROUND_TRIP = 0.25
 
 
 @dataclass
@@ -20,6 +23,7 @@ class Cost:
     processor_seconds: float
     megabytes: float
     seconds_to_last: float
+    connections: int
 
 
 def processor_time(site: Site) -> float:
@@ -27,17 +31,26 @@ def processor_time(site: Site) -> float:
     return time.clock_gettime(~site.processes["server"].pid << 3 | 2)
 
 
+def distant_url(site: Site, protocol: str, round_trip: float) -> str:
+    """Starts a relay that adds this many seconds to each round trip to nginx."""
+    port, script = free_port(), distance.__file__
+    site.start(
+        f"distance-{port}", port, sys.executable, script, port, site.receiver_ports[protocol], round_trip
+    )
+    return f"https://127.0.0.1:{port}/"
+
+
 def settle(site: Site) -> float:
     """Waits until the server is idle, and returns its processor time."""
     last = -1.0
     while (now := processor_time(site)) - last > 0.005:
         last = now
-        time.sleep(0.3 + site.webhook.response_time)
+        time.sleep(0.3 + ROUND_TRIP + site.webhook.response_time)
     return now
 
 
-def measure(site: Site, program: str, protocol: str, tls: dict[str, str], groups: int) -> Cost:
-    site.serve([program], {"team": {"url": site.url(protocol), "http_config": {"tls_config": tls}}})
+def measure(site: Site, program: str, protocol: str, url: str, tls: dict[str, str], groups: int) -> Cost:
+    site.serve([program], {"team": {"url": url, "http_config": {"tls_config": tls}}})
     before, began, memory = settle(site), time.monotonic(), 0
     site.fire("team", groups)
     while len(site.webhook.messages) < groups:
@@ -48,7 +61,8 @@ def measure(site: Site, program: str, protocol: str, tls: dict[str, str], groups
     seconds = settle(site) - before
     seen = {(message.number, message.protocol) for message in site.messages("team")}
     assert seen == {(number, protocol) for number in range(groups)}, "a group or the protocol is wrong"
-    return Cost(seconds, max(memory, site.memory()) / 1e6, last)
+    connections = len({message.connection for message in site.messages("team")})
+    return Cost(seconds, max(memory, site.memory()) / 1e6, last, connections)
 
 
 def compared(pairs: list[list[Cost]], figure: str, digits: int, unit: str) -> str:
@@ -58,20 +72,31 @@ def compared(pairs: list[list[Cost]], figure: str, digits: int, unit: str) -> st
 
 def table(programs: list[str], groups: int, answer_time: float, repeat: int) -> str:
     lines = [
-        "| protocol | CA certificates | CPU time | peak anonymous memory | until the last notification |",
-        "| --- " * 5 + "|",
+        "| protocol | round trip | CA certificates | CPU time | peak anonymous memory "
+        "| until the last notification | connections used |",
+        "| --- " * 7 + "|",
     ]
     with Site() as site:
         site.webhook.response_time = answer_time
-        authorities = {"the system's": {}, "a bundle as `ca_file`": {"ca_file": site.bundle.name}}
-        for protocol, (name, tls) in product(PROTOCOLS, authorities.items()):
-            pairs = [[measure(site, one, protocol, tls, groups) for one in programs] for _ in range(repeat)]
+        cases = [
+            (0, "the system's", {}),
+            (0, "a bundle as `ca_file`", {"ca_file": site.bundle.name}),
+            (ROUND_TRIP, "the system's", {}),
+        ]
+        for protocol, (round_trip, name, tls) in product(PROTOCOLS, cases):
+            url = distant_url(site, protocol, round_trip) if round_trip else site.url(protocol)
+            pairs = [
+                [measure(site, one, protocol, url, tls, groups) for one in programs] for _ in range(repeat)
+            ]
             cells = [
                 compared(pairs, "processor_seconds", 2, "s"),
                 compared(pairs, "megabytes", 0, "MB"),
                 compared(pairs, "seconds_to_last", 1, "s"),
+                " against ".join(
+                    f"{median(pair[side].connections for pair in pairs):.0f}" for side in (0, 1)
+                ),
             ]
-            lines.append(f"| {' | '.join([protocol, name, *cells])} |")
+            lines.append(f"| {' | '.join([protocol, f'{round_trip * 1000:.0f} ms', name, *cells])} |")
     return "\n".join(lines)
 
 
