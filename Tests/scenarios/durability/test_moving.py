@@ -192,6 +192,9 @@ def test_the_backup_of_a_young_server_replaces_the_state_of_another(node, receiv
 def warnings_of_a_run(node):
     """The server is killed, so that it does not write the files again."""
     node.start().silence(["-sync"])
+    # The log has a queue of its own, so wait for a later line.
+    assert node.server.request("POST", "/-/reload")[0] == 200
+    eventually("the log", lambda: "Completed loading of configuration file" in node.server.log_text())
     node.server.kill()
     return node.complaints()
 
