@@ -91,6 +91,8 @@ class Site:
             "listen-http": f"127.0.0.1:{port}",
             "base-url": f"http://127.0.0.1:{port}",
             "visitor-request-limit-exempt-hosts": "127.0.0.1",
+            # With its cache in memory, ntfy responds with 500 if a poll meets a new message.
+            "cache-file": "ntfy-cache.db",
             "auth-file": "ntfy-users.db",
             "auth-default-access": "deny-all",
             "auth-users": [NTFY_USER],
