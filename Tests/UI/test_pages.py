@@ -10,6 +10,7 @@ from playwright.sync_api import Page, expect
 
 from deployment import SHOP_DEFAULTS, Deployment
 from samples import alert, many_alerts
+from scenarios.support import eventually
 from server_process import free_port
 from steps import click, copied, press, rows, shows, visit
 
@@ -85,6 +86,9 @@ def test_status_of_a_cluster_and_a_failed_reload(page: Page, cleanup: ExitStack)
     visit(page, first.url, "status")
     shows(page, "main", "last reload failed", "nobody", "(this server)", "<secret>")
     expect(page.locator(".facts dt", has_text="127.0.0.1")).to_have_count(2)
+    # A peer can be lost only after it has answered.
+    pinged = re.compile(r"^alertmanager_cluster_pings_seconds_count\S* [1-9]", re.MULTILINE)
+    eventually("a ping", lambda: pinged.search(first.server.request("GET", "/metrics")[2]))
     second.server.kill()
     shows(page, "main", "2 problems", "1 peer is lost: 127.0.0.1:", "Alone")
     page.get_by_label("Search the configuration").fill("name: chat-db")
