@@ -8,7 +8,9 @@ enum Program {
     static func run(_ arguments: [String], in environment: ToolEnvironment) async -> Int32 {
         do throws(ToolError) {
             let settings = try SettingsFile.load(environment)
-            let flags = ToolOptions.flagSet()
+            let program: ToolCommand = .program
+            let flags: FlagSet<ToolOptions> = FlagSet(
+                program.syntax, version: ProgramVersion.text(of: "amtool"), initial: ToolOptions())
             let outcome: FlagSet<ToolOptions>.Outcome
             do throws(FlagError) {
                 outcome = try flags.parse(
@@ -22,12 +24,12 @@ enum Program {
             switch outcome {
             case .print(let text): environment.out(Array(text.utf8))
             case .run(var options, let command):
-                for warning in settings.warnings(knowing: { ToolOptions.settingNames(flags) }) {
+                for warning in settings.warnings(knowing: { program.flagNames }) {
                     environment.errors(Array(VisibleText.shown("Warning: \(warning)\n").utf8))
                 }
                 if options.url.isEmpty { options.url = settings.url ?? "" }
                 if options.url.isEmpty { options.url = environment.environment["ALERTMANAGER_URL"] ?? "" }
-                try await Tool(options, environment).run(command)
+                try await Tool(options, environment).run(program.action(at: command[...]))
             }
             return 0
         } catch {

@@ -21,51 +21,11 @@ struct Tool: Sendable {
         deadline = environment.steady() &+ UInt64(max(0, options.timeout.nanoseconds))
     }
 
-    /// Runs a command.
-    /// - Parameter command: The names of the command and its subcommands, outermost first.
-    func run(_ command: [String]) async throws(ToolError) {
+    /// Runs the action of a command, after the steps that all commands share.
+    func run(_ action: ToolCommand.Action) async throws(ToolError) {
         for path in [options.httpConfigFile] where !path.isEmpty { try checkFile(path) }
         for line in features.lines { log(line) }
-        switch command.joined(separator: " ") {
-        case "alert query": try await queryAlerts()
-        case "alert add": try await addAlert()
-        case "alert resolve": try await resolveAlerts()
-        case "alert escalate": try await escalateAlerts()
-        case "alert explain": try await explainAlert()
-        case "silence query": try await querySilences()
-        case "silence add": try await addSilence()
-        case "silence update": try await updateSilences()
-        case "silence expire": try await expireSilences()
-        case "silence import": try await importSilences()
-        case "silence export": try await exportSilences()
-        case "silence extend": try await extendSilences()
-        case "silence preview": try await previewSilence()
-        case "ack": try await acknowledge()
-        case "page": try await page()
-        case "oncall show":
-            if options.showsOwnShifts { try await showOwnShifts() } else { try await showOnCall() }
-        case "oncall hours": try await showOnCallHours()
-        case "oncall override": try await addOverride()
-        case "oncall swap": try await swapShifts()
-        case "oncall overrides": try await listOverrides()
-        case "oncall calendar": try await showCalendarURL()
-        case "heartbeat": try await heartbeat()
-        case "inbound test": try testInbound()
-        case "inbound url": try await showInboundURL()
-        case "check-config": try checkConfig()
-        case "history": try await showHistory()
-        case "shadow": try await showShadow()
-        case "ping": try await ping()
-        case "cluster show": try await showCluster()
-        case "config show": try await showConfig()
-        case "config diff": try await diffConfigs()
-        case "config test": try await testConfigs()
-        case "config routes show": try await showRoutes()
-        case "config routes test": try await testRoutes()
-        case "token": try makeToken()
-        case "template render": try renderTemplate()
-        default: preconditionFailure("every command that can be chosen is done here")
-        }
+        try await action(self)()
     }
 
     // Output.

@@ -2,6 +2,29 @@ import AMClient
 import AMCore
 import AMText
 
+extension ToolCommand {
+    static var alertExplain: ToolCommand {
+        leaf(
+            "explain",
+            help(
+                """
+                Show why alerts notify or not: their silences, inhibitions, groups, receivers and \
+                notifications.
+                """, matchersOf: "alert explain"),
+            flags: [
+                .string(
+                    "config.file", \.configFile,
+                    help: """
+                        Explain what this configuration file does with an alert, without a server. \
+                        The arguments are then labels name=value.
+                        """
+                )
+            ] + additionFlags,
+            arguments: [all("matchers", "Matchers, or labels with --config.file.")],
+            action: Tool.explainAlert)
+    }
+}
+
 // `amtool alert explain`.
 extension Tool {
     /// Explains the alerts of a server, or what a configuration file does with an alert.

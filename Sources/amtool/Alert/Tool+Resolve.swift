@@ -2,6 +2,21 @@ import AMClient
 import AMCore
 import AMText
 
+extension ToolCommand {
+    static var alertResolve: ToolCommand {
+        leaf(
+            "resolve",
+            help(
+                """
+                Resolve alerts that their sender will not resolve: alerts of inbound webhooks, and alerts \
+                that would fire for more than 15 minutes without another post.
+                """, matchersOf: "alert resolve"),
+            flags: [.string("author", \.author, help: "Who resolves. Default: the current user.").short("a")],
+            arguments: [matchers],
+            action: Tool.resolveAlerts)
+    }
+}
+
 // `amtool alert resolve`.
 extension Tool {
     func resolveAlerts() async throws(ToolError) {
@@ -58,19 +73,5 @@ extension Tool {
                 resolved.map { VisibleText.line("Resolved {\(OutputFormats.words($0.labels))}") + "\n" }
                     .joined())
         }
-    }
-}
-
-extension ToolOptions {
-    static var alertResolve: ToolCommand {
-        leaf(
-            "resolve",
-            help(
-                """
-                Resolve alerts that their sender will not resolve: alerts of inbound webhooks, and alerts \
-                that would fire for more than 15 minutes without another post.
-                """, matchersOf: "alert resolve"),
-            flags: [.string("author", \.author, help: "Who resolves. Default: the current user.").short("a")],
-            arguments: [matchers])
     }
 }

@@ -4,6 +4,17 @@ import AMNotify
 import AMSystem
 import AMText
 
+extension ToolCommand {
+    static var checkConfig: ToolCommand {
+        leaf(
+            "check-config", "Check configuration files and their templates.",
+            flags: additionFlags + CheckConfigOptions.reportFlags(\.check)
+                + CheckConfigOptions.serverFlags(\.check),
+            arguments: [all("check-files", "The files. Default: standard input.")],
+            action: Tool.checkConfig)
+    }
+}
+
 // `amtool check-config`.
 extension Tool {
     func checkConfig() throws(ToolError) {

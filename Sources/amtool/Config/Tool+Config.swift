@@ -4,48 +4,11 @@ import AMCore
 import AMNotify
 import AMText
 
-// `amtool cluster` and `amtool config`.
+// Reads a server's status, and the configuration of a server or a file.
 extension Tool {
-    /// Source: cli/cluster.go.
-    func showCluster() async throws(ToolError) {
-        let status = try await status()
-        write(formats.text(status.cluster), isPainted: true)
-    }
-
-    /// Source: cli/config.go.
-    func showConfig() async throws(ToolError) {
-        write(formats.text(try await status()))
-    }
-
-    private func status() async throws(ToolError) -> APIStatus {
+    func status() async throws(ToolError) -> APIStatus {
         let client = try await client()
         return try await ask { () async throws(ClientError) in try await client.status() }
-    }
-
-    /// Source: cli/routing.go.
-    func showRoutes() async throws(ToolError) {
-        let routes = RouteTable(try await settings())
-        write("Routing tree:\n" + routes.drawing + "\n")
-    }
-
-    /// Source: cli/test_routing.go.
-    func testRoutes() async throws(ToolError) {
-        let settings: Settings
-        do throws(ToolError) {
-            settings = try await self.settings()
-        } catch {
-            throw ToolError(error.text)
-        }
-        let labels = try testLabels()
-        if options.showsTree {
-            write("Matching routes:\n" + RouteTable(settings).drawing(matching: labels) + "\n\n")
-        }
-        let receivers = StandaloneRouter(settings).match(labels).map(\.route.receiver).joined(separator: ",")
-        write(receivers + "\n")
-        if !options.expectedReceivers.isEmpty && options.expectedReceivers != receivers {
-            write("WARNING: Expected receivers did not match resolved receivers.\n")
-            throw ToolError("", hasBlankLine: false)
-        }
     }
 
     /// Whether a flag asks for a configuration file in place of the server.

@@ -2,6 +2,27 @@ import AMConfig
 import AMNotify
 import AMText
 
+extension ToolCommand {
+    static var configTest: ToolCommand {
+        leaf(
+            "test",
+            """
+            Run test suites: they send alerts to a configuration in simulated time, and compare the \
+            notifications with the expected ones. Nothing leaves this machine. Exit codes: 0 if all tests \
+            pass, 1 if one fails, 2 if a suite cannot run.
+            """,
+            flags: [
+                .string(
+                    "run", \.testFilter, help: "Only tests whose name matches this regular expression."
+                ).placeholder("REGEX"),
+                .string("junit", \.junitFile, help: "Write the results to this file, as JUnit XML.")
+                    .placeholder("<filename>"),
+            ] + additionFlags,
+            arguments: [.all("suites", \.arguments, isRequired: true, help: "The suites.")],
+            action: Tool.testConfigs)
+    }
+}
+
 // `amtool config test`.
 extension Tool {
     /// Runs suites and reports their results.

@@ -1,6 +1,15 @@
 import AMClient
 import AMText
 
+extension ToolCommand {
+    static var heartbeat: ToolCommand {
+        leaf(
+            "heartbeat", "Send a beat for a heartbeat. Without a name, list the heartbeats.",
+            arguments: [.all("name", \.arguments, help: "The name of the heartbeat in the configuration.")],
+            action: Tool.heartbeat)
+    }
+}
+
 // `amtool heartbeat`.
 extension Tool {
     func heartbeat() async throws(ToolError) {
@@ -35,13 +44,5 @@ extension OutputFormats {
         }
         return table(
             ([["Name", "State", "Last Seen", "Deadline"]] + rows).map { $0.map { FittedTable.Cell($0) } })
-    }
-}
-
-extension ToolOptions {
-    static var heartbeat: ToolCommand {
-        leaf(
-            "heartbeat", "Send a beat for a heartbeat. Without a name, list the heartbeats.",
-            arguments: [.all("name", \.arguments, help: "The name of the heartbeat in the configuration.")])
     }
 }

@@ -13,8 +13,8 @@ struct HistoryFlags {
     var showsSummary = false
 }
 
-extension ToolOptions {
-    static var historyCommand: ToolCommand {
+extension ToolCommand {
+    static var history: ToolCommand {
         let help = """
             Show who was notified, and what happened to alerts and silences. Needs an AMServer.
 
@@ -60,7 +60,7 @@ extension ToolOptions {
                 help:
                     "List the noisiest alerts, how long they lasted, and the notifications of each receiver."),
         ]
-        return leaf("history", help, flags: flags, arguments: [matchers])
+        return leaf("history", help, flags: flags, arguments: [matchers], action: Tool.showHistory)
     }
 }
 

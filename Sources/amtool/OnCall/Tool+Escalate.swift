@@ -1,6 +1,21 @@
 import AMClient
 import AMText
 
+extension ToolCommand {
+    static var alertEscalate: ToolCommand {
+        leaf(
+            "escalate",
+            help(
+                "Notify the next escalation step of the matching alerts now. Also if acknowledged.",
+                matchersOf: "alert escalate"),
+            flags: [
+                .string("author", \.author, help: "Who escalates. Default: the current user.").short("a")
+            ],
+            arguments: [matchers],
+            action: Tool.escalateAlerts)
+    }
+}
+
 // `amtool alert escalate`.
 extension Tool {
     func escalateAlerts() async throws(ToolError) {
@@ -37,19 +52,5 @@ extension OutputFormats {
             Self.header("{\(Self.words($0.labels))}", $0.receivers.joined(separator: ", "), $0.escalatedBy)
         }
         return table([Self.header("Group", "Escalated To", "By")] + rows)
-    }
-}
-
-extension ToolOptions {
-    static var escalateAlerts: ToolCommand {
-        leaf(
-            "escalate",
-            help(
-                "Notify the next escalation step of the matching alerts now. Also if acknowledged.",
-                matchersOf: "alert escalate"),
-            flags: [
-                .string("author", \.author, help: "Who escalates. Default: the current user.").short("a")
-            ],
-            arguments: [matchers])
     }
 }

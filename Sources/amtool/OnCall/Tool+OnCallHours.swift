@@ -2,6 +2,18 @@ import AMClient
 import AMCore
 import AMText
 
+extension ToolCommand {
+    static var onCallHours: ToolCommand {
+        leaf(
+            "hours", "Show each person's recorded on-call hours in a month.",
+            flags: [
+                .string(
+                    "month", \.month, help: "The month in local time: 2006-01. Default: this one, until now.")
+            ],
+            action: Tool.showOnCallHours)
+    }
+}
+
 // `amtool oncall hours`.
 extension Tool {
     func showOnCallHours() async throws(ToolError) {
@@ -94,16 +106,5 @@ extension OutputFormats {
         return table(
             ([["On Call", "Receiver", "Hours", "As Stand-In"]] + rows).map { $0.map { FittedTable.Cell($0) } }
         )
-    }
-}
-
-extension ToolOptions {
-    static var onCallHours: ToolCommand {
-        leaf(
-            "hours", "Show each person's recorded on-call hours in a month.",
-            flags: [
-                .string(
-                    "month", \.month, help: "The month in local time: 2006-01. Default: this one, until now.")
-            ])
     }
 }

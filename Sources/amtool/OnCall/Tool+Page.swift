@@ -3,6 +3,44 @@ import AMClient
 import AMCore
 import AMText
 
+extension ToolCommand {
+    static var page: ToolCommand {
+        leaf(
+            "page",
+            """
+            Page whoever is on call for a schedule, or a person. Prints the ID of the page.
+
+                amtool page db --summary='Checkout cannot write orders' --link=https://status.example.org/42
+                amtool page --status=ID
+                amtool page --resolve=ID
+
+            The page is the alert ManualPage. It is sent at once, and escalates until somebody resolves it or for a day.
+            """,
+            flags: [
+                .string(
+                    "summary", \.summary,
+                    help: "What is wrong, in at most \(ManualPage.maxSummaryLength) characters."
+                ).short("s"),
+                .string("link", \.link, help: "An HTTP or HTTPS URL with details."),
+                .toggle("dry-run", \.isDryRun, help: "Only show who would be notified and when."),
+                .toggle(
+                    "require-recipient", \.requiresRecipient,
+                    help: "Create no page and fail if nobody would be notified before it times out."),
+                .string(
+                    "request-id", \.requestID,
+                    help: "Requests with the same ID make one page. Default: a random one."),
+                .string(
+                    "status", \.pageToShow, help: "Show whether this page was delivered and acknowledged."
+                ).placeholder("ID"),
+                .string("resolve", \.pageToResolve, help: "End this page.").placeholder("ID"),
+                .string("author", \.author, help: "Without a login: who pages. Default: the current user.")
+                    .short("a"),
+            ],
+            arguments: [.one("receiver", \.argument, help: "A schedule or a person.")],
+            action: Tool.page)
+    }
+}
+
 // `amtool page`.
 extension Tool {
     func page() async throws(ToolError) {
@@ -161,42 +199,5 @@ extension OutputFormats {
             "it joins a group that was notified recently, and waits for group_interval\(until)"
         default: obstacle.type + until
         }
-    }
-}
-
-extension ToolOptions {
-    static var page: ToolCommand {
-        leaf(
-            "page",
-            """
-            Page whoever is on call for a schedule, or a person. Prints the ID of the page.
-
-                amtool page db --summary='Checkout cannot write orders' --link=https://status.example.org/42
-                amtool page --status=ID
-                amtool page --resolve=ID
-
-            The page is the alert ManualPage. It is sent at once, and escalates until somebody resolves it or for a day.
-            """,
-            flags: [
-                .string(
-                    "summary", \.summary,
-                    help: "What is wrong, in at most \(ManualPage.maxSummaryLength) characters."
-                ).short("s"),
-                .string("link", \.link, help: "An HTTP or HTTPS URL with details."),
-                .toggle("dry-run", \.isDryRun, help: "Only show who would be notified and when."),
-                .toggle(
-                    "require-recipient", \.requiresRecipient,
-                    help: "Create no page and fail if nobody would be notified before it times out."),
-                .string(
-                    "request-id", \.requestID,
-                    help: "Requests with the same ID make one page. Default: a random one."),
-                .string(
-                    "status", \.pageToShow, help: "Show whether this page was delivered and acknowledged."
-                ).placeholder("ID"),
-                .string("resolve", \.pageToResolve, help: "End this page.").placeholder("ID"),
-                .string("author", \.author, help: "Without a login: who pages. Default: the current user.")
-                    .short("a"),
-            ],
-            arguments: [.one("receiver", \.argument, help: "A schedule or a person.")])
     }
 }

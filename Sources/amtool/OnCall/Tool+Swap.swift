@@ -2,6 +2,40 @@ import AMClient
 import AMCore
 import AMText
 
+extension ToolCommand {
+    static var onCallSwap: ToolCommand {
+        leaf(
+            "swap",
+            """
+            Let two people exchange their shifts in a range of time. Prints the ID.
+
+                amtool oncall swap phone-1 phone-2 -r on-call --start='2026-05-04 09:00' --end='2026-05-18 09:00'
+
+            `amtool silence expire ID` undoes the whole swap.
+            """,
+            flags: [
+                .string("receiver", \.receiver, help: "The schedule.").short("r"),
+                .string("start", \.start, help: "From this time: \(timeForms). Default: now."),
+                .string(
+                    "end", \.end, help: "Until this time, at most 90 days later; a date alone means 00:00."),
+                .string(
+                    "other-receiver", \.otherReceiver, help: "The second person's schedule, if it differs."),
+                .string(
+                    "other-start", \.otherStart,
+                    help: "The start of the second person's range, if it differs."),
+                .string("other-end", \.otherEnd, help: "The end of that range."),
+                .toggle("dry-run", \.isDryRun, help: "Only show who would have the shifts."),
+                .string("author", \.author, help: "The author. Default: the current user.").short("a"),
+                .string("comment", \.comment, help: "A note for the others.").short("c"),
+            ],
+            arguments: [
+                .one("member", \.argument, isRequired: true, help: "The receiver of the first person."),
+                .one("other", \.secondArgument, isRequired: true, help: "The receiver of the second person."),
+            ],
+            action: Tool.swapShifts)
+    }
+}
+
 // `amtool oncall swap`.
 extension Tool {
     func swapShifts() async throws(ToolError) {
@@ -48,38 +82,5 @@ extension OutputFormats {
         return table(
             ([["Receiver", "On Call", "Starts At", "Ends At"]] + rows).map { $0.map { FittedTable.Cell($0) } }
         )
-    }
-}
-
-extension ToolOptions {
-    static var swapShifts: ToolCommand {
-        leaf(
-            "swap",
-            """
-            Let two people exchange their shifts in a range of time. Prints the ID.
-
-                amtool oncall swap phone-1 phone-2 -r on-call --start='2026-05-04 09:00' --end='2026-05-18 09:00'
-
-            `amtool silence expire ID` undoes the whole swap.
-            """,
-            flags: [
-                .string("receiver", \.receiver, help: "The schedule.").short("r"),
-                .string("start", \.start, help: "From this time: \(timeForms). Default: now."),
-                .string(
-                    "end", \.end, help: "Until this time, at most 90 days later; a date alone means 00:00."),
-                .string(
-                    "other-receiver", \.otherReceiver, help: "The second person's schedule, if it differs."),
-                .string(
-                    "other-start", \.otherStart,
-                    help: "The start of the second person's range, if it differs."),
-                .string("other-end", \.otherEnd, help: "The end of that range."),
-                .toggle("dry-run", \.isDryRun, help: "Only show who would have the shifts."),
-                .string("author", \.author, help: "The author. Default: the current user.").short("a"),
-                .string("comment", \.comment, help: "A note for the others.").short("c"),
-            ],
-            arguments: [
-                .one("member", \.argument, isRequired: true, help: "The receiver of the first person."),
-                .one("other", \.secondArgument, isRequired: true, help: "The receiver of the second person."),
-            ])
     }
 }

@@ -4,7 +4,7 @@ import AMText
 /// The values of flags from settings files.
 struct SettingsFile {
     /// The old name of the key `require-comment`.
-    static let oldRequireComment = "comment_required"
+    private static let oldRequireComment = "comment_required"
     private static let url = "alertmanager.url"
 
     /// A key, and the file that has it.
@@ -52,10 +52,10 @@ struct SettingsFile {
         ]
     }
 
-    /// Warnings about unknown keys.
-    func warnings(knowing known: () -> Set<String>) -> [String] {
+    /// Warnings about keys that are neither the long name of a flag nor the old name of `require-comment`.
+    func warnings(knowing flagNames: () -> [String]) -> [String] {
         guard !entries.isEmpty else { return [] }
-        let names = known()
+        let names: Set<String> = Set(flagNames() + [Self.oldRequireComment])
         return entries.filter { !names.contains($0.key) }.map {
             "\($0.file): the key \(Quote.quote($0.key)) is unknown"
         }

@@ -38,7 +38,3 @@ extension Tool {
         return try time(text)
     }
 }
-
-extension ToolOptions {
-    static let timeForms = "2h, 18:00, '2006-01-02 15:04' in local time, or RFC 3339"
-}

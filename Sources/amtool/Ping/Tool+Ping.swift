@@ -2,6 +2,20 @@ import AMBytes
 import AMClient
 import AMText
 
+extension ToolCommand {
+    static var ping: ToolCommand {
+        leaf(
+            "ping",
+            """
+            Check that the server responds.
+
+            Any HTTP status or TLS alert counts, so no route prefix and no credentials are needed. It sends \
+            no credentials, uses no proxy and does not verify the server's certificate.
+            """,
+            action: Tool.ping)
+    }
+}
+
 // `amtool ping`, which is the health check of the container image.
 extension Tool {
     /// Succeeds on any HTTP or TLS response. The health check does not know the server's flags, so a route
@@ -36,18 +50,5 @@ extension Tool {
     private static func isResponse(_ failure: TransportFailure) -> Bool {
         failure.cause.hasPrefix("remote error: tls:")
             || failure.cause.hasPrefix("http: server gave HTTP response")
-    }
-}
-
-extension ToolOptions {
-    static var ping: ToolCommand {
-        leaf(
-            "ping",
-            """
-            Check that the server responds.
-
-            Any HTTP status or TLS alert counts, so no route prefix and no credentials are needed. It sends \
-            no credentials, uses no proxy and does not verify the server's certificate.
-            """)
     }
 }

@@ -1,6 +1,18 @@
 import AMClient
 import AMText
 
+extension ToolCommand {
+    static var shadow: ToolCommand {
+        leaf(
+            "shadow",
+            """
+            Show where a server with --shadow differs from its cluster. Exit with 1 if you must act \
+            on that, and with 2 if it has compared nothing.
+            """,
+            action: Tool.showShadow)
+    }
+}
+
 // `amtool shadow`.
 extension Tool {
     /// Exits with 1 if there is something to act on, and with 2 if nothing was compared.
@@ -33,16 +45,5 @@ extension Tool {
         if shadow.same == 0 {
             throw ToolError("no notification has been compared yet", hasBlankLine: false, code: 2)
         }
-    }
-}
-
-extension ToolOptions {
-    static var shadow: ToolCommand {
-        leaf(
-            "shadow",
-            """
-            Show where a server with --shadow differs from its cluster. Exit with 1 if you must act \
-            on that, and with 2 if it has compared nothing.
-            """)
     }
 }

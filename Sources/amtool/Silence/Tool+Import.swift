@@ -1,6 +1,31 @@
 import AMClient
 import AMText
 
+extension ToolCommand {
+    static var silenceImport: ToolCommand {
+        leaf(
+            "import",
+            "Create silences from the JSON of `amtool silence export`. Prints their IDs.",
+            flags: [
+                .toggle("force", \.createsAll, help: "Create new silences, even if the IDs exist.").short(
+                    "f"),
+                .value(
+                    "worker", \.workers, default: "32",
+                    help: "The number of parallel requests. 0: the default."
+                ) { text in
+                    // Go's parser accepts fractions and truncates them.
+                    let number = try GoNumber.parseTruncated(text)
+                    if number < 0 { throw FlagError("--worker must not be negative") }
+                    return number == 0 ? 32 : number
+                }.short("w"),
+            ],
+            arguments: [
+                .one("input-file", \.argument, help: "The file. Default: standard input.")
+            ],
+            action: Tool.importSilences)
+    }
+}
+
 // `amtool silence import`.
 extension Tool {
     /// Source: cli/silence_import.go.

@@ -3,7 +3,28 @@ import AMNotify
 import AMTemplate
 import AMText
 
-// `amtool template`.
+extension ToolCommand {
+    static var templateRender: ToolCommand {
+        leaf(
+            "render", "Render a text with templates and print the result.",
+            flags: [
+                .strings(
+                    "template.glob", \.templateGlobs, help: "Template files. Can be repeated."
+                )
+                .required(),
+                .string("template.text", \.templateText, help: "The text to render.").required(),
+                .value(
+                    "template.type", \.templateType, default: "text", help: "text or html.",
+                    parse: FlagError.oneOf(["html", "text"])),
+                .string(
+                    "template.data", \.templateDataFile,
+                    help: "A JSON file with the data of the templates. Default: an example."),
+            ],
+            action: Tool.renderTemplate)
+    }
+}
+
+// `amtool template render`.
 extension Tool {
     /// Source: cli/template_render.go.
     func renderTemplate() throws(ToolError) {

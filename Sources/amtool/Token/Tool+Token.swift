@@ -3,6 +3,15 @@ import AMClient
 import AMConfig
 import AMText
 
+extension ToolCommand {
+    static var token: ToolCommand {
+        leaf(
+            "token", "Print a new token, and then its line for --web.access-file.",
+            arguments: [.one("name", \.argument, isRequired: true, help: "The name that grants call it by.")],
+            action: Tool.makeToken)
+    }
+}
+
 // Tokens of `--web.access-file`: `amtool token` makes one, and all commands send one.
 extension Tool {
     private static let tokenVariable = "ALERTMANAGER_TOKEN"

@@ -4,21 +4,28 @@ import AMCore
 import AMNotify
 import AMText
 
-// `amtool inbound`.
-extension Tool {
-    func showInboundURL() async throws(ToolError) {
-        let client = try await client()
-        do throws(ClientError) {
-            write(try await client.inboundURL(options.argument) + "\n")
-        } catch {
-            guard error.kind == .refused(status: 404) else { throw ToolError(error.description) }
-            throw ToolError(
-                error.message.hasPrefix("404")
-                    ? "this needs AMServer's inbound webhooks, which the server at this URL does not have"
-                    : error.message)
-        }
+extension ToolCommand {
+    static var inboundTest: ToolCommand {
+        leaf(
+            "test",
+            """
+            Print the alerts that a body becomes, and their receivers. Needs no server. Exit code 1: \
+            the body cannot be parsed, or the server would reject it.
+            """,
+            flags: [.string("config.file", \.configFile, help: "The configuration.").required()]
+                + additionFlags,
+            arguments: [
+                webhookName,
+                .one(
+                    "body", \.secondArgument,
+                    help: "A file with JSON or a form. Default: standard input."),
+            ],
+            action: Tool.testInbound)
     }
+}
 
+// `amtool inbound test`.
+extension Tool {
     func testInbound() throws(ToolError) {
         let (webhook, router) = try inboundWebhook(named: options.argument)
         let body = try inboundBody()
@@ -101,36 +108,5 @@ private struct RoutedAlert {
         out.textIfAny("generatorURL", alert.generatorURL)
         out.objects("receivers", receivers.map { JSONObject(sorting: [("name", $0)]) })
         return out
-    }
-}
-
-extension ToolOptions {
-    static var inbound: ToolCommand {
-        let name = ToolCommand.Argument.one(
-            "name", \.argument, isRequired: true, help: "The name of the entry in inbound_webhooks.")
-        return group(
-            "inbound", "Try inbound webhooks, and print their URLs.",
-            [
-                leaf(
-                    "test",
-                    """
-                    Print the alerts that a body becomes, and their receivers. Needs no server. Exit code 1: \
-                    the body cannot be parsed, or the server would reject it.
-                    """,
-                    flags: [.string("config.file", \.configFile, help: "The configuration.").required()]
-                        + additionFlags,
-                    arguments: [
-                        name,
-                        .one(
-                            "body", \.secondArgument,
-                            help: "A file with JSON or a form. Default: standard input."),
-                    ]),
-                leaf(
-                    "url",
-                    """
-                    Print the signed URL of an inbound webhook. It is for services that cannot set headers. \
-                    Whoever has it can send alerts through this webhook.
-                    """, arguments: [name]),
-            ])
     }
 }

@@ -2,33 +2,27 @@ import AMClient
 import AMCore
 import AMText
 
-// `amtool alert`.
-extension Tool {
-    /// Source: cli/alert_query.go.
-    func queryAlerts() async throws(ToolError) {
-        var query = AlertQuery()
-        let states = [
-            options.showsActive, options.showsSilenced, options.showsInhibited, options.showsUnprocessed,
-        ]
-        query.showsActive = options.showsActive || !states.contains(true)
-        query.showsSilenced = options.showsSilenced
-        query.showsInhibited = options.showsInhibited
-        query.showsUnprocessed = options.showsUnprocessed
-        query.receiver = options.receiver
-        query.filters = try filters()
-        let client = try await client()
-        let asked = query
-        let alerts = try await ask { () async throws(ClientError) in try await client.alerts(asked) }
-        write(originalFormats.text(alerts), isPainted: true)
-        if alerts.isEmpty, system.isTerminal(1), let word = options.arguments.first,
-            ["list", "ls", "show"].contains(word)
-        {
-            warn(
-                "Warning: \(word) was taken for the name of an alert. `amtool alert` shows all active alerts."
-            )
-        }
+extension ToolCommand {
+    static var alertAdd: ToolCommand {
+        leaf(
+            "add", "Send an alert.",
+            flags: [
+                .string("generator-url", \.generatorURL, help: "The URL of the alert's source."),
+                .string("start", \.start, help: "When the alert started: 2006-01-02T15:04:05Z."),
+                .string("end", \.end, help: "When the alert ends: \(timeForms)."),
+                annotation,
+            ],
+            arguments: [
+                all(
+                    "labels",
+                    "Labels name=value. A first argument without = is the name of the alert.")
+            ],
+            action: Tool.addAlert)
     }
+}
 
+// `amtool alert add`.
+extension Tool {
     /// Source: cli/alert_add.go.
     func addAlert() async throws(ToolError) {
         let labels = try Self.labels(
