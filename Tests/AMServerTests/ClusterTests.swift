@@ -234,10 +234,10 @@ import Testing
         var random = SystemRandomNumberGenerator()
         let early = ULID.make(at: Timestamp(seconds: 1_700_000_000), using: &random)
         let known = ULID.make(at: Timestamp(seconds: 1_469_918_176, nanoseconds: 385_000_000), using: &random)
-        let facts = [
-            name.utf8.count == 26, early < name, known.hasPrefix("01ARYZ6S41"), info == 1,
-            !node.log.messages.contains { $0.contains("unable to join") },
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(facts) \(name) \(known)")
+        #expect(name.utf8.count == 26)
+        #expect(early < name)
+        #expect(known.hasPrefix("01ARYZ6S41"))
+        #expect(info == 1)
+        #expect(!node.log.messages.contains { $0.contains("unable to join") })
     }
 }

@@ -59,14 +59,13 @@ import Testing
     @Test func `process metrics are plausible`() {
         let snapshot = ProcessReader.snapshot()
         let now = Double(SystemClock.now().wall.seconds)
-        let facts = [
-            snapshot.cpuSeconds.map { $0 >= 0 && $0 < 100_000 },
-            snapshot.startTime.map { $0 > now - 864_000 && $0 < now + 5 },
-            snapshot.residentMemory.map { $0 > 1e6 && $0 < 1e11 },
-            snapshot.virtualMemory.map { $0 > 1e6 }, snapshot.openFiles.map { $0 >= 3 && $0 < 1e6 },
-            snapshot.maxFiles.map { $0 >= 3 }, snapshot.virtualMemoryMax.map { $0 > 0 },
-        ]
-        #expect(facts.allSatisfy { $0 == true }, "\(snapshot)")
+        #expect(snapshot.cpuSeconds.map { $0 >= 0 && $0 < 100_000 } == true, "\(snapshot)")
+        #expect(snapshot.startTime.map { $0 > now - 864_000 && $0 < now + 5 } == true, "\(snapshot)")
+        #expect(snapshot.residentMemory.map { $0 > 1e6 && $0 < 1e11 } == true, "\(snapshot)")
+        #expect(snapshot.virtualMemory.map { $0 > 1e6 } == true, "\(snapshot)")
+        #expect(snapshot.openFiles.map { $0 >= 3 && $0 < 1e6 } == true, "\(snapshot)")
+        #expect(snapshot.maxFiles.map { $0 >= 3 } == true, "\(snapshot)")
+        #expect(snapshot.virtualMemoryMax.map { $0 > 0 } == true, "\(snapshot)")
     }
 
     @Test func `time zones are found by their names`() {

@@ -60,16 +60,19 @@ import Testing
         let third = try TestNode(Self.plain, in: folder)
         let merged = try await Self.comments(third)
         third.server.stop()
-        let facts = [
-            found == ["one", "two"], entries == 1, left == ["one", "own", "two"], log == [entry],
-            kept == left, merged == ["changed", "own", "two"],
+        #expect(found == ["one", "two"])
+        #expect(entries == 1)
+        #expect(left == ["one", "own", "two"])
+        #expect(log == [entry])
+        #expect(kept == left)
+        #expect(merged == ["changed", "own", "two"])
+        #expect(
             first.log.messages.contains(
-                "\(Self.taken) files=\"[nflog silences]\" silences=2 log_entries=1 known_or_expired=0"),
-            !second.log.messages.contains { $0.hasPrefix(Self.taken) },
+                "\(Self.taken) files=\"[nflog silences]\" silences=2 log_entries=1 known_or_expired=0"))
+        #expect(!second.log.messages.contains { $0.hasPrefix(Self.taken) })
+        #expect(
             third.log.messages.contains(
-                "\(Self.taken) files=[silences] silences=1 log_entries=0 known_or_expired=1"),
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(facts) \(found) \(left) \(merged) \(first.log.messages)")
+                "\(Self.taken) files=[silences] silences=1 log_entries=0 known_or_expired=1"))
     }
 
     @Test func `the state files are written while the server runs, and counted`() async throws {
@@ -88,10 +91,9 @@ import Testing
         while try await node.metric(errors) == 0 { node.folder.makeFolder("data/nflog.amserver-new") }
         node.server.stop()
         let line = "ERROR \"Running maintenance failed\" component=nflog"
-        let facts = [
-            size > 0, count > 0, node.log.messages.contains { $0.hasPrefix(line) },
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(facts)")
+        #expect(size > 0)
+        #expect(count > 0)
+        #expect(node.log.messages.contains { $0.hasPrefix(line) })
     }
 
     @Test func `export-state writes the state of a stopped server`() async throws {
@@ -110,15 +112,15 @@ import Testing
         let stopped = export(data)
         let nowhere = export(target.path + "/none")
         let silences = try ClusterCodec.decodeSilences(target.read("silences")).map(\.comment)
-        let facts = [
-            running.code == 1,
+        #expect(running.code == 1)
+        #expect(
             running.problem
-                == "\(data) is in use by another process (pid \(getpid()) on host \(HostName.current()))",
-            stopped.code == 0, silences == ["exported"],
-            String(decoding: stopped.out, as: UTF8.self).hasPrefix("\(target.path)/silences: 1 records, "),
-            nowhere.problem == "open \(target.path)/none/amserver.db: no such file or directory",
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(facts) \(running) \(stopped) \(nowhere)")
+                == "\(data) is in use by another process (pid \(getpid()) on host \(HostName.current()))")
+        #expect(stopped.code == 0)
+        #expect(silences == ["exported"])
+        #expect(
+            String(decoding: stopped.out, as: UTF8.self).hasPrefix("\(target.path)/silences: 1 records, "))
+        #expect(nowhere.problem == "open \(target.path)/none/amserver.db: no such file or directory")
     }
 
     @Test(.needsRoot)

@@ -23,13 +23,16 @@ import Testing
         let seen = try await node.get("/api/v2/silences").text
         let muted = try await node.get("/api/v2/alerts?active=false").text
         node.server.stop()
-        let facts = [
-            ready.status == 200, posted == .init(status: 200, text: ""), listed.contains("\"Up\""),
-            notification?.method == "POST", notification?.target == "/hook",
-            notification.map { String(decoding: $0.body, as: UTF8.self).contains("\"alertname\":\"Up\"") }
-                ?? false,
-            silenced.status == 200, seen.contains("\"comment\":\"c\""), muted.contains("\"suppressed\""),
-        ]
+        #expect(ready.status == 200)
+        #expect(posted == .init(status: 200, text: ""))
+        #expect(listed.contains("\"Up\""))
+        #expect(notification?.method == "POST")
+        #expect(notification?.target == "/hook")
+        let body: String = notification.map { String(decoding: $0.body, as: UTF8.self) } ?? ""
+        #expect(body.contains("\"alertname\":\"Up\""))
+        #expect(silenced.status == 200)
+        #expect(seen.contains("\"comment\":\"c\""))
+        #expect(muted.contains("\"suppressed\""))
         let address = node.server.addresses[0]
         let lines = [
             "INFO \"Listening on\" address=\(address)",
@@ -37,7 +40,7 @@ import Testing
             "INFO \"Shutting down gracefully\"",
             "INFO \"Received shutdown signal, exiting gracefully...\"",
         ]
-        #expect(facts.allSatisfy { $0 } && node.log.messages == lines, "\(facts) \(node.log.messages)")
+        #expect(node.log.messages == lines)
     }
 
     @Test func `a request sees everything that was answered before it`() async throws {
@@ -69,11 +72,11 @@ import Testing
         let next = await receiver.next()
         second.server.stop()
         let body = next.map { String(decoding: $0.body, as: UTF8.self) } ?? ""
-        let facts = [
-            notification?.target == "/hook", alerts.contains("\"Up\""), silences.contains("\"kept\""),
-            next?.target == "/second", body.contains("\"alertname\":\"New\""),
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(facts) \(body)")
+        #expect(notification?.target == "/hook")
+        #expect(alerts.contains("\"Up\""))
+        #expect(silences.contains("\"kept\""))
+        #expect(next?.target == "/second")
+        #expect(body.contains("\"alertname\":\"New\""))
     }
 
     @Test func `a reload applies a valid configuration and ignores an invalid one`() async throws {
@@ -103,13 +106,15 @@ import Testing
             "ERROR \"one or more config change subscribers faile",
         ]
         let text = "failed to reload config: undefined receiver \"nobody\" used in route\n"
-        let facts = [
-            bad == .init(status: 500, text: text), unusable == 500, errors.map(String.init) == expected,
-            failed == 0, kept == before,
-            statuses == Array(repeating: 200, count: 12), works == 1, after != before,
-            notification?.target == "/new",
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(facts) \(bad) \(statuses) \(errors)")
+        #expect(bad == .init(status: 500, text: text))
+        #expect(unusable == 500)
+        #expect(errors.map(String.init) == expected)
+        #expect(failed == 0)
+        #expect(kept == before)
+        #expect(statuses == Array(repeating: 200, count: 12))
+        #expect(works == 1)
+        #expect(after != before)
+        #expect(notification?.target == "/new")
     }
 
     @Test func `while the disk is full, silences are refused and alerts accepted, and later all is written`()
@@ -146,13 +151,17 @@ import Testing
         let recovered = try journal.load()
         journal.close()
         let names = recovered.silences.values.flatMap { $0.matcherSets.joined() }.map { "\($0)" }
-        let facts = [
-            first.status == 200, second.status == 200, refused.status == 503, shown > 1 << 20, failures > 0,
-            healthy == 1, names.contains { $0.contains("Kept") }, recovered.alerts.count >= 1,
-            node.log.messages.contains { $0.hasPrefix("ERROR \"The journal cannot be written") },
-            node.log.messages.contains { $0.hasPrefix("INFO \"The journal works again") },
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(facts) \(node.log.messages.map { $0.prefix(120) })")
+        #expect(first.status == 200)
+        #expect(second.status == 200)
+        #expect(refused.status == 503)
+        #expect(shown > 1 << 20)
+        #expect(failures > 0)
+        #expect(healthy == 1)
+        #expect(names.contains { $0.contains("Kept") })
+        #expect(recovered.alerts.count >= 1)
+        let lines: [Substring] = node.log.messages.map { $0.prefix(120) }
+        #expect(lines.contains { $0.hasPrefix("ERROR \"The journal cannot be written") })
+        #expect(lines.contains { $0.hasPrefix("INFO \"The journal works again") })
     }
 
     @Test func `the metrics include those of the journal`() async throws {

@@ -65,20 +65,20 @@ import Testing
         let posted = try await node.post("During")
         let isNotified = await Self.isNotified(of: "During", receiver)
         let refused = try await node.silence("New")
-        let facts = [
-            before != nil, posted.status == 200, isNotified, refused.status == 503,
-            try await Self.comments(node) == ["Old"],
-            try await node.get("/api/v2/alerts").text.contains("Before"),
-            try await node.metric("amserver_journal_healthy") == 0,
-            try await node.get("/-/ready").status == 200,
-            node.log.messages.contains { $0.hasPrefix("ERROR \"The journal cannot be written") },
-        ]
+        #expect(before != nil)
+        #expect(posted.status == 200)
+        #expect(isNotified)
+        #expect(refused.status == 503)
+        #expect(try await Self.comments(node) == ["Old"])
+        #expect(try await node.get("/api/v2/alerts").text.contains("Before"))
+        #expect(try await node.metric("amserver_journal_healthy") == 0)
+        #expect(try await node.get("/-/ready").status == 200)
+        #expect(node.log.messages.contains { $0.hasPrefix("ERROR \"The journal cannot be written") })
         unlink(lock)
         try await Self.keptSilence(node, "New")
         let left = try Self.killed(node)
         let healthy = try await node.metric("amserver_journal_healthy")
         node.server.stop()
-        #expect(facts.allSatisfy { $0 }, "\(facts) \(node.log.messages)")
         #expect(left.silences.values.map(\.comment).sorted() == ["New", "Old"] && left.alerts.count == 2)
         #expect(healthy == 1)
     }

@@ -47,16 +47,18 @@ import Testing
         node.server.stop()
         let failure = "failed to parse templates: template: b.tmpl:2: missing value for if"
         let failed = node.log.messages.filter { $0.contains("failed to render route label") }
-        let facts = [
-            notification.contains(#""routeLabels":{"both":"Up/x","plain":"x"},"#),
-            groups.contains(#""routeLabels":{"both":"Up/x","plain":"x"}"#),
-            bad.status == 500 && bad.text.contains(failure), good == 200,
-            after.contains(#""routeLabels":{"both":"new/x","plain":"x"}"#),
-            failed.count == 1 && failed[0].hasPrefix("ERROR") && failed[0].contains("label=broken"),
+        #expect(notification.contains(#""routeLabels":{"both":"Up/x","plain":"x"},"#))
+        #expect(groups.contains(#""routeLabels":{"both":"Up/x","plain":"x"}"#))
+        #expect(bad.status == 500)
+        #expect(bad.text.contains(failure))
+        #expect(good == 200)
+        #expect(after.contains(#""routeLabels":{"both":"new/x","plain":"x"}"#))
+        #expect(failed.count == 1)
+        #expect(failed.allSatisfy { $0.hasPrefix("ERROR") })
+        #expect(failed.allSatisfy { $0.contains("label=broken") })
+        #expect(
             metrics.contains(
-                "alertmanager_notification_template_fallbacks_total{integration=\"webhook\"} 0\n"),
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(facts) \(bad) \(notification) \(groups) \(node.log.messages)")
+                "alertmanager_notification_template_fallbacks_total{integration=\"webhook\"} 0\n"))
     }
 
     @Test func `a start with an invalid template file fails`() throws {

@@ -136,16 +136,16 @@ import Testing
         folder.write("nflog", [])
         let empty = SnapshotFiles(directory: folder.path).read(known: SnapshotFileStamps(), at: Self.now)
         let texts = odd?.damages.map { $0.text.replacing(folder.path, with: "DIR") }
-        let facts = [
+        #expect(
             texts == [
                 "read DIR/nflog: is a directory", "open DIR/silences: too many levels of symbolic links",
-            ],
-            names == ["nflog.damaged-20261121T120108Z", "silences.damaged-20261121T120108Z"],
-            large?.state.silences.count == 4, large?.damages.first?.aside == names[1] + "-2",
-            pipe?.damages.first?.text == "read \(folder.path)/nflog: not a regular file",
-            empty?.names == ["nflog"], empty?.damages == [],
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(facts) \(texts ?? []) \(names)")
+            ])
+        #expect(names == ["nflog.damaged-20261121T120108Z", "silences.damaged-20261121T120108Z"])
+        #expect(large?.state.silences.count == 4)
+        #expect(large?.damages.first?.aside == names[1] + "-2")
+        #expect(pipe?.damages.first?.text == "read \(folder.path)/nflog: not a regular file")
+        #expect(empty?.names == ["nflog"])
+        #expect(empty?.damages == [])
     }
 
     @Test func `a file that was never read is kept when it is replaced`() throws {

@@ -58,14 +58,16 @@ import Testing
         let anew: [Change] = [.alive(.epoch)] + whole.silences.values.map { .silence($0) }
         try journal.rewrite { put in put(anew) }
         try journal.commit([.dropGroup(number: 1)])
-        let facts = [
-            text == "open \(folder.path)/amserver.lock: no such file or directory", state == whole,
-            isUntouched,
-            refused == [text, text], missed == [], journal.failure == nil, journal.isHealthy,
-            journal.damagedFiles == 0, notices == ["The journal was read, but cannot be written"],
-        ]
+        #expect(text == "open \(folder.path)/amserver.lock: no such file or directory")
+        #expect(state == whole)
+        #expect(isUntouched)
+        #expect(refused == [text, text])
+        #expect(missed == [])
+        #expect(journal.failure == nil)
+        #expect(journal.isHealthy)
+        #expect(journal.damagedFiles == 0)
+        #expect(notices == ["The journal was read, but cannot be written"])
         journal.close()
-        #expect(facts.allSatisfy { $0 }, "\(facts) \(refused) \(notices)")
         #expect(try folder.recovered() == JournalContents(anew))
     }
 
@@ -84,12 +86,10 @@ import Testing
         try journal.probe()
         try journal.rewrite { put in put([.alive(.epoch)]) }
         journal.close()
-        let facts = [
-            text?.hasPrefix("\(folder.path)/amserver.db: database or disk is full") == true, state == whole,
-            refused != nil,
-            journal.damagedFiles == 0,
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(facts) \(text ?? "")")
+        #expect(text?.hasPrefix("\(folder.path)/amserver.db: database or disk is full") == true)
+        #expect(state == whole)
+        #expect(refused != nil)
+        #expect(journal.damagedFiles == 0)
         #expect(try folder.recovered() == JournalContents([.alive(.epoch)]))
     }
 
@@ -113,12 +113,15 @@ import Testing
         let aside = folder.names.first { $0.contains("damaged") && !$0.contains("-wal") } ?? ""
         let other = TestFolder()
         other.write("amserver.db", folder.read(aside))
-        let facts = [
-            first == JournalContents(), isBroken, isUnread, missed == whole, isStillUnread, !journal.isUnread,
-            try other.recovered() == whole, journal.damagedFiles == 0,
-        ]
+        #expect(first == JournalContents())
+        #expect(isBroken)
+        #expect(isUnread)
+        #expect(missed == whole)
+        #expect(isStillUnread)
+        #expect(!journal.isUnread)
+        #expect(try other.recovered() == whole)
+        #expect(journal.damagedFiles == 0)
         journal.close()
-        #expect(facts.allSatisfy { $0 }, "\(facts) \(folder.names)")
         #expect(try folder.recovered() == JournalContents([.alive(.epoch)]))
     }
 
@@ -143,15 +146,15 @@ import Testing
         let below = Self.failure { () throws(JournalFailure) in
             _ = try SQLiteJournal.start(directory: folder.path + "/amserver.db/x", at: .epoch)
         }
-        let facts = [
+        #expect(
             inUse
-                == "\(folder.path) is in use by another process (pid \(getpid()) on host \(HostName.current()))",
-            second == "\(folder.path) is in use by another process",
+                == "\(folder.path) is in use by another process (pid \(getpid()) on host \(HostName.current()))"
+        )
+        #expect(second == "\(folder.path) is in use by another process")
+        #expect(
             newer == "\(folder.path)/amserver.db was written by a newer version of AMServer "
-                + "(format 8, this one knows 7)",
-            below == "mkdir \(folder.path)/amserver.db: not a directory",
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(facts) \(second ?? "") \(newer ?? "") \(below ?? "")")
+                + "(format 8, this one knows 7)")
+        #expect(below == "mkdir \(folder.path)/amserver.db: not a directory")
     }
 
     @Test func `a folder in place of the file is set aside`() throws {

@@ -7,9 +7,8 @@ import Testing
 
 /// Encoding and decoding of rows.
 @Suite(.exclusive) struct RowTests {
-    @Test func `each row is read as it was written`() {
+    @Test func `each row is read as it was written`() throws {
         var random = RandomChanges(seed: 31)
-        var wrong: [String] = []
         for _ in 0..<400 {
             let (group, silence, entry) = (random.group(), random.silence(), random.logEntry())
             let groups = random.groups()
@@ -19,16 +18,14 @@ import Testing
             LogEntryRowCodec.writeKey(entry.key, to: &rows[2])
             LogEntryRowCodec.write(entry, to: &rows[3])
             AlertEntry.write(groups: groups, to: &rows[4])
-            let isRight = [
-                rows[0].bytes.withUnsafeBytes { GroupRowCodec.read($0, number: group.number) } == group,
-                rows[1].bytes.withUnsafeBytes { SilenceRowCodec.read($0, id: silence.id) } == silence,
-                rows[2].bytes.withUnsafeBytes { LogEntryRowCodec.key($0) } == entry.key,
-                rows[3].bytes.withUnsafeBytes { LogEntryRowCodec.read($0, key: entry.key) } == entry,
-                Self.groups(in: rows[4].bytes) == groups,
-            ]
-            if isRight.contains(false) { wrong.append("\(isRight)") }
+            try #require(
+                rows[0].bytes.withUnsafeBytes { GroupRowCodec.read($0, number: group.number) } == group)
+            try #require(
+                rows[1].bytes.withUnsafeBytes { SilenceRowCodec.read($0, id: silence.id) } == silence)
+            try #require(rows[2].bytes.withUnsafeBytes { LogEntryRowCodec.key($0) } == entry.key)
+            try #require(rows[3].bytes.withUnsafeBytes { LogEntryRowCodec.read($0, key: entry.key) } == entry)
+            try #require(Self.groups(in: rows[4].bytes) == groups)
         }
-        #expect(wrong == [])
     }
 
     private static func groups(in bytes: [UInt8]) -> [UInt64]? {

@@ -38,12 +38,13 @@ import Testing
                 silences: try files.write(found.state.silences.map { $0.silence() }),
                 entries: try files.write(found.state.entries))
             let again = files.read(known: SnapshotFileStamps(), at: .epoch)
-            let facts = [
-                found.names == ["nflog", "silences"], other.names == ["nflog", "silences"],
-                again?.state.silences == found.state.silences, again?.state.entries == found.state.entries,
-                again?.files == marks, found.state.entries.count > 0, found.state.silences.count > 0,
-            ]
-            if facts.contains(false) { wrong.append("\(entries) \(facts)") }
+            #expect(found.names == ["nflog", "silences"], "\(entries)")
+            #expect(other.names == ["nflog", "silences"], "\(entries)")
+            #expect(again?.state.silences == found.state.silences, "\(entries)")
+            #expect(again?.state.entries == found.state.entries, "\(entries)")
+            #expect(again?.files == marks, "\(entries)")
+            #expect(found.state.entries.count > 0, "\(entries)")
+            #expect(found.state.silences.count > 0, "\(entries)")
         }
         #expect(wrong == [])
     }
@@ -66,12 +67,15 @@ import Testing
         let gone = files.read(known: known, at: .epoch)
         let nowhere = SnapshotFiles(directory: folder.path + "/none").read(
             known: SnapshotFileStamps(), at: .epoch)
-        let facts = [
-            first?.names == ["nflog", "silences"], second == nil, copied == nil,
-            other?.names == ["silences"], other?.state.entries == [], other?.files.entries == known.entries,
-            gone?.names == [], gone?.files == SnapshotFileStamps(), nowhere == nil,
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(facts)")
+        #expect(first?.names == ["nflog", "silences"])
+        #expect(second == nil)
+        #expect(copied == nil)
+        #expect(other?.names == ["silences"])
+        #expect(other?.state.entries == [])
+        #expect(other?.files.entries == known.entries)
+        #expect(gone?.names == [])
+        #expect(gone?.files == SnapshotFileStamps())
+        #expect(nowhere == nil)
     }
 
     @Test func `a failed write names the file and keeps the old one`() throws {
@@ -98,10 +102,8 @@ import Testing
         let recovered = try again.load()
         try again.commit([.stateFiles(marks)])
         again.close()
-        let facts = [
-            recovered.alerts.count == 2, try folder.recovered().stateFiles == marks,
-            again.damagedFiles == 0,
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(facts)")
+        #expect(recovered.alerts.count == 2)
+        #expect(try folder.recovered().stateFiles == marks)
+        #expect(again.damagedFiles == 0)
     }
 }

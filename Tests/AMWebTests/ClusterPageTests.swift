@@ -56,11 +56,9 @@ import Testing
             {"address":"127.0.0.1:9095","name":"alpha"},{"address":"127.0.0.1:9094","name":"bravo"},\
             {"address":"127.0.0.1:9096","name":"charlie"}
             """
-        let facts = [
-            before == "{\"cluster\":{\"name\":\"bravo\",\"peers\":[\(peers)],\"status\":\"settling\"} }}\n",
-            after.contains("\"status\":\"ready\"}"),
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(before) \(after)")
+        #expect(
+            before == "{\"cluster\":{\"name\":\"bravo\",\"peers\":[\(peers)],\"status\":\"settling\"} }}\n")
+        #expect(after.contains("\"status\":\"ready\"}"))
     }
 
     @Test func `warnings come last in the status, and only if there are any`() throws {
