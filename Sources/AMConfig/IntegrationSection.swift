@@ -25,17 +25,26 @@ package protocol IntegrationSection: Sendable, Hashable {
     /// Whether only AMServer accepts the key `timeout` for this kind of integration. Ignored if `section`
     /// declares its own `timeout` key.
     static var isTimeoutOwn: Bool { get }
+    /// Whether a message interrupts its recipient, as a call or a pager does. False for what is only read, such
+    /// as a chat or an email. `make docs` writes it into the web interface, whose report counts pages.
+    static var rings: Bool { get }
+    /// The definitions of the built-in templates named `KIND.default.…`. Empty if the kind has none.
+    static var defaultTemplates: String { get }
     /// Whether notifications about resolved alerts are sent.
     var sendResolved: Bool { get }
     /// Identifies the server that the entry sends to, such as its host name. Entries of one kind with the
-    /// same server are assumed to fail together. The value may be secret, and is only compared.
+    /// same server are assumed to fail together, so it is empty for a service that only its vendor hosts. If
+    /// the URL is read from a file, the file's path identifies the server. The value may be secret, and is only
+    /// compared.
     var server: String { get }
-    /// The minimum interval between messages if the entry does not set `pause`.
+    /// The minimum interval between messages if the entry does not set `pause`. It follows from how often the
+    /// service lets a bot or an account post, and `check-config` reports a shorter `pause`.
     static var defaultPause: GoDuration { get }
     /// The default pause, for kinds where it depends on the entry's settings.
     var defaultPause: GoDuration { get }
     /// Identifies the recipient, such as a chat's webhook URL. Entries of one kind with the same destination
-    /// share one minimum interval (`pause`). Nil if the pause is not shared. The value may be secret.
+    /// share one minimum interval (`pause`). Nil if the pause is not shared. If the destination is read from a
+    /// file, the file's path identifies it. The value may be secret.
     var destination: String? { get }
     /// Queued messages with a higher priority are sent first. The default is 0.
     var queuePriority: Int { get }
@@ -73,10 +82,7 @@ extension IntegrationSection {
     package static var opensIncidents: Bool { false }
     package static var isOwn: Bool { false }
     package static var isTimeoutOwn: Bool { true }
-    package var server: String { "" }
-    package static var defaultPause: GoDuration { .zero }
     package var defaultPause: GoDuration { Self.defaultPause }
-    package var destination: String? { nil }
     package var queuePriority: Int { 0 }
     package var sender: String? { nil }
     package var ackDuration: GoDuration? { nil }
@@ -93,6 +99,8 @@ package final class IntegrationKind<Integration: Sendable>: Sendable {
     /// The key of its list in a receiver, such as `slack_configs`.
     var key: String { name + "_configs" }
     let isOwn: Bool
+    let rings: Bool
+    package let defaultTemplates: String
     /// The keys of an entry. In the order of printing.
     package let keys: @Sendable () -> [String]
     let list: FieldType<[(any ReceiverEntry)?]>
@@ -117,6 +125,8 @@ package final class IntegrationKind<Integration: Sendable>: Sendable {
         typealias Written = SharedKeys<Entry>
         name = Entry.kind
         isOwn = Entry.isOwn
+        rings = Entry.rings
+        defaultTemplates = Entry.defaultTemplates
         keys = { Written.section.fields.map(\.key) }
         nullError = Entry.nullError
         globalFields = Entry.globalFields

@@ -318,6 +318,9 @@ static const unsigned char ui_js_model_permission_js[] = {
 static const unsigned char ui_js_model_pins_js[] = {
 #embed "ui/js/model/pins.js"
 };
+static const unsigned char ui_js_model_quiet_kinds_js[] = {
+#embed "ui/js/model/quiet-kinds.js"
+};
 static const unsigned char ui_js_model_records_js[] = {
 #embed "ui/js/model/records.js"
 };
@@ -633,6 +636,7 @@ static const am_webui_file files[] = {
     {"js/model/paging.js", "text/javascript; charset=utf-8", ui_js_model_paging_js, sizeof ui_js_model_paging_js},
     {"js/model/permission.js", "text/javascript; charset=utf-8", ui_js_model_permission_js, sizeof ui_js_model_permission_js},
     {"js/model/pins.js", "text/javascript; charset=utf-8", ui_js_model_pins_js, sizeof ui_js_model_pins_js},
+    {"js/model/quiet-kinds.js", "text/javascript; charset=utf-8", ui_js_model_quiet_kinds_js, sizeof ui_js_model_quiet_kinds_js},
     {"js/model/records.js", "text/javascript; charset=utf-8", ui_js_model_records_js, sizeof ui_js_model_records_js},
     {"js/model/report.js", "text/javascript; charset=utf-8", ui_js_model_report_js, sizeof ui_js_model_report_js},
     {"js/model/routes.js", "text/javascript; charset=utf-8", ui_js_model_routes_js, sizeof ui_js_model_routes_js},

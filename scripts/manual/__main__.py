@@ -1,4 +1,5 @@
-"""Writes the parts of the manual between `<!-- generated: NAME … -->` and `<!-- end -->`, and the schema.
+"""Writes the parts of the manual between `<!-- generated: NAME … -->` and `<!-- end -->`, the schema, and the
+web interface's list of integrations that do not ring.
 
     manual [--check] [FOLDER]
 
@@ -15,7 +16,7 @@ import flags
 import metrics
 import settings
 from declarations import ROOT
-from integrations import Tables
+from integrations import Tables, quiet_kinds
 from own_names import own_names
 from routes import routes
 from schema import schema
@@ -33,7 +34,10 @@ def pages(tables: Tables, programs: Path | None) -> dict[Path, str]:
         "inherited-metrics": metrics.inherited(),
         "routes": routes(),
     }
-    result = {ROOT / "api/alertmanager.schema.json": schema(tables)}
+    result = {
+        ROOT / "api/alertmanager.schema.json": schema(tables),
+        ROOT / "Sources/CWebUI/ui/js/model/quiet-kinds.js": quiet_kinds(tables.declarations),
+    }
     if programs:
         parts["flags"] = flags.tables(programs / "amserver")
         parts["own-names"] = own_names(programs / "amserver")

@@ -39,6 +39,9 @@ extension SharedKeys: IntegrationSection {
     static var kind: String { Base.kind }
     static var typeName: String { Base.typeName }
     static var opensIncidents: Bool { Base.opensIncidents }
+    static var rings: Bool { Base.rings }
+    static var defaultTemplates: String { Base.defaultTemplates }
+    static var defaultPause: GoDuration { Base.defaultPause }
     var server: String { base.server }
     var defaultPause: GoDuration { base.defaultPause }
     var destination: String? { base.destination }

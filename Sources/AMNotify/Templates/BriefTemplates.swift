@@ -1,14 +1,11 @@
-/// The built-in templates for chat services with a small size limit. They show what the alerts share once,
+/// The helper templates for chat services with a small size limit. They show what the alerts share once,
 /// and then one line per alert. Listing all labels, as other templates do, would reach WeCom's limit with a
 /// dozen alerts.
 enum BriefTemplates {
-    static let source = blocks + defaults
-
-    /// The helper templates. Paragraphs are separated by empty lines, because DingTalk ignores single line
-    /// breaks. The `uid` label is omitted, because it is a Kubernetes pod's longest label and means nothing
-    /// to a reader. Also omitted are labels whose names begin with `__`, and long values that the alert's
-    /// text already contains.
-    private static let blocks = ##"""
+    /// Paragraphs are separated by empty lines, because DingTalk ignores single line breaks. The `uid` label
+    /// is omitted, because it is a Kubernetes pod's longest label and means nothing to a reader. Also omitted
+    /// are labels whose names begin with `__`, and long values that the alert's text already contains.
+    static let source = ##"""
 
         {{ define "__subject_brief" -}}
         {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_subject" . }}{{ else -}}
@@ -105,29 +102,5 @@ enum BriefTemplates {
         [{{ template "__brief_link_text" . }}]({{ template "__brief_link" . }})
         {{- end }}
 
-        """##
-
-    private static let defaults = ##"""
-        {{ define "dingtalk.default.title" }}{{ template "__subject_brief" . }}{{ end }}
-        {{ define "dingtalk.default.message" }}{{ template "__alerts_brief_markdown" . }}{{ end }}
-
-        {{ define "feishu.default.title" }}{{ template "__subject_brief" . }}{{ end }}
-        {{ define "feishu.default.message" }}{{ template "__alerts_brief_markdown" . }}{{ end }}
-
-        {{ define "wecom.default.title" }}{{ template "__subject_brief" . }}{{ end }}
-        {{ define "wecom.default.message" }}{{ template "__alerts_brief_markdown" . }}{{ end }}
-        {{ define "wecom.default.text" }}{{ template "__alerts_brief" . }}{{ end }}
-
-        {{ define "googlechat.default.title" }}{{ template "__subject_brief" . }}{{ end }}
-        {{ define "googlechat.default.message" -}}
-        {{ template "__brief_alerts" . -}}
-        <{{ template "__brief_link" . }}|{{ template "__brief_link_text" . }}>
-        {{- end }}
-
-        {{ define "matrix.default.title" }}{{ template "__subject_brief" . }}{{ end }}
-        {{ define "matrix.default.message" }}{{ template "__alerts_brief" . }}{{ end }}
-
-        {{ define "ntfy.default.title" }}{{ template "__subject_brief" . }}{{ end }}
-        {{ define "ntfy.default.message" }}{{ template "__alerts_brief" . }}{{ end }}
         """##
 }

@@ -1,3 +1,4 @@
+internal import AMConfig
 internal import AMModel
 internal import AMTemplate
 internal import AMText
@@ -6,11 +7,11 @@ internal import AMText
 /// interface. Users may redefine a helper such as `__subject`, so the other templates must keep calling the
 /// helpers instead of copying them.
 enum BuiltInTemplates {
-    /// The files, in the order in which they are loaded.
-    static let files = [texts, DefaultEmailTemplate.source]
-
-    /// All but the HTML page for emails.
-    static let texts = blocks + chat + pagers + BriefTemplates.source + TelephoneTemplates.source
+    /// The helpers, followed by the default templates of each integration.
+    private static var files: [String] {
+        [blocks, BriefTemplates.source, TelephoneTemplates.source]
+            + IntegrationCatalogue.known.kinds.map(\.defaultTemplates)
+    }
 
     /// The mark of an unconfirmed alert. It has no character that a service's markup would need escaped.
     static let unconfirmed = "Unconfirmed: expired, and may have ended"
@@ -218,121 +219,6 @@ enum BuiltInTemplates {
         {{- else if eq .Status "firing" }}danger{{ else }}good{{ end }}
         {{- end }}
 
-        """##
-
-    /// For chats and issue trackers.
-    private static let chat = ##"""
-        {{ define "slack.default.title" }}{{ template "__subject" . }}{{ end }}
-        {{ define "slack.default.username" }}{{ template "__alertmanager" . }}{{ end }}
-        {{ define "slack.default.titlelink" }}{{ template "__alertmanagerURL" . }}{{ end }}
-        {{ define "slack.default.fallback" -}}
-        {{ template "slack.default.title" . }} | {{ template "slack.default.titlelink" . }}
-        {{- end }}
-        {{ define "slack.default.color" }}{{ template "__color" . }}{{ end }}
-        {{ define "slack.default.callbackid" }}{{ end }}
-        {{ define "slack.default.pretext" }}{{ end }}
-        {{ define "slack.default.iconemoji" }}{{ end }}
-        {{ define "slack.default.iconurl" }}{{ end }}
-        {{ define "slack.default.text" }}{{ template "__handover_text" . }}{{ template "__manual_pages" . }}{{ end }}
-        {{ define "slack.default.footer" }}{{ end }}
-
-        {{ define "mattermost.default.title" }}{{ template "__subject" . }}{{ end }}
-        {{ define "mattermost.default.username" }}{{ template "__alertmanager" . }}{{ end }}
-        {{ define "mattermost.default.titlelink" }}{{ template "__alertmanagerURL" . }}{{ end }}
-        {{ define "mattermost.default.fallback" -}}
-        {{ template "mattermost.default.title" . }} | {{ template "mattermost.default.titlelink" . }}
-        {{- end }}
-        {{ define "mattermost.default.color" }}{{ template "__color" . }}{{ end }}
-        {{ define "mattermost.default.text" }}{{ template "__alerts_markdown" . }}{{ end }}
-
-        {{ define "rocketchat.default.title" }}{{ template "__subject" . }}{{ end }}
-        {{ define "rocketchat.default.alias" }}{{ template "__alertmanager" . }}{{ end }}
-        {{ define "rocketchat.default.titlelink" }}{{ template "__alertmanagerURL" . }}{{ end }}
-        {{ define "rocketchat.default.emoji" }}{{ end }}
-        {{ define "rocketchat.default.iconurl" }}{{ end }}
-        {{ define "rocketchat.default.text" }}{{ template "__handover_text" . }}{{ template "__manual_pages" . }}{{ end }}
-
-        {{ define "discord.default.content" }}{{ end }}
-        {{ define "discord.default.title" }}{{ template "__subject" . }}{{ end }}
-        {{ define "discord.default.message" }}{{ template "__alerts_airy" . }}{{ end }}
-
-        {{ define "telegram.default.message" }}{{ template "__alerts_airy" . }}{{ end }}
-
-        {{ define "webex.default.message" -}}
-        {{ template "__annotation_values" . }}{{ template "__alerts_airy" . }}
-        {{- end }}
-
-        {{ define "msteams.default.summary" }}{{ template "__subject" . }}{{ end }}
-        {{ define "msteams.default.title" }}{{ template "__subject" . }}{{ end }}
-        {{ define "msteams.default.text" }}{{ template "__alerts_markdown" . }}{{ end }}
-
-        {{ define "msteamsv2.default.title" }}{{ template "__subject" . }}{{ end }}
-        {{ define "msteamsv2.default.text" }}{{ template "__alerts_markdown" . }}{{ end }}
-
-        {{ define "wechat.default.message" -}}
-        {{ template "__subject" . }}
-        {{ template "__annotation_values" . }}
-        {{ template "__alerts_dense" . }}
-        AlertmanagerUrl:
-        {{ template "__alertmanagerURL" . }}
-        {{- end }}
-        {{ define "wechat.default.to_user" }}{{ end }}
-        {{ define "wechat.default.to_party" }}{{ end }}
-        {{ define "wechat.default.to_tag" }}{{ end }}
-        {{ define "wechat.default.agent_id" }}{{ end }}
-
-        {{ define "jira.default.summary" }}{{ template "__subject" . }}{{ end }}
-        {{ define "jira.default.description" }}{{ template "__alerts_markdown" . }}{{ end }}
-        {{ define "jira.default.priority" -}}
-        {{- $priority := "" }}
-        {{- range list .Alerts.Firing .Alerts.Resolved }}
-        {{- if eq $priority "" }}
-        {{- range . }}
-        {{- if or (eq .Labels.severity "critical") .Labels.__amserver_page__ }}{{ $priority = "High" }}
-        {{- else if and (eq .Labels.severity "warning") (ne $priority "High") }}{{ $priority = "Medium" }}
-        {{- else if and (eq .Labels.severity "info") (eq $priority "") }}{{ $priority = "Low" }}
-        {{- end }}
-        {{- end }}
-        {{- end }}
-        {{- end }}
-        {{- $priority }}
-        {{- end }}
-
-        """##
-
-    /// For pagers, phones and email.
-    private static let pagers = ##"""
-        {{ define "pagerduty.default.description" }}{{ template "__subject" . }}{{ end }}
-        {{ define "pagerduty.default.client" }}{{ template "__alertmanager" . }}{{ end }}
-        {{ define "pagerduty.default.clientURL" }}{{ template "__alertmanagerURL" . }}{{ end }}
-        {{ define "pagerduty.default.instances" }}{{ template "__text_alert_list" . }}{{ end }}
-
-        {{ define "opsgenie.default.message" }}{{ template "__subject" . }}{{ end }}
-        {{ define "opsgenie.default.description" -}}
-        {{ template "__annotation_values" . }}
-        {{ template "__alerts_dense" . }}
-        {{- end }}
-        {{ define "opsgenie.default.source" }}{{ template "__alertmanagerURL" . }}{{ end }}
-
-        {{ define "victorops.default.state_message" -}}
-        {{ template "__annotation_values" . }}
-        {{ template "__alerts_dense" . }}
-        {{- end }}
-        {{ define "victorops.default.entity_display_name" }}{{ template "__subject" . }}{{ end }}
-        {{ define "victorops.default.monitoring_tool" }}{{ template "__alertmanager" . }}{{ end }}
-
-        {{ define "pushover.default.title" }}{{ template "__subject" . }}{{ end }}
-        {{ define "pushover.default.message" -}}
-        {{ template "__annotation_values" . }}{{ template "__alerts_airy" . }}
-        {{- end }}
-        {{ define "pushover.default.url" }}{{ template "__alertmanagerURL" . }}{{ end }}
-
-        {{ define "sns.default.subject" }}{{ template "__subject" . }}{{ end }}
-        {{ define "sns.default.message" -}}
-        {{ template "__annotation_values" . }}{{ template "__alerts_airy" . }}
-        {{- end }}
-
-        {{ define "email.default.subject" }}{{ template "__subject" . }}{{ end }}
         """##
 }
 

@@ -3,8 +3,7 @@ import AMConfig
 import AMModel
 import AMText
 
-/// The compiled templates and HTTP client options that DingTalk, Feishu, WeCom, Google Chat, Matrix and ntfy
-/// have in common.
+/// The compiled templates and HTTP client options that every `ChatSection` has.
 struct Chat: Sendable {
     let title: MessageTemplate
     let message: MessageTemplate

@@ -1,6 +1,6 @@
 import AMConfig
 
-/// The keys that DingTalk, Feishu, WeCom, Google Chat, Matrix and ntfy have in common.
+/// The keys that AMServer's own chat integrations have in common.
 struct ChatKeys: Sendable, Hashable {
     /// Whether to send a notification when alerts are resolved.
     var sendResolved = true

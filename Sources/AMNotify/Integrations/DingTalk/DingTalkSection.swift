@@ -1,4 +1,5 @@
 import AMConfig
+import AMText
 
 /// An entry of `dingtalk_configs`: alerts are posted by a custom bot of DingTalk.
 struct DingTalkSection: ChatSection {
@@ -37,4 +38,14 @@ struct DingTalkSection: ChatSection {
     ]
 
     var signingKey: SecretKey { SecretKey("secret", secret, file: secretFile) }
+
+    static let rings = false
+    static let defaultPause = GoDuration.milliseconds(3_200)
+    var destination: String? { robot.address.written }
+    var server: String { "" }
+
+    static let defaultTemplates = """
+        {{ define "dingtalk.default.title" }}{{ template "__subject_brief" . }}{{ end }}
+        {{ define "dingtalk.default.message" }}{{ template "__alerts_brief_markdown" . }}{{ end }}
+        """
 }

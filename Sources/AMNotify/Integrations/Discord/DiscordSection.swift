@@ -1,4 +1,5 @@
 package import AMConfig
+package import AMText
 
 /// An entry of `discord_configs`: alerts are posted to a Discord webhook.
 package struct DiscordSection: Sendable {
@@ -59,4 +60,15 @@ extension DiscordSection: IntegrationSection {
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    package static let rings = false
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { SecretAddress(webhookURL, file: webhookURLFile).written }
+    package var server: String { "" }
+
+    package static let defaultTemplates = """
+        {{ define "discord.default.content" }}{{ end }}
+        {{ define "discord.default.title" }}{{ template "__subject" . }}{{ end }}
+        {{ define "discord.default.message" }}{{ template "__alerts_airy" . }}{{ end }}
+        """
 }

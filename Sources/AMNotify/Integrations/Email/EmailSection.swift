@@ -1,6 +1,7 @@
 internal import AMBytes
 package import AMConfig
 internal import AMModel
+package import AMText
 
 /// An entry of `email_configs`: alerts are sent by SMTP.
 package struct EmailSection: Sendable {
@@ -153,4 +154,11 @@ extension EmailSection: IntegrationSection {
         if isUsed { for (name, value) in allHeaders { shown.headers[name] = value } }
         return shown
     }
+
+    package static let rings = false
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { nil }
+    package var server: String { smtp.smarthost?.host.lowercased() ?? "" }
+
+    package static let defaultTemplates = DefaultEmailTemplate.source
 }

@@ -1,4 +1,5 @@
 import AMConfig
+import AMText
 
 /// An entry of `feishu_configs`: alerts are posted as cards by a custom bot of Feishu or Lark.
 struct FeishuSection: ChatSection {
@@ -37,4 +38,14 @@ struct FeishuSection: ChatSection {
     ]
 
     var signingKey: SecretKey { SecretKey("secret", secret, file: secretFile) }
+
+    static let rings = false
+    static let defaultPause = GoDuration.milliseconds(700)
+    var destination: String? { robot.address.written }
+    var server: String { "" }
+
+    static let defaultTemplates = """
+        {{ define "feishu.default.title" }}{{ template "__subject_brief" . }}{{ end }}
+        {{ define "feishu.default.message" }}{{ template "__alerts_brief_markdown" . }}{{ end }}
+        """
 }

@@ -1,4 +1,5 @@
 import AMConfig
+import AMText
 
 /// An entry of `googlechat_configs`: alerts are posted to a webhook of a space in Google Chat.
 struct GoogleChatSection: ChatSection {
@@ -31,4 +32,17 @@ struct GoogleChatSection: ChatSection {
         Field("threading", \.threading, .bool),
         Field("mentions", \.mentions, .template),
     ]
+
+    static let rings = false
+    static let defaultPause = GoDuration.milliseconds(1_200)
+    var destination: String? { robot.address.written }
+    var server: String { "" }
+
+    static let defaultTemplates = """
+        {{ define "googlechat.default.title" }}{{ template "__subject_brief" . }}{{ end }}
+        {{ define "googlechat.default.message" -}}
+        {{ template "__brief_alerts" . -}}
+        <{{ template "__brief_link" . }}|{{ template "__brief_link_text" . }}>
+        {{- end }}
+        """
 }

@@ -95,4 +95,11 @@ extension IncidentioSection: IntegrationSection {
     package mutating func resolvePaths(in folder: String) {
         if isHTTPInherited { http?.resolvePaths(in: folder) }
     }
+
+    package static let rings = true
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { nil }
+    package var server: String { "" }
+
+    package static let defaultTemplates = ""
 }

@@ -90,6 +90,30 @@ extension JiraSection: IntegrationSection {
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    package static let rings = false
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { nil }
+    package var server: String { apiURL.host }
+
+    package static let defaultTemplates = """
+        {{ define "jira.default.summary" }}{{ template "__subject" . }}{{ end }}
+        {{ define "jira.default.description" }}{{ template "__alerts_markdown" . }}{{ end }}
+        {{ define "jira.default.priority" -}}
+        {{- $priority := "" }}
+        {{- range list .Alerts.Firing .Alerts.Resolved }}
+        {{- if eq $priority "" }}
+        {{- range . }}
+        {{- if or (eq .Labels.severity "critical") .Labels.__amserver_page__ }}{{ $priority = "High" }}
+        {{- else if and (eq .Labels.severity "warning") (ne $priority "High") }}{{ $priority = "Medium" }}
+        {{- else if and (eq .Labels.severity "info") (eq $priority "") }}{{ $priority = "Low" }}
+        {{- end }}
+        {{- end }}
+        {{- end }}
+        {{- end }}
+        {{- $priority }}
+        {{- end }}
+        """
 }
 
 /// The keys of `global` for Jira.

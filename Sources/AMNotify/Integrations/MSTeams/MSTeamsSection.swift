@@ -1,4 +1,5 @@
 package import AMConfig
+package import AMText
 
 /// An entry of `msteams_configs`: alerts are posted as message cards to an Office 365 connector.
 package struct MSTeamsSection: Sendable {
@@ -54,4 +55,15 @@ extension MSTeamsSection: IntegrationSection {
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    package static let rings = false
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { SecretAddress(webhookURL, file: webhookURLFile).written }
+    package var server: String { "" }
+
+    package static let defaultTemplates = """
+        {{ define "msteams.default.summary" }}{{ template "__subject" . }}{{ end }}
+        {{ define "msteams.default.title" }}{{ template "__subject" . }}{{ end }}
+        {{ define "msteams.default.text" }}{{ template "__alerts_markdown" . }}{{ end }}
+        """
 }

@@ -1,4 +1,5 @@
 package import AMConfig
+package import AMText
 
 /// An entry of `msteamsv2_configs`: alerts are posted as adaptive cards to a workflow of Microsoft Teams.
 package struct MSTeamsV2Section: Sendable {
@@ -62,4 +63,14 @@ extension MSTeamsV2Section: IntegrationSection {
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    package static let rings = false
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { SecretAddress(webhookURL, file: webhookURLFile).written }
+    package var server: String { "" }
+
+    package static let defaultTemplates = """
+        {{ define "msteamsv2.default.title" }}{{ template "__subject" . }}{{ end }}
+        {{ define "msteamsv2.default.text" }}{{ template "__alerts_markdown" . }}{{ end }}
+        """
 }

@@ -1,4 +1,5 @@
 import AMConfig
+import AMText
 
 /// An entry of `matrix_configs`: alerts are posted to a room of Matrix.
 struct MatrixSection: ChatSection {
@@ -54,4 +55,14 @@ struct MatrixSection: ChatSection {
     ]
 
     var token: SecretKey { SecretKey("access_token", accessToken, file: accessTokenFile) }
+
+    static let rings = false
+    static let defaultPause = GoDuration.milliseconds(1_000)
+    var destination: String? { accessTokenFile.isEmpty ? accessToken.revealed : accessTokenFile }
+    var server: String { homeserverURL.host }
+
+    static let defaultTemplates = """
+        {{ define "matrix.default.title" }}{{ template "__subject_brief" . }}{{ end }}
+        {{ define "matrix.default.message" }}{{ template "__alerts_brief" . }}{{ end }}
+        """
 }

@@ -1,4 +1,5 @@
 package import AMConfig
+package import AMText
 
 /// An entry of `mattermost_configs`: alerts are posted to an incoming webhook of Mattermost.
 package struct MattermostSection: Sendable {
@@ -98,6 +99,22 @@ extension MattermostSection: IntegrationSection {
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    package static let rings = false
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { SecretAddress(webhookURL, file: webhookURLFile).written }
+    package var server: String { webhookURLFile.isEmpty ? webhookURL.host : webhookURLFile }
+
+    package static let defaultTemplates = """
+        {{ define "mattermost.default.title" }}{{ template "__subject" . }}{{ end }}
+        {{ define "mattermost.default.username" }}{{ template "__alertmanager" . }}{{ end }}
+        {{ define "mattermost.default.titlelink" }}{{ template "__alertmanagerURL" . }}{{ end }}
+        {{ define "mattermost.default.fallback" -}}
+        {{ template "mattermost.default.title" . }} | {{ template "mattermost.default.titlelink" . }}
+        {{- end }}
+        {{ define "mattermost.default.color" }}{{ template "__color" . }}{{ end }}
+        {{ define "mattermost.default.text" }}{{ template "__alerts_markdown" . }}{{ end }}
+        """
 }
 
 /// The keys of `global` for Mattermost.

@@ -62,4 +62,17 @@ struct NtfySection: ChatSection {
     ]
 
     var topicKey: SecretKey { SecretKey("topic", topic, file: topicFile) }
+
+    static let rings = true
+    static let defaultPause = GoDuration.milliseconds(1_000)
+    var destination: String? { serverURL?.text }
+    /// Queued messages with a higher value are sent first. Firing alerts have ntfy priority 4 by default, so
+    /// 4 is subtracted to make the default 0.
+    var queuePriority: Int { Ntfy.priority(named: priority.trimmingWhiteSpace()).map { $0 - 4 } ?? 0 }
+    var server: String { serverURL.host }
+
+    static let defaultTemplates = """
+        {{ define "ntfy.default.title" }}{{ template "__subject_brief" . }}{{ end }}
+        {{ define "ntfy.default.message" }}{{ template "__alerts_brief" . }}{{ end }}
+        """
 }

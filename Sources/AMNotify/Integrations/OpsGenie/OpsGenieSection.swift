@@ -1,5 +1,5 @@
 package import AMConfig
-internal import AMText
+package import AMText
 
 /// An entry of `opsgenie_configs`: alerts become alerts of OpsGenie.
 package struct OpsGenieSection: Sendable {
@@ -142,6 +142,20 @@ extension OpsGenieSection: IntegrationSection {
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    package static let rings = true
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { nil }
+    package var server: String { apiURL.host }
+
+    package static let defaultTemplates = """
+        {{ define "opsgenie.default.message" }}{{ template "__subject" . }}{{ end }}
+        {{ define "opsgenie.default.description" -}}
+        {{ template "__annotation_values" . }}
+        {{ template "__alerts_dense" . }}
+        {{- end }}
+        {{ define "opsgenie.default.source" }}{{ template "__alertmanagerURL" . }}{{ end }}
+        """
 }
 
 /// The keys of `global` for OpsGenie.

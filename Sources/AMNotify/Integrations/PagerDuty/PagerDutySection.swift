@@ -149,6 +149,18 @@ extension PagerDutySection: IntegrationSection {
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    package static let rings = true
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { nil }
+    package var server: String { url.host }
+
+    package static let defaultTemplates = """
+        {{ define "pagerduty.default.description" }}{{ template "__subject" . }}{{ end }}
+        {{ define "pagerduty.default.client" }}{{ template "__alertmanager" . }}{{ end }}
+        {{ define "pagerduty.default.clientURL" }}{{ template "__alertmanagerURL" . }}{{ end }}
+        {{ define "pagerduty.default.instances" }}{{ template "__text_alert_list" . }}{{ end }}
+        """
 }
 
 /// The keys of `global` for PagerDuty.

@@ -119,6 +119,24 @@ extension PushoverSection: IntegrationSection {
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    package static let rings = true
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { userKeyFile.isEmpty ? userKey.revealed : userKeyFile }
+    /// Queued messages with a higher value are sent first. Firing alerts have Pushover priority 2 by default,
+    /// so 2 is subtracted to make the default 0.
+    package var queuePriority: Int {
+        Int(priority.trimmingWhiteSpace()).flatMap { (-2...2).contains($0) ? $0 - 2 : nil } ?? 0
+    }
+    package var server: String { apiURL.host == "api.pushover.net" ? "" : apiURL.host }
+
+    package static let defaultTemplates = """
+        {{ define "pushover.default.title" }}{{ template "__subject" . }}{{ end }}
+        {{ define "pushover.default.message" -}}
+        {{ template "__annotation_values" . }}{{ template "__alerts_airy" . }}
+        {{- end }}
+        {{ define "pushover.default.url" }}{{ template "__alertmanagerURL" . }}{{ end }}
+        """
 }
 
 // The limits of Pushover for messages of the highest priority.

@@ -1,4 +1,5 @@
 package import AMConfig
+package import AMText
 
 /// An entry of `rocketchat_configs`: alerts are posted as messages to a channel of Rocket.Chat.
 package struct RocketchatSection: Sendable {
@@ -125,6 +126,20 @@ extension RocketchatSection: IntegrationSection {
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    package static let rings = false
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { nil }
+    package var server: String { apiURL.host }
+
+    package static let defaultTemplates = """
+        {{ define "rocketchat.default.title" }}{{ template "__subject" . }}{{ end }}
+        {{ define "rocketchat.default.alias" }}{{ template "__alertmanager" . }}{{ end }}
+        {{ define "rocketchat.default.titlelink" }}{{ template "__alertmanagerURL" . }}{{ end }}
+        {{ define "rocketchat.default.emoji" }}{{ end }}
+        {{ define "rocketchat.default.iconurl" }}{{ end }}
+        {{ define "rocketchat.default.text" }}{{ template "__handover_text" . }}{{ template "__manual_pages" . }}{{ end }}
+        """
 }
 
 /// The keys of `global` for Rocketchat.

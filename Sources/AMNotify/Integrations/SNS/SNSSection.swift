@@ -1,4 +1,5 @@
 package import AMConfig
+package import AMText
 
 /// An entry of `sns_configs`: alerts are published to Amazon's Simple Notification Service.
 package struct SNSSection: Sendable {
@@ -119,4 +120,16 @@ extension SNSSection: IntegrationSection {
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    package static let rings = true
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { nil }
+    package var server: String { apiURL.isEmpty ? signing.region : apiURL }
+
+    package static let defaultTemplates = """
+        {{ define "sns.default.subject" }}{{ template "__subject" . }}{{ end }}
+        {{ define "sns.default.message" -}}
+        {{ template "__annotation_values" . }}{{ template "__alerts_airy" . }}
+        {{- end }}
+        """
 }

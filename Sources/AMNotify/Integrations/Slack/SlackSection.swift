@@ -267,6 +267,40 @@ extension SlackSection: IntegrationSection {
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    package static let rings = false
+    package static let defaultPause = GoDuration.zero
+    /// A webhook has its own URL. All tokens use the same URL, and Slack limits them for each channel. A
+    /// token may also be given in `http_config`.
+    package var destination: String? {
+        let url: String? = SecretAddress(apiURL, file: apiURLFile).written
+        let token = http?.authorization
+        let isWebAPI = apiURL.map { SlackMethod.isPostMessage($0.text) } ?? (token != nil)
+        guard hasToken || isWebAPI else { return url }
+        let parts: [String?] = [url, token?.credentials.revealed, token?.credentialsFile, channel]
+        return parts.map { $0 ?? "" }.joined(separator: "\n")
+    }
+    /// Empty for Slack itself, whatever its subdomain. Otherwise the host of another chat server that accepts
+    /// Slack's message format.
+    package var server: String {
+        apiURL.host == "slack.com" || apiURL.host.hasSuffix(".slack.com") ? "" : apiURL.host
+    }
+
+    package static let defaultTemplates = """
+        {{ define "slack.default.title" }}{{ template "__subject" . }}{{ end }}
+        {{ define "slack.default.username" }}{{ template "__alertmanager" . }}{{ end }}
+        {{ define "slack.default.titlelink" }}{{ template "__alertmanagerURL" . }}{{ end }}
+        {{ define "slack.default.fallback" -}}
+        {{ template "slack.default.title" . }} | {{ template "slack.default.titlelink" . }}
+        {{- end }}
+        {{ define "slack.default.color" }}{{ template "__color" . }}{{ end }}
+        {{ define "slack.default.callbackid" }}{{ end }}
+        {{ define "slack.default.pretext" }}{{ end }}
+        {{ define "slack.default.iconemoji" }}{{ end }}
+        {{ define "slack.default.iconurl" }}{{ end }}
+        {{ define "slack.default.text" }}{{ template "__handover_text" . }}{{ template "__manual_pages" . }}{{ end }}
+        {{ define "slack.default.footer" }}{{ end }}
+        """
 }
 
 /// The keys of `global` for Slack.

@@ -108,6 +108,15 @@ extension TelegramSection: IntegrationSection {
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    package static let rings = true
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { nil }
+    package var server: String { "" }
+
+    package static let defaultTemplates = """
+        {{ define "telegram.default.message" }}{{ template "__alerts_airy" . }}{{ end }}
+        """
 }
 
 /// The keys of `global` for Telegram.

@@ -132,6 +132,28 @@ extension TwilioSection: IntegrationSection {
     }
 
     mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    static let rings = true
+    /// Zero, because the pause protects the recipient and is no limit of the service.
+    static let defaultPause = GoDuration.zero
+    /// A call rings for a minute, and listening to it takes more time. SMS are spaced out only so that an
+    /// alert storm produces few of them.
+    var defaultPause: GoDuration { isCall ? .minutes(2) : .seconds(15) }
+    /// Identifies the account and the sending number. Queued notifications are combined into one message only
+    /// if they have the same sender. A second account may be the fallback for the first, so its messages must
+    /// be sent separately.
+    var sender: String? {
+        [apiURL?.text ?? "", accountSID, apiKeySID, authToken.revealed, authTokenFile, from].joined(
+            separator: "\n")
+    }
+    /// Calls and SMS to one number have separate queues, so that an SMS does not wait for a call.
+    var destination: String? { (isCall ? "call " : "text ") + to }
+    var server: String { "" }
+
+    static let defaultTemplates = """
+        {{ define "twilio.default.message" }}{{ template "__telephone_message" . }}{{ end }}
+        {{ define "twilio.default.call" }}{{ template "__telephone_call" . }}{{ end }}
+        """
 }
 
 /// The keys of `global` for Twilio.

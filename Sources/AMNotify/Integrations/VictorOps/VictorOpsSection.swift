@@ -1,4 +1,5 @@
 package import AMConfig
+package import AMText
 
 /// An entry of `victorops_configs`: alerts are posted to VictorOps (Splunk On-Call).
 package struct VictorOpsSection: Sendable {
@@ -96,6 +97,20 @@ extension VictorOpsSection: IntegrationSection {
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    package static let rings = true
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { nil }
+    package var server: String { "" }
+
+    package static let defaultTemplates = """
+        {{ define "victorops.default.state_message" -}}
+        {{ template "__annotation_values" . }}
+        {{ template "__alerts_dense" . }}
+        {{- end }}
+        {{ define "victorops.default.entity_display_name" }}{{ template "__subject" . }}{{ end }}
+        {{ define "victorops.default.monitoring_tool" }}{{ template "__alertmanager" . }}{{ end }}
+        """
 }
 
 /// The keys of `global` for VictorOps.

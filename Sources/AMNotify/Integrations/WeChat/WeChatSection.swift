@@ -1,5 +1,5 @@
 package import AMConfig
-internal import AMText
+package import AMText
 
 /// An entry of `wechat_configs`: alerts are sent to members of a WeChat Work corporation.
 package struct WeChatSection: Sendable {
@@ -96,6 +96,25 @@ extension WeChatSection: IntegrationSection {
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    package static let rings = true
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { nil }
+    package var server: String { "" }
+
+    package static let defaultTemplates = """
+        {{ define "wechat.default.message" -}}
+        {{ template "__subject" . }}
+        {{ template "__annotation_values" . }}
+        {{ template "__alerts_dense" . }}
+        AlertmanagerUrl:
+        {{ template "__alertmanagerURL" . }}
+        {{- end }}
+        {{ define "wechat.default.to_user" }}{{ end }}
+        {{ define "wechat.default.to_party" }}{{ end }}
+        {{ define "wechat.default.to_tag" }}{{ end }}
+        {{ define "wechat.default.agent_id" }}{{ end }}
+        """
 }
 
 /// The keys of `global` for WeChat.

@@ -39,4 +39,15 @@ struct WeComSection: ChatSection {
         Field("message_type", \.messageType, .string),
         Field("mentions", \.mentions, .template.hidingNumbers),
     ]
+
+    static let rings = false
+    static let defaultPause = GoDuration.milliseconds(3_200)
+    var destination: String? { robot.address.written }
+    var server: String { "" }
+
+    static let defaultTemplates = """
+        {{ define "wecom.default.title" }}{{ template "__subject_brief" . }}{{ end }}
+        {{ define "wecom.default.message" }}{{ template "__alerts_brief_markdown" . }}{{ end }}
+        {{ define "wecom.default.text" }}{{ template "__alerts_brief" . }}{{ end }}
+        """
 }

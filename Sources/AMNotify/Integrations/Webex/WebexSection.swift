@@ -1,4 +1,5 @@
 package import AMConfig
+package import AMText
 
 /// An entry of `webex_configs`: alerts are posted as messages to a room of Webex.
 package struct WebexSection: Sendable {
@@ -54,6 +55,17 @@ extension WebexSection: IntegrationSection {
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+
+    package static let rings = false
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { nil }
+    package var server: String { "" }
+
+    package static let defaultTemplates = """
+        {{ define "webex.default.message" -}}
+        {{ template "__annotation_values" . }}{{ template "__alerts_airy" . }}
+        {{- end }}
+        """
 }
 
 /// The keys of `global` for Webex.

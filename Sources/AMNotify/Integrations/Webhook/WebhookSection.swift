@@ -118,6 +118,20 @@ extension WebhookSection: IntegrationSection {
     package mutating func resolvePaths(in folder: String) {
         http?.resolvePaths(in: folder)
     }
+
+    package static let rings = true
+    package static let defaultPause = GoDuration.zero
+    package var destination: String? { urlFile.isEmpty ? url.revealed : urlFile }
+    /// The host and port of the URL. They are found by splitting, because the URL may be a template and so
+    /// cannot be parsed.
+    package var server: String {
+        guard urlFile.isEmpty else { return urlFile }
+        let parts = url.revealed.split { $0 == "/" || $0 == "?" }
+        guard !url.revealed.hasPrefix("{{"), parts.count > 1 else { return url.revealed }
+        return parts[1].split(separator: "@").last?.lowercased() ?? ""
+    }
+
+    package static let defaultTemplates = ""
 }
 
 extension FieldType where Value == Secret {

@@ -1,6 +1,6 @@
 internal import AMModel
 
-/// The built-in templates for SMS and calls. `TelephoneText` makes their summaries.
+/// The helper templates for SMS and calls. `TelephoneText` makes their summaries.
 enum TelephoneTemplates {
     static let source = ##"""
 
@@ -8,9 +8,6 @@ enum TelephoneTemplates {
         {{ if \##(BuiltInTemplates.isChange) }}
         {{- print "\n" .CommonAnnotations.summary }}{{ else }}{{ with .Summary }} {{ . }}{{ end }}{{ end }}
         {{- end }}
-
-        {{ define "twilio.default.message" }}{{ template "__telephone_message" . }}{{ end }}
-        {{ define "twilio.default.call" }}{{ template "__telephone_call" . }}{{ end }}
 
         {{ define "__telephone_message" -}}
         {{ template "__subject_brief" . }}

@@ -2,15 +2,13 @@
 // so does one interruption by several notifications.
 
 import { MINUTE } from "../text/duration.js";
+import { QUIET_KINDS } from "./quiet-kinds.js";
 import { isEscalation } from "./records.js";
 
 /** Alerts that are meant to fire all the time, and the notices of shifts. */
 export const NO_NOISE = ["Watchdog", "DeadMansSwitch", "OnCallHandover", "OnCallReminder", "OnCallChange"];
 /** What reaches a receiver within this time interrupts it once. */
 export const TOGETHER = 10 * MINUTE;
-/** Integrations that are read and do not ring. */
-const QUIET =
-  /^(dingtalk|discord|email|feishu|googlechat|jira|matrix|mattermost|msteams(v2)?|rocketchat|slack|webex|wecom)\[/;
 
 /**
  * The deliveries of each notification, the oldest first, without notices. The call that follows a push message to
@@ -52,7 +50,7 @@ export function pageTimes(notifications, isCritical, members) {
     const ids = alerts.flatMap((one) =>
       one.status === "firing" && isCritical(one.labels) ? one.fingerprint : [],
     );
-    const rings = channels.some(({ integration }) => !QUIET.test(integration));
+    const rings = channels.some(({ integration }) => !QUIET_KINDS.includes(integration.split("[")[0]));
     const rank = members.includes(receiver) ? 2 : Number(rings);
     return ids.length
       ? { receiver, ids, rank, at: Date.parse(time), isStep: rings && isEscalation(reason) }

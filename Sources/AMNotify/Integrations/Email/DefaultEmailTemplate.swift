@@ -1,6 +1,6 @@
-/// The default HTML page for emails. It uses tables and inline styles, which all email clients support. It
-/// loads no external resources, and has one column that fits a phone. CSS classes only adapt it to dark
-/// themes and narrow screens, so it also works in clients that remove them.
+/// The default subject and HTML page of emails. The page uses tables and inline styles, which all email clients
+/// support. It loads no external resources, and has one column that fits a phone. CSS classes only adapt it to
+/// dark themes and narrow screens, so it also works in clients that remove them.
 enum DefaultEmailTemplate {
     static let source = rows + page
 
@@ -207,5 +207,7 @@ enum DefaultEmailTemplate {
         </body>
         </html>
         {{ end }}
+
+        {{ define "email.default.subject" }}{{ template "__subject" . }}{{ end }}
         """##
 }
