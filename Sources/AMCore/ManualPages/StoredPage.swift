@@ -19,9 +19,9 @@ package struct StoredPage: Sendable {
 }
 
 extension LabelTexts {
+    /// Decodes the labels only if they have the ID, which ordinary alerts lack.
     func isManualPage(_ run: LabelRun) -> Bool {
-        label(named: ManualPage.idLabel, in: run) != nil
-            && value(of: "alertname", in: run) == ManualPage.alertname
+        label(named: ManualPage.idLabel, in: run) != nil && set(run).isManualPage
     }
 }
 

@@ -15,7 +15,7 @@ enum BriefTemplates {
         {{- else }}{{ .Status | toUpper }}{{ if eq .Status "firing" }}:{{ len .Alerts.Firing }}{{ end }}
         {{- end }}{{ serviceEscape "]" }}
         {{- with .CommonLabels.alertname }} {{ serviceEscape . }}{{ end }}
-        {{- if and .CommonLabels.amserver_on_call (eq (print .CommonLabels.alertname) "ManualPage") }}
+        {{- if \##(BuiltInTemplates.arePages) }}
         {{- print " for " .CommonLabels.amserver_on_call | serviceEscape }}{{ else }}
         {{- range (.GroupLabels.Remove (stringSlice "alertname" "severity")).SortedPairs }}
         {{- if ne (printf "%.2s" .Name) "__" }} {{ serviceEscape .Value }}{{ end }}
@@ -53,9 +53,9 @@ enum BriefTemplates {
         {{ $gap := "\n\n" -}}
         {{ range $alerts -}}
         {{ $text := "" }}{{ if not $summary }}{{ $text = .Annotations.summary }}{{ end -}}
-        {{ if not (or $text $details .Labels.__amserver_page__) -}}
+        {{ if not (or $text $details \##(BuiltInTemplates.isPage(".Labels"))) -}}
         {{ $text = or .Annotations.description .Annotations.message }}{{ end -}}
-        {{ $sender := "" }}{{ if and .Labels.__amserver_page__ (not $details) }}{{ $sender = \##(BuiltInTemplates.pageSender) }}{{ end -}}
+        {{ $sender := "" }}{{ if and \##(BuiltInTemplates.isPage(".Labels")) (not $details) }}{{ $sender = \##(BuiltInTemplates.pageSender) }}{{ end -}}
         {{ $labels := "" }}{{ range ((.Labels.Remove $shared).Remove $hidden).SortedPairs -}}
         {{ $isName := and $text (ge (len .Value) 10) (le (len .Value) 100) (match `^[\w.:/-]+$` .Value) -}}
         {{ if not (or (eq (printf "%.2s" .Name) "__") (and $isName (match .Value (printf "%.500s" $text)))) -}}
@@ -75,7 +75,7 @@ enum BriefTemplates {
         {{ if and (ne .Name "alertname") (ne (printf "%.2s" .Name) "__") -}}
         {{ $common = print $common (and $common ", ") .Name "=" .Value -}}
         {{ end }}{{ end -}}
-        {{ with and (not .CommonLabels.__amserver_page__) $common -}}
+        {{ with and (not \##(BuiltInTemplates.isPage(".CommonLabels"))) $common -}}
         Labels: {{ template "__brief_text" . }}
 
         {{ end -}}

@@ -18,14 +18,23 @@ enum BuiltInTemplates {
 
     // A named template cannot return a value, so the templates share these expressions by interpolation.
 
-    /// Whether the notification is a change notice.
+    /// Whether these labels, such as `.Labels`, are those of a manual page. It is `LabelSet.isManualPage`.
+    static func isPage(_ labels: String) -> String {
+        #"(and \#(labels).\#(ManualPage.idLabel) (eq (print \#(labels).alertname) "\#(ManualPage.alertname)"))"#
+    }
+    /// Whether the notification is about manual pages to one target. It tests the first alert, because two pages
+    /// have no common ID.
+    static let arePages =
+        "(and .CommonLabels.\(ManualPage.targetLabel) .CommonLabels.alertname .Alerts "
+        + "\(isPage("(index .Alerts 0).Labels")))"
+    /// Whether the notification is a change notice. It is `Notification.isChangeNotice`.
     static let isChange =
         #"and (eq (print .NotificationReason) "handover") (eq (print .CommonLabels.alertname) "\#(NoticeName.change)")"#
     /// The `description` of a manual page without its last line, which repeats its `summary`.
     static let pageSender = #"trimSuffix (print "\n" .Annotations.summary) .Annotations.description"#
     /// The end of the descriptions that repeats the common `summary` of manual pages. Empty for other alerts.
     static let repeatedPageText = #"""
-        or (and .CommonLabels.amserver_on_call (eq (print .CommonLabels.alertname) "ManualPage")
+        or (and \#(arePages)
         (print "\n" .CommonAnnotations.summary)) ""
         """#
     /// An alert's annotations, without the `description` of a notice, which repeats its `summary`.
@@ -52,7 +61,7 @@ enum BuiltInTemplates {
         {{- else if eq .Status "resolved" }}{{ template "__resolved_status" . }}
         {{- else }}{{ .Status | toUpper }}{{ if eq .Status "firing" }}:{{ len .Alerts.Firing }}{{ end }}
         {{- end }}{{ serviceEscape "]" }} {{ "" -}}
-        {{ if and .CommonLabels.amserver_on_call (eq (print .CommonLabels.alertname) "ManualPage") -}}
+        {{ if \##(arePages) -}}
         {{ template "__manual_page_subject" . }}{{ else -}}
         {{ join " " .GroupLabels.Values | serviceEscape }} {{ "" -}}
         {{ if gt (len .CommonLabels) (len .GroupLabels) -}}
@@ -96,8 +105,8 @@ enum BuiltInTemplates {
         {{ \##(pageSender) | serviceEscape }}
         {{- end }}
         {{ define "__manual_pages" -}}
-        {{ if eq (print (or .CommonLabels.alertname "ManualPage")) "ManualPage" }}{{ $gap := "" -}}
-        {{ range .Alerts }}{{ if and .Labels.__amserver_page__ (eq .Status $.Status) -}}
+        {{ if eq (print (or .CommonLabels.alertname "\##(ManualPage.alertname)")) "\##(ManualPage.alertname)" }}{{ $gap := "" -}}
+        {{ range .Alerts }}{{ if and \##(isPage(".Labels")) (eq .Status $.Status) -}}
         {{ $gap }}{{ template "__manual_page" . }}{{ $gap = "\n\n" -}}
         {{ end }}{{ end }}{{ end -}}
         {{ end }}
@@ -137,7 +146,7 @@ enum BuiltInTemplates {
         {{- end }}
 
         {{ define "__annotation_values" -}}
-        {{ $isPage := and .CommonLabels.amserver_on_call (eq (print .CommonLabels.alertname) "ManualPage") -}}
+        {{ $isPage := \##(arePages) -}}
         {{ if and (ne (print .NotificationReason) "handover") (not $isPage) -}}
         {{ join " " .CommonAnnotations.Values | serviceEscape }}
         {{- end }}
@@ -145,7 +154,7 @@ enum BuiltInTemplates {
 
         {{ define "__text_alert_list" -}}
         {{ $item := serviceEscape " - " }}{{ $is := serviceEscape " = " -}}
-        {{ range . }}{{ if .Labels.__amserver_page__ }}Page for {{ serviceEscape .Labels.amserver_on_call }}: {{ template "__manual_page" . }}{{ else }}Labels:
+        {{ range . }}{{ if \##(isPage(".Labels")) }}Page for {{ serviceEscape .Labels.amserver_on_call }}: {{ template "__manual_page" . }}{{ else }}Labels:
         {{ range .Labels.SortedPairs }}{{ $item }}{{ .Name | serviceEscape }}{{ $is }}{{ .Value | serviceEscape }}
         {{ end }}Annotations:
         {{ range (\##(listedAnnotations)).SortedPairs }}{{ $item }}{{ .Name | serviceEscape }}{{ $is }}{{ .Value | serviceEscape }}
@@ -156,12 +165,12 @@ enum BuiltInTemplates {
         Acknowledged by {{ serviceEscape . }}{{ end }}
         {{- with .SilencedBy }}
         Silenced by {{ serviceEscape . }}{{ end }}
-        {{ if or .Labels.__amserver_page__ .Unconfirmed }}{{ "\n" }}{{ end }}{{ end }}
+        {{ if or \##(isPage(".Labels")) .Unconfirmed }}{{ "\n" }}{{ end }}{{ end }}
         {{- end }}
 
         {{ define "__text_alert_list_markdown" -}}
         {{ range . }}
-        {{ if .Labels.__amserver_page__ }}{{ template "__manual_page" . }}{{ else }}Labels:
+        {{ if \##(isPage(".Labels")) }}{{ template "__manual_page" . }}{{ else }}Labels:
         {{ range .Labels.SortedPairs }}  - {{ .Name | serviceEscape }} = {{ .Value | serviceEscape }}
         {{ end }}
         Annotations:

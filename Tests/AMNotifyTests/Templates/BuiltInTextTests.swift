@@ -1,5 +1,6 @@
 import AMConfig
 import AMCore
+import AMTemplate
 import AMText
 import Testing
 
@@ -82,6 +83,33 @@ struct BuiltInTextTests {
             var preview = message.rendering()
             preview.data = try TemplateData(json: body)
             #expect(try preview.text(Self.resources.text(Self.descriptions)) == expected)
+        }
+    }
+
+    @Test(arguments: [
+        ["alertname": ManualPage.alertname, ManualPage.targetLabel: "db"],
+        ["alertname": "Disk", ManualPage.idLabel: "1", ManualPage.targetLabel: "db"],
+    ])
+    func `an alert that lacks the ID or the name of a page has the texts of any other alert`(
+        labels: [String: String]
+    ) throws {
+        // Each pair has the same length and position among the labels, so nothing else can differ.
+        let (mark, other) =
+            labels[ManualPage.idLabel] == nil
+            ? (ManualPage.alertname, "ManualTask") : (ManualPage.idLabel, "__amserver_task__")
+        let messages = [mark, other].map { name in
+            let pairs = labels.map { Label($0.replacing(mark, with: name), $1.replacing(mark, with: name)) }
+            return Message([
+                Attempts.alert(LabelSet(pairs), annotations: ["summary": "a", "description": "b\na"])
+            ])
+        }
+        let names = BuiltInTemplates.set(zones: ZoneDatabase { _ in nil }).definedNames.filter {
+            $0.contains(".default.") && $0 != "pagerduty.default.instances"
+        }
+        #expect(names.count > 70)
+        for name in names {
+            let texts = try messages.map { try $0.builtIn(name).replacing(mark, with: other) }
+            #expect(texts[0] == texts[1], "\(name)")
         }
     }
 

@@ -27,7 +27,7 @@ enum DefaultEmailTemplate {
         <tr>
         <td class="am-text" style="padding:12px 14px;font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;font-size:14px;line-height:22px;color:#1f2328;word-break:break-word;">
         {{ if .Unconfirmed }}<div style="margin:0 0 8px;font-weight:600;">\##(BuiltInTemplates.unconfirmed)</div>{{ end -}}
-        {{ if .Labels.__amserver_page__ -}}
+        {{ if \##(BuiltInTemplates.isPage(".Labels")) -}}
         <div style="white-space:pre-wrap;">{{ template "__manual_page" . }}</div>
         {{ template "__email_pairs" (.Annotations.Remove (stringSlice "summary" "description")) -}}
         {{ else if gt (len .Annotations) 0 -}}
@@ -35,7 +35,7 @@ enum DefaultEmailTemplate {
         {{- template "__email_pairs" .Annotations -}}
         <div style="height:8px;line-height:8px;font-size:8px;">&nbsp;</div>
         {{ end -}}
-        {{ if not .Labels.__amserver_page__ }}{{ template "__email_heading" "Labels" }}
+        {{ if not \##(BuiltInTemplates.isPage(".Labels")) }}{{ template "__email_heading" "Labels" }}
         {{- template "__email_pairs" .Labels }}{{ end -}}
         {{ with .AcknowledgedBy }}<div style="margin:8px 0 0;font-weight:600;">Acknowledged by {{ . }}</div>{{ end -}}
         {{ with .SilencedBy }}<div style="margin:8px 0 0;font-weight:600;">Silenced by {{ . }}</div>{{ end -}}
@@ -94,7 +94,7 @@ enum DefaultEmailTemplate {
         <td class="am-pad" align="center" bgcolor="{{ if $isNotice }}#8a6100{{ else if eq .Status "firing" }}#c8371c{{ else }}#2f7d32{{ end }}" style="padding:18px 24px;background-color:{{ if $isNotice }}#8a6100{{ else if eq .Status "firing" }}#c8371c{{ else }}#2f7d32{{ end }};border-radius:8px 8px 0 0;font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;color:#ffffff;">
         <div style="font-size:18px;line-height:26px;font-weight:700;color:#ffffff;">
         {{- if $isNotice }}{{ template "__notice_status" . }}: {{ end }}
-        {{- if .GroupLabels.__amserver_page__ }}Page for {{ .GroupLabels.amserver_on_call }}</div>{{ else }}
+        {{- if \##(BuiltInTemplates.isPage(".GroupLabels")) }}Page for {{ .GroupLabels.amserver_on_call }}</div>{{ else }}
         {{- len .Alerts }} alert{{ if gt (len .Alerts) 1 }}s{{ end }} for</div>
         {{- range .GroupLabels.SortedPairs }}
         <div style="font-size:14px;line-height:20px;color:#ffffff;word-break:break-word;">

@@ -104,7 +104,7 @@ extension JiraSection: IntegrationSection {
         {{- range list .Alerts.Firing .Alerts.Resolved }}
         {{- if eq $priority "" }}
         {{- range . }}
-        {{- if or (eq .Labels.severity "critical") .Labels.__amserver_page__ }}{{ $priority = "High" }}
+        {{- if or (eq .Labels.severity "critical") \(BuiltInTemplates.isPage(".Labels")) }}{{ $priority = "High" }}
         {{- else if and (eq .Labels.severity "warning") (ne $priority "High") }}{{ $priority = "Medium" }}
         {{- else if and (eq .Labels.severity "info") (eq $priority "") }}{{ $priority = "Low" }}
         {{- end }}

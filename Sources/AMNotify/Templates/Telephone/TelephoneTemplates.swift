@@ -11,7 +11,7 @@ enum TelephoneTemplates {
 
         {{ define "__telephone_message" -}}
         {{ template "__subject_brief" . }}
-        {{- if and .CommonLabels.amserver_on_call (eq (print .CommonLabels.alertname) "ManualPage") }}:{{ end }}
+        {{- if \##(BuiltInTemplates.arePages) }}:{{ end }}
         {{- template "__telephone_summary" . }}
         {{- if and .Alerts.Firing (not .AckURL) (not (eq (print .NotificationReason) "acknowledged" "silenced")) }}
         {{- with .CommonAnnotations.runbook_url }}{{ if le (len .) 300 }} Runbook: {{ . }}{{ end }}{{ end }}{{ end }}
