@@ -11,11 +11,10 @@ import Testing
     /// Returns how the attempt ended, and how long it took in milliseconds.
     /// - Parameter answers: The responses before the service hangs; each takes two seconds.
     private static func attempt(
-        _ kind: String, _ settings: String, answers: [String] = []
+        _ entry: SampleEntry, answers: [String] = []
     ) async throws -> (result: DeliveryOutcome.Result, took: Int) {
         let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
-        let ready = try SecretEchoTests.load(kind, settings).receivers[0].build(
-            IntegrationResources(files: files))[0]
+        let ready = try entry.load().receivers[0].build(IntegrationResources(files: files))[0]
         let state = Mutex((took: 0, answers: answers[...]))
         var context = IntegrationContext(
             http: { request in
@@ -26,7 +25,8 @@ import Testing
                 let failure = TransportFailure(.timeout, operation: "Post", url: request.url, cause: "late")
                 return body.map { Attempts.response(200, $0) } ?? .failure(failure)
             },
-            readFile: { _ in .success([]) }, externalURL: "http://am", userAgent: "AM/1",
+            readFile: { .success(Array(SampleEntry.content(of: $0).utf8)) }, externalURL: "http://am",
+            userAgent: "AM/1",
             millisecondsLeft: { _ in 300_000 - state.withLock { $0.took } })
         context.mail = MailConnector(hostname: "h", zone: .utc) { server in
             state.withLock { $0.took += server.timeoutMilliseconds }
@@ -41,24 +41,25 @@ import Testing
         if case .failed(let text, true, _) = result { text } else { "" }
     }
 
-    @Test(arguments: SecretEchoTests.entries.indices)
-    func `every integration ends an attempt at its timeout, and is retried`(_ index: Int) async throws {
-        let (kind, settings) = SecretEchoTests.entries[index]
-        let (result, took) = try await Self.attempt(kind, settings + ", timeout: 5s")
-        #expect(took == 5_000, "\(kind)")
-        #expect(Self.retried(result).contains("timeout reached (5s)"), "\(kind)")
+    @Test func `every integration ends an attempt at its timeout, and is retried`() async throws {
+        for entry in try SecretEchoTests.entries() {
+            let (result, took) = try await Self.attempt(entry.setting("timeout: 5s"))
+            #expect(took == 5_000, "\(entry)")
+            #expect(Self.retried(result).contains("timeout reached (5s)"), "\(entry)")
+        }
     }
 
     @Test func `the requests of an attempt share the time`() async throws {
         let (_, took) = try await Self.attempt(
-            "wechat", "api_url: 'http://far/', corp_id: c, api_secret: s, timeout: 5s",
+            SampleEntry("wechat", "{api_url: 'http://far/', corp_id: c, api_secret: s, timeout: 5s}"),
             answers: [#"{"access_token":"t"}"#])
         #expect(took == 5_000)
     }
 
     @Test(arguments: ["", ", timeout: 0s", ", timeout: 1h"])
     func `without a shorter timeout the flush ends the attempt`(_ timeout: String) async throws {
-        let (result, took) = try await Self.attempt("discord", "webhook_url: 'http://far/'" + timeout)
+        let (result, took) = try await Self.attempt(
+            SampleEntry("discord", "{webhook_url: 'http://far/'\(timeout)}"))
         #expect(took == 300_000)
         #expect(Self.retried(result) == #"Post "<redacted>": late"#)
     }

@@ -1,4 +1,5 @@
 import AMNotify
+import AMTesting
 import Testing
 
 @testable import AMConfig
@@ -15,5 +16,21 @@ import Testing
         let all = Array(catalogue.kinds.indices)
         #expect(expected.isSubset(of: catalogue.names) && Set(catalogue.names).count == all.count)
         #expect([catalogue.printing, catalogue.building, catalogue.global].allSatisfy { $0.sorted() == all })
+    }
+
+    @Test func `the web interface knows which kinds do not ring`() throws {
+        let module = try VectorFile.text("../../Sources/CWebUI/ui/js/model/quiet-kinds.js")
+        let kinds = IntegrationCatalogue.known.kinds
+        let wrong = kinds.filter { $0.rings == module.contains("\"\($0.name)\"") }.map(\.name)
+        #expect(wrong == [], "run make docs")
+    }
+
+    @Test func `a kind defines only templates with its own name`() {
+        for kind in IntegrationCatalogue.known.kinds {
+            let names = kind.defaultTemplates.split(separator: "\n").filter { $0.hasPrefix("{{ define ") }
+                .map { $0.split(separator: "\"")[1] }
+            let prefixes = ["\(kind.name).default.", "__\(kind.name)_"]
+            #expect(names.filter { name in !prefixes.contains { name.hasPrefix($0) } } == [])
+        }
     }
 }

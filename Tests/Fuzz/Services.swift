@@ -3,19 +3,14 @@ import AMConfig
 import AMCore
 import AMNotify
 import AMText
+import Glibc
 import Synchronization
 
 /// Integrations with any response of their services.
 enum Services {
-    private static let entries: [(kind: String, settings: String)] = [
-        ("discord", "webhook_url: 'http://far/x'"),
-        ("incidentio", "url: 'http://far/x', alert_source_token: t"),
+    /// Settings that make an integration read responses in another way than its example does.
+    private static let variants: [(kind: String, settings: String)] = [
         ("jira", "api_url: 'http://far/', project: P, issue_type: T"),
-        ("mattermost", "webhook_url: 'http://far/hooks/x'"), ("msteams", "webhook_url: 'http://far/x'"),
-        ("msteamsv2", "webhook_url: 'http://far/x'"), ("opsgenie", "api_url: 'http://far/', api_key: k"),
-        ("pagerduty", "url: 'http://far/', routing_key: k"), ("pushover", "user_key: u, token: t"),
-        ("rocketchat", "api_url: 'http://far/', channel: c, token_id: i, token: t"),
-        ("slack", "api_url: 'http://far/x', channel: c"),
         (
             "slack",
             "api_url: 'https://slack.com/api/chat.postMessage', channel: c, update_message: true, "
@@ -26,33 +21,40 @@ enum Services {
             "api_url: 'http://far/', topic_arn: 'arn:aws:sns:us-east-1:1:t', "
                 + "sigv4: {region: us-east-1, access_key: AK, secret_key: SK}"
         ),
-        ("telegram", "api_url: 'http://far', chat_id: 1, bot_token: b"),
-        ("victorops", "api_url: 'http://far/', routing_key: r, api_key: k"),
-        ("webex", "api_url: 'http://far/', room_id: r, http_config: {authorization: {credentials: t}}"),
-        ("webhook", "url: 'http://far/x'"), ("wechat", "api_url: 'http://far/', corp_id: c, api_secret: s"),
-        ("dingtalk", "webhook_url: 'http://far/x', secret: s"),
         ("feishu", "webhook_url: 'http://far/x', secret: s, mentions: ou_1"),
-        ("wecom", "webhook_url: 'http://far/x'"), ("googlechat", "webhook_url: 'http://far/x'"),
-        ("matrix", "homeserver_url: 'http://far', room_id: '!r:far', access_token: t"),
-        ("ntfy", "server_url: 'http://far', topic: t"),
         ("webhook", "url: 'http://far/x', success_pattern: 'code.:0'"),
-        (
-            "twilio",
-            "api_url: 'http://far', account_sid: AC1, auth_token: t, from: '+15550100', to: '+15550101'"
-        ),
     ]
 
+    /// The variants, and the example of each kind that uses HTTP. A seed names one by its index, which a new
+    /// kind at the end of the catalogue does not change.
+    private static let configurations: [String] =
+        variants.map { "route: {receiver: r}\nreceivers: [{name: r, \($0)_configs: [{\($1)}]}]\n" }
+        + IntegrationCatalogue.known.names.filter { $0 != "email" }.map(example)
+
+    private static func example(of kind: String) -> String {
+        let path = "examples/integrations/\(kind).yml"
+        guard let file = fopen(path, "r") else { preconditionFailure("\(path) cannot be opened") }
+        defer { fclose(file) }
+        let bytes = AnyIterator { UInt8(exactly: fgetc(file)) }
+        return String(decoding: Array(bytes), as: UTF8.self)
+    }
+
+    /// The content of a secret file that a configuration names.
+    private static func content(of path: String, in configuration: String) -> [UInt8] {
+        let isURL = configuration.split(separator: "\n").contains { $0.hasSuffix("url_file: " + path) }
+        return Array((isURL ? "http://far/x" : "token").utf8)
+    }
+
     private static let integrations: [(reference: IntegrationRef, integration: any Integration)] =
-        entries.map { kind, settings in
-            let text = "route: {receiver: r}\nreceivers: [{name: r, \(kind)_configs: [{\(settings)}]}]\n"
+        configurations.map { text in
             let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
             let loader = ConfigurationLoader<any Integration>(catalogue: .known, environment: environment)
-            let nothing = FileAccess(
-                read: { (path) throws(FileAccess.Failure) in throw FileAccess.Failure("open \(path)") },
+            let files = FileAccess(
+                read: { (path) throws(FileAccess.Failure) in content(of: path, in: text) },
                 glob: { (_) throws(FileAccess.Failure) in [] })
             guard let receiver = try? loader.load(Array(text.utf8), folder: "/").receivers[0],
-                let ready = try? receiver.build(IntegrationResources(files: nothing)).first
-            else { preconditionFailure("the entry of \(kind) in this file is valid") }
+                let ready = try? receiver.build(IntegrationResources(files: files)).first
+            else { preconditionFailure("this configuration is invalid: \(text)") }
             return (ready.reference, ready.integration)
         }
 
@@ -62,7 +64,8 @@ enum Services {
     ///   headers, and the body of all responses.
     static func answer(_ input: [UInt8]) {
         guard input.count > 2 else { return }
-        let (reference, integration) = integrations[Int(input[0]) % integrations.count]
+        let index = Int(input[0]) % integrations.count
+        let (reference, integration) = integrations[index]
         let lines = input[2...].split(separator: 0x0A, maxSplits: 1, omittingEmptySubsequences: false)
         var headers = HTTPFields([.init("Content-Type", "application/json")])
         for name in ["Retry-After", "X-RateLimit-Reset-After"] {
@@ -73,7 +76,8 @@ enum Services {
             body: lines.count > 1 ? Array(lines[1]) : [])
         let now = Timestamp(seconds: 1_795_248_000)
         let out = IntegrationContext(
-            http: { _ in .success(answer) }, readFile: { _ in .failure(TextFailure("no file")) },
+            http: { _ in .success(answer) },
+            readFile: { .success(content(of: $0, in: configurations[index])) },
             externalURL: "http://am", userAgent: "AM/1", millisecondsLeft: { _ in 9_000 },
             machine: IntegrationContext.Machine(
                 now: { now }, variable: { _ in nil }, randomSource: { 1500 }, pause: { _ in }))

@@ -5,7 +5,7 @@ import AMNotify
 import AMText
 import Testing
 
-/// DingTalk, Feishu, WeCom, Google Chat, Matrix and ntfy.
+/// AMServer's own chat integrations.
 @Suite struct ChatTests {
     private static func pod(_ number: Int, _ words: String, isResolved: Bool = false) -> NotifiedAlert {
         Attempts.alert(

@@ -16,7 +16,9 @@ final class MockChat: Sendable {
         "matrix": "homeserver_url: 'http://far', room_id: '!r:far', access_token: token-1",
         "ntfy": "server_url: 'http://far', topic: token-1", "webhook": "url: 'http://far/hook'",
     ]
-    static let chats = ["dingtalk", "feishu", "wecom", "googlechat", "matrix", "ntfy"]
+    /// AMServer's own kinds with a title. The tests of chats fail for one that this mock does not know.
+    static let chats = IntegrationCatalogue.known.kinds.filter { $0.keys().contains("title") }.map(\.name)
+        .filter { !IntegrationCatalogue.known.compatibleNames.contains($0) }
 
     private struct State {
         var now = Timestamp(seconds: 1_767_225_600)

@@ -21,25 +21,25 @@ import Testing
         "/address": "https://far/HUSH-file\n", "/key": " HUSH-key ", "/template": "HUSH-{{ .Status }}",
     ]
 
+    private static func content(of path: String) -> [UInt8] {
+        Array((files[path] ?? SampleEntry.content(of: path)).utf8)
+    }
+
     /// - Parameter holders: Who has acknowledged each alert, for an acknowledgement notice. Empty for a page.
     private static func run(
-        _ kind: String, _ entry: String, holders: [String] = [], isHandover: Bool = false,
+        _ entry: SampleEntry, holders: [String] = [], isHandover: Bool = false,
         change: (inout Notification) -> Void = { _ in }
     )
         async throws -> Shown
     {
-        let loader = ConfigurationLoader(
-            catalogue: .known,
-            environment: DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil }))
-        let text = "{route: {receiver: a}, receivers: [{name: a, \(kind)_configs: [\(entry)]}]}"
-        let configuration = try loader.load(Array(text.utf8), folder: "/")
+        let configuration = try entry.load()
         let access = FileAccess(
-            read: { (path) throws(FileAccess.Failure) in Array((files[path] ?? "").utf8) },
+            read: { (path) throws(FileAccess.Failure) in content(of: path) },
             glob: { (_) throws(FileAccess.Failure) in [] })
         let ready = try configuration.receivers[0].build(IntegrationResources(files: access))[0]
         var context = IntegrationContext(
             http: { _ in .failure(TransportFailure(.connection, "this must not leave the machine")) },
-            readFile: { .success(Array((files[$0] ?? "").utf8)) }, externalURL: "http://am",
+            readFile: { .success(content(of: $0)) }, externalURL: "http://am",
             userAgent: "AM/1", millisecondsLeft: { _ in 9_000 })
         context.machine.now = { Timestamp(seconds: 1_800_000_000) }
         context.machine.variable = { $0 == "AWS_SESSION_TOKEN" ? "HUSH-session" : nil }
@@ -73,7 +73,7 @@ import Testing
             texts: dryRun.messages.flatMap(\.fields).map { "\($0.path)=\($0.redacted)" })
     }
 
-    /// Each row has kind, entry, number of requests, expected texts.
+    /// How particular requests are shown. Each row has kind, entry, number of requests, expected texts.
     private static let table: [(String, String, Int, [String])] = [
         ("discord", "{webhook_url: 'https://far/HUSH'}", 1, ["POST <secret>?wait=true\n", "AMServerTest"]),
         (
@@ -166,20 +166,33 @@ import Testing
         ),
     ]
 
+    /// The example of each integration, and the entries of `table`, which keep the default templates.
+    private static func entries(except kinds: [String] = []) throws -> [SampleEntry] {
+        // That row of email has a text of its own.
+        let email = try SampleEntry("email", "{to: 'to@far', from: 'from@here', smarthost: 'mail:25'}")
+        let rows = try table.map { $0.0 == "email" ? email : try SampleEntry($0.0, $0.1) }
+        return try (SampleEntry.examples() + rows).filter { !kinds.contains($0.kind) }
+    }
+
     @Test func `every integration shows what it would send, and no secret`() async throws {
+        for entry in try SampleEntry.examples() {
+            let shown = try await Self.run(entry)
+            #expect(shown.isDelivered && shown.count > 0, "\(entry)\(shown)")
+            #expect(!shown.script.contains(SampleEntry.mark), "\(entry)")
+        }
+    }
+
+    @Test func `a request is shown with a mask in place of each secret`() async throws {
         var faults: [String] = []
         for (kind, entry, count, seen) in Self.table {
-            let shown = try await Self.run(kind, entry)
+            let shown = try await Self.run(SampleEntry(kind, entry))
             let missing = seen.filter { !shown.script.contains($0) }
             let isOpen = shown.script.contains("HUSH") || shown.script.contains("empty")
             if !shown.isDelivered || shown.count != count || isOpen || !missing.isEmpty {
                 faults.append("\(kind) \(entry): \(shown), missing \(missing)")
             }
         }
-        let kinds = Set(Self.table.map(\.0))
-        #expect(
-            kinds.count == IntegrationCatalogue.known.kinds.count && faults == [],
-            "\(faults.joined(separator: "\n"))")
+        #expect(faults == [], "\(faults.joined(separator: "\n"))")
     }
 
     /// The settings of an integration's title and texts, if they are not `title` and `message`.
@@ -196,18 +209,15 @@ import Testing
     /// Whether the message names the alert although its title and texts are `blank`.
     private static func hasFacts(_ kind: String, blank: String, adding more: String = "") async throws -> Bool
     {
-        let entry =
-            kind == "email"
-            ? "{to: 'to@far', from: 'from@here', smarthost: 'mail:25'}"
-            : table.first { $0.0 == kind }?.1 ?? ""
+        let entry = try #require(try entries().last { $0.kind == kind })
         let keys = (textKeys[kind] ?? "title: ?, message: ?").replacing("?", with: blank)
-        let shown = try await run(kind, "\(entry.dropLast()), \(keys), \(more)}")
+        let shown = try await run(entry.setting("\(keys), \(more)"))
         #expect(shown.isDelivered)
         return shown.texts.contains { $0.contains("FIRING:1") && $0.contains("AMServerTest") }
     }
 
     // Webhooks and incident.io send the alerts as data.
-    @Test(arguments: Set(table.map(\.0)).subtracting(["webhook", "incidentio"]).sorted())
+    @Test(arguments: Set(IntegrationCatalogue.known.names).subtracting(["webhook", "incidentio"]).sorted())
     func `no integration sends a blank message`(kind: String) async throws {
         #expect(try await Self.hasFacts(kind, blank: #""{{ .CommonAnnotations.nothing }} \n""#))
     }
@@ -228,12 +238,12 @@ import Testing
 
     @Test func `every integration's notice of an acknowledgement says who has the alerts`() async throws {
         // These send the alerts as data.
-        for (kind, entry, _, _) in Self.table where kind != "webhook" && kind != "incidentio" {
-            let shown = try await Self.run(kind, entry, holders: ["db", "web", "db"])
+        for entry in try Self.entries(except: ["webhook", "incidentio"]) {
+            let shown = try await Self.run(entry, holders: ["db", "web", "db"])
             let text = shown.script + shown.texts.joined()
-            #expect(text.contains("ACKNOWLEDGED by db, web"), "\(kind): \(text)")
-            #expect(!text.contains("FIRING"), "\(kind)")
-            #expect(!text.contains("Alerts Firing"), "\(kind)")
+            #expect(text.contains("ACKNOWLEDGED by db, web"), "\(entry.kind): \(text)")
+            #expect(!text.contains("FIRING"), "\(entry.kind)")
+            #expect(!text.contains("Alerts Firing"), "\(entry.kind)")
         }
     }
 
@@ -257,16 +267,17 @@ import Testing
     func `the notice has another colour and sound than the page`(kind: String, entry: String, seen: String)
         async throws
     {
-        let shown = try await Self.run(kind, entry, holders: ["db", ""])
+        let shown = try await Self.run(SampleEntry(kind, entry), holders: ["db", ""])
         #expect((shown.script + shown.texts.joined()).contains(seen), "\(shown)")
     }
 
     @Test func `every integration shows a manual page without its borrowed labels`() async throws {
         // These also send the labels as data.
         let others = ["webhook", "incidentio", "opsgenie", "pagerduty"]
-        for (kind, entry, _, _) in Self.table where !others.contains(kind) {
-            let entry = kind == "email" ? "{to: 'to@far', from: 'from@here', smarthost: 'mail:25'}" : entry
-            let shown = try await Self.run(kind, entry) {
+        for entry in try Self.entries(except: others) {
+            // The example of SNS sends the severity as data.
+            let entry = try entry.kind == "sns" ? entry.setting("attributes: {}") : entry
+            let shown = try await Self.run(entry) {
                 $0.groupLabels = [
                     "alertname": ManualPage.alertname, ManualPage.idLabel: "unreadable",
                     ManualPage.targetLabel: "storage",
@@ -278,10 +289,10 @@ import Testing
             let text = shown.texts.joined(separator: "\n")
             #expect(
                 ["storage", "Orders fail", "Paged by support"].allSatisfy { text.contains($0) },
-                "\(kind): \(text)")
+                "\(entry.kind): \(text)")
             #expect(
                 !["staging", "kafka", "minor", "unreadable"].contains { text.contains($0) },
-                "\(kind): \(text)")
+                "\(entry.kind): \(text)")
         }
     }
 
@@ -290,13 +301,12 @@ import Testing
     {
         // These send the alerts as data, or reject the key.
         let others = ["webhook", "incidentio", "jira", "opsgenie", "pagerduty", "victorops"]
-        for (kind, entry, _, _) in Self.table where !others.contains(kind) {
-            let entry = kind == "email" ? "{to: 'to@far', from: 'from@here', smarthost: 'mail:25'}" : entry
-            let shown = try await Self.run(kind, entry, isHandover: true)
+        for entry in try Self.entries(except: others) {
+            let shown = try await Self.run(entry, isHandover: true)
             let text = shown.texts.joined(separator: "\n")
-            #expect(text.contains("two takes over"), "\(kind): \(text)")
-            #expect(!text.lowercased().contains("firing"), "\(kind): \(text)")
-            #expect(!text.contains("OnCallHandover"), "\(kind): \(text)")
+            #expect(text.contains("two takes over"), "\(entry.kind): \(text)")
+            #expect(!text.lowercased().contains("firing"), "\(entry.kind): \(text)")
+            #expect(!text.contains("OnCallHandover"), "\(entry.kind): \(text)")
         }
     }
 
@@ -311,7 +321,7 @@ import Testing
     func `the notice of a handover has a colour and a sound of its own`(
         kind: String, entry: String, seen: String
     ) async throws {
-        let shown = try await Self.run(kind, entry, isHandover: true)
+        let shown = try await Self.run(SampleEntry(kind, entry), isHandover: true)
         #expect((shown.script + shown.texts.joined()).contains(seen), "\(shown)")
     }
 
@@ -368,7 +378,7 @@ import Testing
         ]
         var missing: [String] = []
         for row in table {
-            let shown = try await Self.run(row.kind, row.entry)
+            let shown = try await Self.run(SampleEntry(row.kind, row.entry))
             missing += row.texts.filter { !shown.texts.contains($0) }.map { "\(row.kind): \($0)" }
             missing += shown.texts.filter { $0.contains("HUSH") }
         }

@@ -8,9 +8,13 @@ import Testing
 
 /// The output of an attempt whose service repeats everything that it was sent: no secret may be in it.
 @Suite struct SecretEchoTests {
-    /// An entry for each kind of integration, with each of its secrets. A secret has `MARK` in it.
-    static let entries: [(kind: String, settings: String)] = [
-        ("discord", "webhook_url: 'http://far/MARK-discord-webhook'"),
+    /// The example of each integration, and `otherSecrets`.
+    static func entries() throws -> [SampleEntry] {
+        try SampleEntry.examples() + otherSecrets.map { try SampleEntry($0.kind, "{\($0.settings)}") }
+    }
+
+    /// Secrets that the examples do not have, or have in another form. A secret has `MARK` in it.
+    private static let otherSecrets: [(kind: String, settings: String)] = [
         (
             "email",
             """
@@ -23,38 +27,14 @@ import Testing
             "jira",
             "api_url: 'http://me:MARK-password@far/', project: P, issue_type: T"
         ),
-        ("mattermost", "webhook_url: 'http://far/hooks/MARK-mattermost'"),
-        ("msteams", "webhook_url: 'http://far/MARK-teams-webhook'"),
         ("msteamsv2", "webhook_url: 'http://far/x?sig=MARK-signature-of-flow'"),
-        ("opsgenie", "api_url: 'http://far/', api_key: MARK-key"),
         ("pagerduty", "url: 'http://far/', service_key: MARK-service-key"),
-        ("pagerduty", "url: 'http://far/', routing_key: MARK-routing-key"),
-        ("pushover", "user_key: MARK-user, token: MARK-token"),
         ("rocketchat", "api_url: 'http://far/', channel: c, token_id: MARK-token-id, token: MARK-token"),
-        ("slack", "api_url: 'http://far/MARK-slack-webhook', channel: c"),
         ("slack", "app_url: 'http://far/', app_token: MARK-app-token, channel: c"),
-        (
-            "sns",
-            """
-            api_url: 'http://far/', topic_arn: 'arn:aws:sns:us-east-1:1:t',
-            sigv4: {region: us-east-1, access_key: AK, secret_key: MARK-secret-key}
-            """
-        ),
-        ("telegram", "api_url: 'http://far', chat_id: 1, bot_token: MARK-bot"),
-        ("victorops", "api_url: 'http://far/', routing_key: r, api_key: MARK-key"),
-        (
-            "webex",
-            "api_url: 'http://far/', room_id: r, http_config: {authorization: {credentials: MARK-token}}"
-        ),
         ("webhook", "url: 'http://me:MARK-password@far/MARK-in-the-long-path'"),
-        ("wechat", "api_url: 'http://far/', corp_id: c, api_secret: MARK-secret"),
         ("dingtalk", "webhook_url: 'http://far/send?access_token=MARK-token', secret: MARK-secret"),
-        ("feishu", "webhook_url: 'http://far/hook/MARK-token', secret: MARK-secret"),
         ("wecom", "webhook_url: 'http://far/send?key=MARK-key'"),
         ("googlechat", "webhook_url: 'http://far/messages?key=MARK-key&token=MARK-token'"),
-        ("matrix", "homeserver_url: 'http://far', room_id: '!r:far', access_token: MARK-token"),
-        ("ntfy", "server_url: 'http://far', topic: MARK-topic"),
-        ("twilio", "account_sid: AC1, auth_token: MARK-token, from: '+15550100', to: '+15550101'"),
         ("webhook", "url: 'http://far/x', signing_secret: whsec_MARKMARK"),
     ]
 
@@ -103,18 +83,22 @@ import Testing
         }
     }
 
+    private static func content(of path: String) -> [UInt8] {
+        Array("\(SampleEntry.content(of: path))\n".utf8)
+    }
+
     /// Every text that an attempt produces: how it ended, and what it logged.
     private static func texts(
         _ configuration: Configuration<any Integration>,
         _ service: @escaping @Sendable (OutgoingRequest) -> Result<IncomingResponse, TransportFailure>
     ) async throws -> [String] {
         let files = FileAccess(
-            read: { (_) throws(FileAccess.Failure) in Array("MARK-in-file\n".utf8) },
+            read: { (path) throws(FileAccess.Failure) in content(of: path) },
             glob: { (_) throws(FileAccess.Failure) in [] })
         let ready = try configuration.receivers[0].build(IntegrationResources(files: files))[0]
         let logged = Mutex<[String]>([])
         var context = IntegrationContext(
-            http: { service($0) }, readFile: { _ in .success(Array("MARK-in-file\n".utf8)) },
+            http: { service($0) }, readFile: { .success(content(of: $0)) },
             externalURL: "http://am", userAgent: "AM/1", millisecondsLeft: { _ in 9_000 },
             log: { line in logged.withLock { $0.append("\(line.message) \(line.fields)") } })
         context.mail = MailConnector(hostname: "h", zone: .utc) { _ in .success(EchoingMail()) }
@@ -129,9 +113,9 @@ import Testing
     {
         var faults: [String] = []
         var kinds: Set<String> = []
-        for entry in Self.entries {
-            kinds.insert(entry.kind)
-            let configuration = try Self.load(entry.kind, entry.settings)
+        for entry in try Self.entries() {
+            if entry.description.contains(SampleEntry.mark) { kinds.insert(entry.kind) }
+            let configuration = try entry.load()
             if configuration.original.contains("MARK") {
                 faults.append("\(entry.kind): \(configuration.original)")
             }
@@ -150,7 +134,7 @@ import Testing
         }
         let known = IntegrationCatalogue.known.names
         #expect(faults == [])
-        #expect(kinds.sorted() == known.sorted())
+        #expect(Set(known).subtracting(kinds) == [], "these kinds were not tried with an inline secret")
     }
 
     @Test(arguments: clients.indices)

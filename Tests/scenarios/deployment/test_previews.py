@@ -20,18 +20,10 @@ ANNOTATIONS = {
     "summary": 'The disk "data" is 97% full',
     "amserver_test": "This is a test, sent by amserver test-receiver. Nothing is wrong.",
 }
+# These replace examples that do not set the URL of their service, or that sign the body with the time.
 ENTRIES = """
-dingtalk: {webhook_url: URL}
-discord: {webhook_url: URL}
 feishu: {webhook_url: URL}
-googlechat: {webhook_url: URL}
-incidentio: {url: URL, alert_source_token: HUSH}
 jira: {api_url: URL, project: P, issue_type: Bug}
-matrix: {homeserver_url: URL, room_id: '!r:far', access_token: HUSH}
-mattermost: {webhook_url: URL}
-msteams: {webhook_url: URL}
-msteamsv2: {webhook_url: URL}
-ntfy: {server_url: URL, topic: HUSH}
 opsgenie: {api_url: URL, api_key: HUSH}
 pagerduty: {url: URL, routing_key: HUSH}
 pushover: {api_url: URL, user_key: HUSH, token: HUSH}
@@ -43,9 +35,7 @@ telegram: {api_url: URL, bot_token: HUSH, chat_id: 5}
 twilio: {api_url: URL, account_sid: AC1, auth_token: HUSH, from: '+12125550100', to: '+12125550101'}
 victorops: {api_url: URL, api_key: HUSH, routing_key: r}
 webex: {api_url: URL, room_id: r, http_config: {authorization: {credentials: HUSH}}}
-webhook: {url: URL}
 wechat: {api_url: URL, corp_id: c, api_secret: HUSH}
-wecom: {webhook_url: URL}
 """
 ACCEPTED = {"ok": True, "success": True, "errcode": 0, "code": 0, "issues": [], "status": "delivered"} | {
     name: "madeup" for name in ("access_token", "id", "event_id", "sid")
@@ -58,6 +48,30 @@ VARYING = re.compile(r"[0-9a-f]{64}|^(?:\{\}[:/]|test:\{).*|\d{4}-\d\d-\d\dT[\d:
 def service():
     with Receiver(lambda _: Response.of_json(ACCEPTED)) as service:
         yield service
+
+
+def localized(settings, url):
+    """The settings of an example with inline secrets, and with `url` as the URL of the service."""
+    result = {}
+    for key, value in settings.items():
+        name = key.removesuffix("_file")
+        if isinstance(value, dict):
+            result[name] = localized(value, url)
+        else:
+            result[name] = url if name.endswith("url") else "HUSH" if name != key else value
+    return result
+
+
+def entries_for(service):
+    """An entry of each integration but email, which sends to `service`."""
+    replaced, entries = yaml.safe_load(ENTRIES), {}
+    for file in sorted((ROOT / "examples/integrations").iterdir()):
+        if (kind := file.stem) != "email":
+            example = yaml.safe_load(file.read_text())["receivers"][0][f"{kind}_configs"][0]
+            url = f"{service.url}/{kind}/"
+            entries[kind] = localized(replaced.get(kind, example), url)
+            assert url in entries[kind].values(), f"{kind} would send to the real service: add it to ENTRIES"
+    return entries
 
 
 def flattened(value, path=""):
@@ -141,11 +155,7 @@ def commands(machine, amserver, amtool, start_server):
 
 
 def test_every_request_equals_its_previews(commands, service):
-    lines = ENTRIES.splitlines()
-    entries = yaml.safe_load(
-        "\n".join(one.replace("URL", f"'{service.url}/{one.split(':')[0]}/'") for one in lines)
-    )
-    assert {*entries, "email"} == {file.stem for file in (ROOT / "examples/integrations").iterdir()}
+    entries = entries_for(service)
     commands.serve(entries)
 
     def last_bodies():
