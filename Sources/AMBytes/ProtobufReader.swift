@@ -35,7 +35,7 @@ package struct ProtobufReader: Sendable {
     }
 
     /// Like `Value`, but with index ranges instead of slices, which avoids reference counting.
-    package enum Place: Sendable {
+    package enum RangeValue: Sendable {
         case varint(UInt64)
         case fixed64(UInt64)
         case bytes(Range<Int>)
@@ -62,9 +62,9 @@ package struct ProtobufReader: Sendable {
     /// The next field; nil at the end.
     package mutating func next() throws(ProtobufError) -> Field? {
         let start = at
-        guard let (number, place) = try nextPlace() else { return nil }
+        guard let (number, rangeValue) = try nextRangeField() else { return nil }
         let value: Value =
-            switch place {
+            switch rangeValue {
             case .varint(let number): .varint(number)
             case .fixed64(let number): .fixed64(number)
             case .bytes(let range): .bytes(bytes[range])
@@ -75,7 +75,7 @@ package struct ProtobufReader: Sendable {
     }
 
     /// A faster variant of `next` that creates no slices, for messages with many small fields.
-    package mutating func nextPlace() throws(ProtobufError) -> (number: Int, value: Place)? {
+    package mutating func nextRangeField() throws(ProtobufError) -> (number: Int, value: RangeValue)? {
         if isAtEnd { return nil }
         let start = at
         let (number, wireType) = try tag()
@@ -89,10 +89,10 @@ package struct ProtobufReader: Sendable {
         }
     }
 
-    /// The bytes in a range that `nextPlace` returned.
+    /// The bytes in a range that `nextRangeField` returned.
     package subscript(range: Range<Int>) -> ArraySlice<UInt8> { bytes[range] }
 
-    /// Restricts the reader to the nested message that `nextPlace` has just returned.
+    /// Restricts the reader to the nested message that `nextRangeField` has just returned.
     /// - Returns: The rest of the outer message, to pass to `leave`.
     package mutating func enter(_ range: Range<Int>) -> Range<Int> {
         defer { (at, end) = (range.lowerBound, range.upperBound) }

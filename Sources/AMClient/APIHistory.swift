@@ -143,7 +143,7 @@ extension AlertmanagerClient {
 // JSON.
 extension APIHistoryRecord {
     package init(_ value: JSONValue) throws(ClientError) {
-        let members = try ResponseMembers(value, place: "records")
+        let members = try ResponseMembers(value, path: "records")
         json = value
         time = try members.time("time")
         node = try members.text("node")

@@ -76,7 +76,7 @@ extension AlertmanagerClient {
         let parameters = [("receiver", receiver), ("member", member)].compactMap { name, value in
             value.map { (name, $0) }
         }
-        return try ResponseMembers(try await sendJSON(.calendarURL, parameters: parameters), place: "").text(
+        return try ResponseMembers(try await sendJSON(.calendarURL, parameters: parameters), path: "").text(
             "url")
     }
 }

@@ -193,6 +193,6 @@ extension AlertmanagerClient {
     /// Returns the result of comparing a shadow with its peers.
     /// - Throws: `ClientError` with the status 404 if the server is not a shadow.
     public func shadow() async throws(ClientError) -> APIShadow {
-        try APIShadow(ResponseMembers(try await sendJSON(.shadow), place: ""))
+        try APIShadow(ResponseMembers(try await sendJSON(.shadow), path: ""))
     }
 }

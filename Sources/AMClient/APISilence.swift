@@ -133,7 +133,7 @@ extension PostableSilence {
 
     /// Reads an element of a JSON list of silences.
     package init(_ value: JSONValue) throws(ClientError) {
-        try self.init(ResponseMembers(value, place: ""))
+        try self.init(ResponseMembers(value, path: ""))
     }
 
     var json: JSONObject {

@@ -5,7 +5,7 @@ import AMText
 extension AlertmanagerClient {
     /// The state, version and configuration of the server.
     public func status() async throws(ClientError) -> APIStatus {
-        try APIStatus(try ResponseMembers(try await sendJSON(.status), place: ""))
+        try APIStatus(try ResponseMembers(try await sendJSON(.status), path: ""))
     }
 
     /// The names of all receivers.
@@ -91,7 +91,7 @@ extension AlertmanagerClient {
     /// The silence with this ID.
     public func silence(_ id: String) async throws(ClientError) -> APISilence {
         let response = try await sendJSON(.silence, path: Self.path(id))
-        return try APISilence(try ResponseMembers(response, place: ""))
+        return try APISilence(try ResponseMembers(response, path: ""))
     }
 
     /// Creates a silence, or changes the one whose ID is given.
@@ -108,7 +108,7 @@ extension AlertmanagerClient {
         var body: [UInt8] = []
         silence.json.append(to: &body)
         let response = try await exchange(.postSilence, body: body)
-        let id = try ResponseMembers(try parse(response.body), place: "").text("silenceID")
+        let id = try ResponseMembers(try parse(response.body), path: "").text("silenceID")
         return (id, Self.warning(in: response))
     }
 

@@ -25,7 +25,7 @@ extension AlertmanagerClient {
         let response = try await sendJSON(
             .escalate, parameters: filters.map { ("filter", $0) },
             body: JSONObject(sorting: [("createdBy", createdBy)]).body())
-        return try ResponseMembers(response, place: "").objects("groups").map { (group) throws(ClientError) in
+        return try ResponseMembers(response, path: "").objects("groups").map { (group) throws(ClientError) in
             APIEscalatedGroup(
                 labels: try group.labels("labels"), receivers: try group.texts("receivers"),
                 escalatedBy: try group.text("escalatedBy"))

@@ -9,7 +9,7 @@ extension AlertmanagerClient {
     /// right `send`. The server responds with 404 if it does not know the name, or has no
     /// `--web.ack-key-file`.
     public func inboundURL(_ name: String) async throws(ClientError) -> String {
-        try ResponseMembers(try await sendJSON(.inboundURL, parameters: [("name", name)]), place: "")
+        try ResponseMembers(try await sendJSON(.inboundURL, parameters: [("name", name)]), path: "")
             .text("url")
     }
 }

@@ -113,7 +113,7 @@ extension AlertmanagerClient {
     ///   has no receiver.
     public func ownShifts(createdBy: String? = nil) async throws(ClientError) -> APIOwnShifts {
         let response = try ResponseMembers(
-            try await sendJSON(.ownShifts, parameters: createdBy.map { [("createdBy", $0)] } ?? []), place: ""
+            try await sendJSON(.ownShifts, parameters: createdBy.map { [("createdBy", $0)] } ?? []), path: ""
         )
         let shifts = try response.objects("shifts").map { (shift) throws(ClientError) in
             APIOwnShifts.Shift(
@@ -143,7 +143,7 @@ extension AlertmanagerClient {
         request.text("createdBy", createdBy)
         request.text("comment", comment)
         request.bool("dryRun", isDryRun)
-        let response = try ResponseMembers(try await sendJSON(.swap, body: request.body()), place: "")
+        let response = try ResponseMembers(try await sendJSON(.swap, body: request.body()), path: "")
         let shifts = try response.objects("shifts").map(APISwap.Shift.init)
         return APISwap(id: try response.text("id"), shifts: shifts, warnings: try response.texts("warnings"))
     }

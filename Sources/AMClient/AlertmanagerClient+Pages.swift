@@ -26,28 +26,28 @@ extension AlertmanagerClient {
         ])
         return try APIPage(
             ResponseMembers(
-                try await sendJSON(.pages("POST", "", name: "postPage"), body: body.body()), place: ""))
+                try await sendJSON(.pages("POST", "", name: "postPage"), body: body.body()), path: ""))
     }
 
     /// What a page to a schedule or a person would do now.
     public func previewPage(to schedule: String) async throws(ClientError) -> APIPageOutlook {
         let response = try await sendJSON(
             .pages("GET", "/preview", name: "previewPage"), parameters: [("receiver", schedule)])
-        return try APIPageOutlook(ResponseMembers(response, place: ""))
+        return try APIPageOutlook(ResponseMembers(response, path: ""))
     }
 
     /// The caller's own firing pages, newest first and at most 50.
     public func pages(createdBy: String) async throws(ClientError) -> [APIPage] {
         let response = try await sendJSON(
             .pages("GET", "", name: "getPages"), parameters: [("createdBy", createdBy)])
-        return try ResponseMembers(response, place: "").objects("pages").map(APIPage.init)
+        return try ResponseMembers(response, path: "").objects("pages").map(APIPage.init)
     }
 
     /// Returns a page with its delivery state. Reading another sender's page needs the right `read`.
     public func page(id: String) async throws(ClientError) -> APIPage {
         let response = try await sendJSON(
             .pages("GET", "/{id}", name: "getPage"), path: Self.path(ofPage: id))
-        return try APIPage(ResponseMembers(response, place: ""))
+        return try APIPage(ResponseMembers(response, path: ""))
     }
 
     /// Resolves a page. Resolving another sender's page needs the right `send`, or the right to silence it.

@@ -27,9 +27,9 @@ extension AlertmanagerClient {
         request.text("createdBy", author)
         var body: [UInt8] = []
         request.append(to: &body)
-        let answer = try ResponseMembers(try await sendJSON(.resolve, body: body), place: "")
+        let response = try ResponseMembers(try await sendJSON(.resolve, body: body), path: "")
         return APIResolution(
-            resolved: try answer.texts("resolved"), repeated: try answer.texts("repeated"),
-            mayRepeat: try answer.texts("mayRepeat"))
+            resolved: try response.texts("resolved"), repeated: try response.texts("repeated"),
+            mayRepeat: try response.texts("mayRepeat"))
     }
 }

@@ -12,7 +12,7 @@ extension AlertmanagerClient {
         func matchers(_ scope: ResponseMembers) throws(ClientError) -> [APIMatcher] {
             try scope.objects("matchers").map(APIMatcher.init)
         }
-        let response = try ResponseMembers(try await sendJSON(.bootstrap), place: "")
+        let response = try ResponseMembers(try await sendJSON(.bootstrap), path: "")
         return (
             try response.object("confinedTo").objects("silence").map(matchers),
             try response.objects("answerablePages").map(matchers)

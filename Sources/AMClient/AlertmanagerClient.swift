@@ -118,11 +118,11 @@ public struct AlertmanagerClient: Sendable {
             return try JSONValue(parsing: bytes)
         } catch {
             let isPage = bytes.first { $0 > 0x20 } == UInt8(ascii: "<")
-            let words =
+            let text =
                 isPage
                 ? "the server at \(base) returned text/html, not JSON: is this an Alertmanager?"
                 : "the server at \(base) returned invalid JSON (\(error.text)): is this an Alertmanager?"
-            throw ClientError(.notUnderstood, words)
+            throw ClientError(.notUnderstood, text)
         }
     }
 }

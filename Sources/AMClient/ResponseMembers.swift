@@ -3,13 +3,13 @@ import AMText
 /// Reads the members of a JSON object in a response. Absent members have their zero value.
 struct ResponseMembers {
     private let value: JSONValue
-    private let place: String
+    private let path: String
 
-    /// `place` is the object's path in the response, for error messages. It is empty at the top level.
-    init(_ value: JSONValue, place: String) throws(ClientError) {
-        guard value.object != nil else { throw Self.typeError(place, "object") }
+    /// `path` is the object's path in the response, for error messages. It is empty at the top level.
+    init(_ value: JSONValue, path: String) throws(ClientError) {
+        guard value.object != nil else { throw Self.typeError(path, "object") }
         self.value = value
-        self.place = place
+        self.path = path
     }
 
     /// The elements of a response that is a list.
@@ -18,12 +18,12 @@ struct ResponseMembers {
         guard let elements = value.array else { throw typeError("", "list") }
         var found: [ResponseMembers] = []
         found.reserveCapacity(elements.count)
-        for element in elements { found.append(try ResponseMembers(element, place: "")) }
+        for element in elements { found.append(try ResponseMembers(element, path: "")) }
         return found
     }
 
-    private static func typeError(_ place: String, _ wanted: String) -> ClientError {
-        let what = place.isEmpty ? "the response" : "\(place) in the response"
+    private static func typeError(_ path: String, _ wanted: String) -> ClientError {
+        let what = path.isEmpty ? "the response" : "\(path) in the response"
         return ClientError(.notUnderstood, "\(what) is not a valid \(wanted)")
     }
 
@@ -32,7 +32,7 @@ struct ResponseMembers {
         return found
     }
 
-    private func name(_ key: String) -> String { place.isEmpty ? key : place + "." + key }
+    private func name(_ key: String) -> String { path.isEmpty ? key : path + "." + key }
 
     func has(_ key: String) -> Bool { member(key) != nil }
 
@@ -65,14 +65,14 @@ struct ResponseMembers {
     }
 
     func object(_ key: String) throws(ClientError) -> ResponseMembers {
-        try ResponseMembers(member(key) ?? .object([]), place: name(key))
+        try ResponseMembers(member(key) ?? .object([]), path: name(key))
     }
 
     func objects(_ key: String) throws(ClientError) -> [ResponseMembers] {
         guard let found = member(key) else { return [] }
         guard let elements = found.array else { throw Self.typeError(name(key), "list") }
         var objects: [ResponseMembers] = []
-        for element in elements { objects.append(try ResponseMembers(element, place: name(key))) }
+        for element in elements { objects.append(try ResponseMembers(element, path: name(key))) }
         return objects
     }
 

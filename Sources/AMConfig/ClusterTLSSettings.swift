@@ -17,13 +17,13 @@ package struct ClusterTLSSettings: Sendable, Hashable {
     /// - Throws: The cause of the failure. The caller adds Alertmanager's prefix, "unable to initialize TLS
     ///   transport configuration for gossip mesh".
     package init(path: String, files: FileAccess) throws(ConfigError) {
-        try self.init(try files.bytes(of: path), folder: FilePath.folder(of: path))
+        try self.init(try files.bytes(of: path), directory: FilePath.directory(of: path))
     }
 
-    /// Parses the contents of a file located in `folder`.
+    /// Parses the contents of a file located in `directory`.
     /// Source: cluster/tls_config.go GetTLSTransportConfig.
     /// - Throws: Alertmanager's error message.
-    package init(_ bytes: [UInt8], folder: String) throws(ConfigError) {
+    package init(_ bytes: [UInt8], directory: String) throws(ConfigError) {
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         let file = try Self.section.read(bytes, onto: File(), environment: environment)
         guard var server = file.server else {
@@ -32,8 +32,8 @@ package struct ClusterTLSSettings: Sendable, Hashable {
         guard var client = file.client else {
             throw ConfigError("missing 'tls_client_config' entry in the TLS configuration")
         }
-        server.resolvePaths(in: folder)
-        client.resolvePaths(in: folder)
+        server.resolvePaths(in: directory)
+        client.resolvePaths(in: directory)
         self.server = server
         self.client = client
     }

@@ -5,7 +5,7 @@ package struct ConfigError: Error, Sendable, Equatable {
     /// The whole message, which may have several lines.
     package let text: String
     /// The location of the cause, if known.
-    package internal(set) var place: SourceLocation?
+    package internal(set) var location: SourceLocation?
     /// Where the YAML parser stopped, or nil if the document is valid YAML.
     package internal(set) var stop: SourceLocation?
 
@@ -19,7 +19,7 @@ package struct ConfigError: Error, Sendable, Equatable {
 
     /// One of several problems in a file.
     package struct Part: Sendable, Hashable {
-        package let place: SourceLocation
+        package let location: SourceLocation
         /// The problem, without its location.
         package let text: String
         /// A suggested fix, worded as the end of a sentence. May be empty.
@@ -36,7 +36,7 @@ package struct ConfigError: Error, Sendable, Equatable {
         let redactor = SecretRedactor(hiding: long)
         var hidden = with(text: redactor.hide(text))
         hidden.parts = parts.map { part in
-            Part(place: part.place, text: redactor.hide(part.text), advice: redactor.hide(part.advice))
+            Part(location: part.location, text: redactor.hide(part.text), advice: redactor.hide(part.advice))
         }
         return hidden
     }
@@ -44,13 +44,13 @@ package struct ConfigError: Error, Sendable, Equatable {
     /// An error at the same location, without parts.
     func with(text: String) -> ConfigError {
         var error = ConfigError(text)
-        (error.place, error.stop, error.path) = (place, stop, path)
+        (error.location, error.stop, error.path) = (location, stop, path)
         return error
     }
 
     /// One error that lists type errors.
     static func listing(_ parts: [Part]) -> ConfigError {
-        let lines = parts.map { "line \($0.place.line): \($0.text)" }
+        let lines = parts.map { "line \($0.location.line): \($0.text)" }
         var error = yaml("unmarshal errors:\n  " + lines.joined(separator: "\n  "))
         error.parts = parts
         return error
@@ -65,7 +65,7 @@ package struct ConfigError: Error, Sendable, Equatable {
     /// An error about a node.
     init(_ text: String, at node: YAMLNode) {
         self.text = text
-        place = SourceLocation(node)
+        location = SourceLocation(node)
     }
 
     /// The same error, with its path relative to an outer section.
@@ -90,17 +90,17 @@ extension ConfigError {
     /// The error with `FILE:LINE:COLUMN: ` before each problem.
     /// - Parameter main: The file to blame if the cause has no location.
     func namingFiles(main: String) -> ConfigError {
-        func line(_ place: SourceLocation, _ text: String) -> String {
-            "\(place.file ?? main):\(place.line):\(place.column): \(text)"
+        func line(_ location: SourceLocation, _ text: String) -> String {
+            "\(location.file ?? main):\(location.line):\(location.column): \(text)"
         }
-        let place = place ?? stop ?? SourceLocation(file: main, line: 1, column: 1)
+        let location = location ?? stop ?? SourceLocation(file: main, line: 1, column: 1)
         // If `stop` is nil, the line number in the parser's message is the only one known, so it is kept.
         let lines =
             parts.isEmpty
-            ? [line(place, stop == nil ? text : ErrorReview.withoutLine(text))]
-            : parts.map { line($0.place, $0.text) }
+            ? [line(location, stop == nil ? text : ErrorReview.withoutLine(text))]
+            : parts.map { line($0.location, $0.text) }
         var error = with(text: lines.joined(separator: "\n"))
-        (error.place, error.parts, error.textWithoutLocation) = (place, parts, text)
+        (error.location, error.parts, error.textWithoutLocation) = (location, parts, text)
         return error
     }
 
@@ -108,9 +108,9 @@ extension ConfigError {
     /// none.
     func cause(in file: String?) -> ConfigError? {
         guard !parts.isEmpty else {
-            return place?.file == file ? with(text: textWithoutLocation ?? text) : nil
+            return location?.file == file ? with(text: textWithoutLocation ?? text) : nil
         }
-        let own = parts.filter { $0.place.file == file }
+        let own = parts.filter { $0.location.file == file }
         return own.isEmpty ? nil : .listing(own)
     }
 }

@@ -63,7 +63,7 @@ package protocol IntegrationSection: Sendable, Hashable {
     /// Inherits missing settings from `global`, and checks that the required ones are set.
     mutating func inherit(from global: inout GlobalSettings) throws(ConfigError)
     /// Resolves relative paths against the directory of the configuration file.
-    mutating func resolvePaths(in folder: String)
+    mutating func resolvePaths(in directory: String)
     /// Fills in the remaining defaults, such as an email's `Subject` header. The printed configuration shows
     /// these only for receivers that a route uses.
     mutating func completeForUse()
@@ -185,14 +185,14 @@ package struct IntegrationCatalogue<Integration: Sendable>: Sendable {
         _ kinds: [IntegrationKind<Integration>], printing: [String] = [], building: [String] = [],
         global: [String] = []
     ) {
-        func places(_ names: [String]) -> [Int] {
+        func indexes(_ names: [String]) -> [Int] {
             let first = names.compactMap { name in kinds.firstIndex { $0.name == name } }
             return first + kinds.indices.filter { !first.contains($0) }
         }
         self.kinds = kinds
-        self.printing = places(printing)
-        self.building = places(building)
-        self.global = places(global)
+        self.printing = indexes(printing)
+        self.building = indexes(building)
+        self.global = indexes(global)
     }
 
     /// The names of all kinds.

@@ -104,8 +104,8 @@ package enum InterfaceDefaults {
         colors.values.contains(.null) ? nil : object(colors)
     }
 
-    private static func choice(_ words: String...) -> Setting {
-        string("one of " + words.joined(separator: ", ")) { text, _ in words.contains(text) }
+    private static func choice(_ choices: String...) -> Setting {
+        string("one of " + choices.joined(separator: ", ")) { text, _ in choices.contains(text) }
     }
 
     private static func string(_ expected: String, _ isValid: @escaping @Sendable (String, Decoding) -> Bool)

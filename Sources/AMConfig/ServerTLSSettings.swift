@@ -42,10 +42,10 @@ package struct ServerTLSSettings: Sendable, Hashable {
     package init() {}
 
     /// Resolves relative paths against the directory of the file.
-    mutating func resolvePaths(in folder: String) {
-        certificateFile = FilePath.join(folder, certificateFile)
-        keyFile = FilePath.join(folder, keyFile)
-        clientCAFile = FilePath.join(folder, clientCAFile)
+    mutating func resolvePaths(in directory: String) {
+        certificateFile = FilePath.join(directory, certificateFile)
+        keyFile = FilePath.join(directory, keyFile)
+        clientCAFile = FilePath.join(directory, clientCAFile)
     }
 
     /// Whether the file configures TLS.

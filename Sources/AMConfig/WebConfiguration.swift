@@ -35,17 +35,17 @@ package struct WebConfiguration: Sendable, Hashable {
     /// Reads a file. Called again for each request, as the file may change.
     /// - Throws: Alertmanager's error message.
     package init(path: String, files: FileAccess) throws(ConfigError) {
-        try self.init(try files.bytes(of: path), folder: FilePath.folder(of: path))
+        try self.init(try files.bytes(of: path), directory: FilePath.directory(of: path))
     }
 
-    /// Parses the contents of a file located in `folder`.
+    /// Parses the contents of a file located in `directory`.
     /// Source: prometheus/exporter-toolkit web/tls_config.go getConfig.
     /// - Throws: Alertmanager's error message.
-    package init(_ bytes: [UInt8], folder: String) throws(ConfigError) {
+    package init(_ bytes: [UInt8], directory: String) throws(ConfigError) {
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         self = try Self.section.read(bytes, onto: WebConfiguration(), environment: environment)
         try checkHeaders()
-        tls.resolvePaths(in: folder)
+        tls.resolvePaths(in: directory)
     }
 
     private static let section = Section.bare(

@@ -147,7 +147,7 @@ package struct Limits: Sendable {
     package var inhibitionReview: GoDuration = .seconds(5)
     /// An attempt that has not ended after this time counts as failed for the escalation steps with `if:
     /// failed`. The attempt is not cancelled.
-    package var unansweredAttempt: GoDuration = .seconds(20)
+    package var responseTimeout: GoDuration = .seconds(20)
     /// In a cluster, a user's request to escalate several groups or acknowledged alerts reaches the peers in
     /// several messages. Its steps are delayed by this time, so that all messages can arrive. The node that
     /// notifies then makes one phone call instead of several.

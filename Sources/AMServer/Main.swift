@@ -148,8 +148,8 @@ enum Program {
             return 1
         }
         let version = Version.info
-        let words = "(version=\(version.version), branch=\(version.branch), revision=\(version.revision))"
-        let versions = [LogField("version", words), LogField("amserver", ProgramVersion.own)]
+        let summary = "(version=\(version.version), branch=\(version.branch), revision=\(version.revision))"
+        let versions = [LogField("version", summary), LogField("amserver", ProgramVersion.own)]
         sink.write(LogLine(.info, "Starting Alertmanager", versions))
         let build =
             "(go=\(version.goVersion), platform=linux/\(version.architecture), user=, date=, tags=amserver)"
@@ -157,9 +157,9 @@ enum Program {
         do throws(StartFailure) {
             try options.checkDescriptors()
             SpareThreads.start { thread, cause in
-                let words =
+                let message =
                     "Failed to start a thread; using spare threads instead. Raise the process limit"
-                sink.write(LogLine(.warn, words, [LogField("thread", thread), LogField("err", cause)]))
+                sink.write(LogLine(.warn, message, [LogField("thread", thread), LogField("err", cause)]))
             }
             // Load libcurl in the background, because that takes as long as reading the configuration.
             SystemThread.detached { _ = HTTPClient.libraryFailure }

@@ -8,17 +8,17 @@ extension SQLiteJournal {
     package static func startUnlessHanging(
         directory: String, options: JournalOptions, at now: Timestamp
     ) throws(JournalFailure) -> SQLiteJournal {
-        let hasAnswered = ConditionLock(false)
+        let hasReturned = ConditionLock(false)
         SystemThread.detached(name: "VolumeCheck", isBrief: true) {
-            StorageFolder(directory, calls: options.calls).touch()
-            hasAnswered.change { $0 = true }
+            StorageDirectory(directory, calls: options.calls).touch()
+            hasReturned.change { $0 = true }
         }
-        if hasAnswered.wait(until: SystemClock.steady() + options.deadline, { $0 ? () : nil }) != nil {
+        if hasReturned.wait(until: SystemClock.steady() + options.deadline, { $0 ? () : nil }) != nil {
             return try start(directory: directory, options: options, at: now)
         }
-        let folder = StorageFolder(directory, calls: options.calls)
-        let journal = try withoutFile(folder, options, OpeningClock(now))
-        journal.outage = Outage(failure: .hanging(folder.path, after: options.deadline), hangs: true)
+        let storage = StorageDirectory(directory, calls: options.calls)
+        let journal = try withoutFile(storage, options, OpeningClock(now))
+        journal.outage = Outage(failure: .hanging(storage.path, after: options.deadline), hangs: true)
         return journal
     }
 
@@ -28,9 +28,10 @@ extension SQLiteJournal {
 
 extension JournalFailure {
     /// The failure of a volume that neither writes nor reports an error.
-    package static func hanging(_ folder: String, after time: GoDuration) -> JournalFailure {
+    package static func hanging(_ storage: String, after time: GoDuration) -> JournalFailure {
         JournalFailure(
-            text: "\(folder): no answer within \(time); the volume hangs or is overloaded: check its storage "
+            text:
+                "\(storage): no answer within \(time); the volume hangs or is overloaded: check its storage "
                 + "system and the kernel's log")
     }
 }

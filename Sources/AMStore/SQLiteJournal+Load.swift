@@ -42,7 +42,7 @@ extension SQLiteJournal {
             do throws(JournalFailure) { try replace(source, version: version, kept: scan) } catch {
                 logScanResult(scan, isLate: false)
                 beginOutage(error)
-                outage?.readFiles = JournalFiles(folder)
+                outage?.readFiles = JournalFiles(storage)
             }
             return
         }

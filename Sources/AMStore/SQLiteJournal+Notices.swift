@@ -4,9 +4,9 @@ import AMText
 /// The log lines about the journal's files.
 extension SQLiteJournal {
     /// Records a line about a file in the directory.
-    func note(_ level: LogLevel, _ words: String, file: String = fileName, _ fields: [LogField] = []) {
-        let all = [LogField("file", folder.path + "/" + file)] + fields
-        notices.append(LogLine(level, words, component: "journal", all))
+    func note(_ level: LogLevel, _ message: String, file: String = fileName, _ fields: [LogField] = []) {
+        let all = [LogField("file", storage.path + "/" + file)] + fields
+        notices.append(LogLine(level, message, component: "journal", all))
     }
 
     /// Logs that the journal's file was set aside (renamed and kept). `name` is its new name, or nil if the

@@ -15,15 +15,15 @@ extension SQLiteJournal {
     package static func start(
         directory: String, options: JournalOptions = JournalOptions(), at now: Timestamp
     ) throws(JournalFailure) -> SQLiteJournal {
-        let folder = StorageFolder(directory, calls: options.calls)
+        let storage = StorageDirectory(directory, calls: options.calls)
         let clock = OpeningClock(now)
         do throws(OpeningFailure) {
-            return try openInPlace(folder, options, clock)
+            return try openInPlace(storage, options, clock)
         } catch {
             if case .refused(let failure) = error { throw failure }
-            let journal = try withoutFile(folder, options, clock)
+            let journal = try withoutFile(storage, options, clock)
             do throws(OpeningFailure) { try journal.recover(after: error) } catch {
-                throw error.asJournalFailure(folder)
+                throw error.asJournalFailure(storage)
             }
             return journal
         }
@@ -38,7 +38,7 @@ extension SQLiteJournal {
             try rescue(from: damage)
         } catch {
             if case .refused = error { throw error }
-            beginOutage(error.asJournalFailure(folder))
+            beginOutage(error.asJournalFailure(storage))
             try rejectNewerFile()
         }
     }
@@ -55,18 +55,18 @@ extension SQLiteJournal {
     }
 
     private static func openInPlace(
-        _ folder: StorageFolder, _ options: JournalOptions, _ clock: OpeningClock
+        _ storage: StorageDirectory, _ options: JournalOptions, _ clock: OpeningClock
     ) throws(OpeningFailure) -> SQLiteJournal {
-        try folder.take()
-        let earlier = try finishReplacement(folder, at: clock.now)
+        try storage.take()
+        let earlier = try finishReplacement(storage, at: clock.now)
         // Testing a mode needs a new file, which fails on a full volume. Assume `.shared` in that case,
         // because the journal may still have free space in its own files.
-        let mode = (try? LockingMode.find(in: folder, options)) ?? .shared
-        let journal = try openChecked(folder, options, clock, mode)
-        if let failure = folder.lockFailure {
-            let words =
+        let mode = (try? LockingMode.find(in: storage, options)) ?? .shared
+        let journal = try openChecked(storage, options, clock, mode)
+        if let failure = storage.lockFailure {
+            let message =
                 "The volume does not support locks; make sure that no other server uses this directory"
-            journal.note(.warn, words, file: StorageFolder.lockName, [LogField("err", failure.text)])
+            journal.note(.warn, message, file: StorageDirectory.lockName, [LogField("err", failure.text)])
         }
         journal.logLockingMode(mode)
         if let earlier { journal.logEarlierReplacement(earlier) }
@@ -76,16 +76,16 @@ extension SQLiteJournal {
     /// Opens and checks the file. After damage or a failed read it retries, and reports the problem only if
     /// every attempt has it.
     private static func openChecked(
-        _ folder: StorageFolder, _ options: JournalOptions, _ clock: OpeningClock, _ mode: LockingMode
+        _ storage: StorageDirectory, _ options: JournalOptions, _ clock: OpeningClock, _ mode: LockingMode
     ) throws(OpeningFailure) -> SQLiteJournal {
-        let wasLeftOpen = (folder.size(of: fileName + "-wal") ?? 0) > 0
-        let isSmall = (folder.size(of: fileName) ?? 0) <= options.quickCheckBytes
+        let wasLeftOpen = (storage.size(of: fileName + "-wal") ?? 0) > 0
+        let isSmall = (storage.size(of: fileName) ?? 0) <= options.quickCheckBytes
         var attemptsLeft = FileStatus.attempts
         while true {
             attemptsLeft -= 1
             do throws(OpeningFailure) {
-                let file = try openFile(folder, options, mode)
-                let journal = SQLiteJournal(folder: folder, options: options, clock: clock, file)
+                let file = try openFile(storage, options, mode)
+                let journal = SQLiteJournal(storage: storage, options: options, clock: clock, file)
                 journal.hasInheritedLog = wasLeftOpen
                 // Keep the write-ahead log if the connection is closed after a failure. `close` sets this
                 // option again.
@@ -107,14 +107,14 @@ extension SQLiteJournal {
     /// Opens the file for writing. If it does not exist, it is created with its tables, unless `creates` is
     /// false.
     static func openFile(
-        _ folder: StorageFolder, _ options: JournalOptions, _ mode: LockingMode, creates: Bool = true
+        _ storage: StorageDirectory, _ options: JournalOptions, _ mode: LockingMode, creates: Bool = true
     ) throws(OpeningFailure) -> OpenFile {
-        let path = folder.path + "/" + fileName
-        if folder.hasFolder(fileName) { throw .damaged(SystemError.text(EISDIR)) }
+        let path = storage.path + "/" + fileName
+        if storage.hasDirectory(fileName) { throw .damaged(SystemError.text(EISDIR)) }
         let database: Database
         let isNew: Bool
         do throws(SQLiteFailure) {
-            let hasLog = !folder.lacks(fileName + "-wal")
+            let hasLog = !storage.lacks(fileName + "-wal")
             database = try Database(path: path, vfs: mode.layer(options), creates: creates)
             // Until the file is known to be a journal of AMServer, nothing in it is changed.
             database.setKeepsLogOnClose(hasLog)
@@ -144,8 +144,8 @@ extension SQLiteJournal {
         } catch {
             throw reason(error, path)
         }
-        do throws(JournalFailure) { try folder.synchronize() } catch { throw .failed(error) }
-        let files = FilesInUse(folder, fileName, hasIndex: mode == .shared)
+        do throws(JournalFailure) { try storage.synchronize() } catch { throw .failed(error) }
+        let files = FilesInUse(storage, fileName, hasIndex: mode == .shared)
         return OpenFile(database: database, statements: statements, files: files, mode: mode)
     }
 

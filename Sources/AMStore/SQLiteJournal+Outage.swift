@@ -26,15 +26,15 @@ struct Outage {
 extension SQLiteJournal {
     /// A journal whose file cannot be opened. It holds an empty database in memory, which is never written.
     static func withoutFile(
-        _ folder: StorageFolder, _ options: JournalOptions, _ clock: OpeningClock
+        _ storage: StorageDirectory, _ options: JournalOptions, _ clock: OpeningClock
     ) throws(JournalFailure) -> SQLiteJournal {
         do throws(SQLiteFailure) {
             let database = try Database(path: ":memory:")
             try database.run(Schema.tables)
             let file = OpenFile(database: database, statements: try Statements(database))
-            return SQLiteJournal(folder: folder, options: options, clock: clock, file)
+            return SQLiteJournal(storage: storage, options: options, clock: clock, file)
         } catch {
-            throw error.asJournalFailure(folder.path)
+            throw error.asJournalFailure(storage.path)
         }
     }
 
@@ -45,7 +45,7 @@ extension SQLiteJournal {
 
     /// Whether the directory may hold state that is not in memory.
     package var isUnread: Bool {
-        outage.map { $0.readFiles == nil || $0.readFiles != JournalFiles(folder) } ?? false
+        outage.map { $0.readFiles == nil || $0.readFiles != JournalFiles(storage) } ?? false
     }
 
     /// Returns the stored state that was unreadable at startup and has been read since, or nil if there is
@@ -65,12 +65,12 @@ extension SQLiteJournal {
 
     /// Opens a file that cannot be written or is damaged, if it exists.
     func openForReading() throws(OpeningFailure) -> (database: Database, version: Int64)? {
-        let name = Self.currentName(in: folder)
-        if folder.lacks(name) || folder.size(of: name) == 0 { return nil }
-        if folder.hasFolder(name) { throw .damaged(SystemError.text(EISDIR)) }
-        let path = folder.path + "/" + name
+        let name = Self.currentName(in: storage)
+        if storage.lacks(name) || storage.size(of: name) == 0 { return nil }
+        if storage.hasDirectory(name) { throw .damaged(SystemError.text(EISDIR)) }
+        let path = storage.path + "/" + name
         // Without its log the file is an older state, so assume that a log exists if `stat` fails.
-        let hasLog = !folder.lacks(name + "-wal") && folder.size(of: name + "-wal") != 0
+        let hasLog = !storage.lacks(name + "-wal") && storage.size(of: name + "-wal") != 0
         let database: Database
         do throws(SQLiteFailure) {
             database = try Database(reading: path, hasLog: hasLog, vfs: options.readingLayer)
@@ -85,15 +85,15 @@ extension SQLiteJournal {
     /// Loads what can be read of a file that cannot be written.
     func loadDuringOutage(_ each: (Change) -> Void) {
         if outage?.hangs == true { return }
-        let files = JournalFiles(folder)
+        let files = JournalFiles(storage)
         do throws(OpeningFailure) {
             if let scan = try readOnly(each) { logScanResult(scan, isLate: false) }
             outage?.readFiles = files
         } catch {
             if case .damaged = error { outage?.readFiles = files }
-            let fields = [LogField("err", error.asJournalFailure(folder).text)]
-            let words = "The journal cannot be read; continuing without the stored state"
-            notices.append(LogLine(.error, words, component: "journal", fields))
+            let fields = [LogField("err", error.asJournalFailure(storage).text)]
+            let message = "The journal cannot be read; continuing without the stored state"
+            notices.append(LogLine(.error, message, component: "journal", fields))
         }
     }
 
@@ -120,11 +120,11 @@ extension SQLiteJournal {
         var fields = [LogField("file", path)]
         if let damage = scan.damage { fields.append(LogField("err", damage)) }
         fields += Self.counts(scan)
-        let words =
+        let message =
             isLate
             ? "The journal is readable again; loading the state that was unavailable at startup"
             : "The journal was read, but cannot be written"
-        notices.append(LogLine(scan.damage == nil ? .warn : .error, words, component: "journal", fields))
+        notices.append(LogLine(scan.damage == nil ? .warn : .error, message, component: "journal", fields))
     }
 
     /// Loads the stored state that could not be read at startup, for example because the volume was not
@@ -152,12 +152,12 @@ extension SQLiteJournal {
     /// content is in memory, it is deleted; otherwise it is set aside.
     func end(_ outage: Outage) throws(JournalFailure) {
         do throws(OpeningFailure) {
-            try folder.take()
-            folder.writeProcessID()
+            try storage.take()
+            storage.writeProcessID()
             let isRead = !isUnread
             var damage = outage.damage
             if !isRead { try rejectNewerFile() }
-            let earlier = try Self.finishReplacement(folder, at: clock.now)
+            let earlier = try Self.finishReplacement(storage, at: clock.now)
             if let earlier { logEarlierReplacement(earlier) }
             if case .completed? = earlier { damage = nil }
             if let damage {
@@ -167,7 +167,7 @@ extension SQLiteJournal {
                 defect = isRead ? Defect(outdatedBy: outage.failure) : Defect(.unread, reason, path: path)
             }
         } catch {
-            throw error.asJournalFailure(folder)
+            throw error.asJournalFailure(storage)
         }
         self.outage = nil
     }

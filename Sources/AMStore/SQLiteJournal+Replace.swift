@@ -33,19 +33,19 @@ extension SQLiteJournal {
     func replaceFile(kept scan: JournalScan? = nil, _ write: StateSource) throws(JournalFailure) {
         var held: Int?
         do throws(OpeningFailure) {
-            try folder.take()
+            try storage.take()
             held = max(reserve.size, room.reserve)
             reserve.resize(to: 0)
             let mode: LockingMode
             do throws(JournalFailure) {
-                mode = try LockingMode.find(in: folder, options)
+                mode = try LockingMode.find(in: storage, options)
                 try writeReplacement(mode, write)
                 try removeOldFile(kept: scan)
             } catch {
                 throw .failed(error)
             }
             // If another process has just removed the file, an empty one must not replace it.
-            var new = try Self.openFile(folder, options, mode, creates: false)
+            var new = try Self.openFile(storage, options, mode, creates: false)
             if let change = new.files.change(to: new.database, isAfterCommit: true) {
                 throw OpeningFailure.damaged(change)
             }
@@ -54,7 +54,7 @@ extension SQLiteJournal {
             room.reserve = 0
         } catch {
             if let held { reserve.resize(to: held) }
-            let failure = error.asJournalFailure(folder)
+            let failure = error.asJournalFailure(storage)
             defect = defect ?? Defect(outdatedBy: failure)
             throw failure
         }
@@ -63,12 +63,12 @@ extension SQLiteJournal {
     /// Writes the new file, closes it, and renames it to mark it as complete. It is written without a
     /// write-ahead log, which would double the space needed.
     private func writeReplacement(_ mode: LockingMode, _ write: StateSource) throws(JournalFailure) {
-        let path = folder.path + "/" + Self.partName
+        let path = storage.path + "/" + Self.partName
         let old = file
         defer {
             pending.clear()
             file = old
-            folder.remove(Database.endings.map { Self.partName + $0 })
+            storage.remove(Database.endings.map { Self.partName + $0 })
         }
         do throws(SQLiteFailure) {
             let new = try Database(path: path, vfs: mode.layer(options))
@@ -91,8 +91,8 @@ extension SQLiteJournal {
             if error.isFull { room.safetyFactor = min(room.safetyFactor * 1.5, 4) }
             throw error.asJournalFailure(self.path)
         }
-        try folder.rename(Self.partName, to: Self.newName)
-        try folder.synchronize()
+        try storage.rename(Self.partName, to: Self.newName)
+        try storage.synchronize()
     }
 
     /// Deletes the old file or sets it aside, and gives the new one its name.
@@ -102,18 +102,18 @@ extension SQLiteJournal {
         database.close()
         salvage?.database.close()
         if let defect, defect.kind != .outdated {
-            let name = try folder.setAside(Self.fileName, with: Database.endings, at: clock.now)
+            let name = try storage.setAside(Self.fileName, with: Database.endings, at: clock.now)
             logSetAside(name, defect, kept: scan)
             if let name, defect.kind == .changed { room.spareCopies = room.spareCopies.suffix(2) + [name] }
             self.defect?.kind = .outdated
         } else {
-            for ending in Database.endings { try folder.delete(Self.fileName + ending) }
+            for ending in Database.endings { try storage.delete(Self.fileName + ending) }
             // Make the deletions durable before the rename, so that a crash cannot leave the old write-ahead
             // log beside the new file.
-            try folder.synchronize()
+            try storage.synchronize()
         }
-        try folder.rename(Self.newName, to: Self.fileName)
-        try folder.synchronize()
+        try storage.rename(Self.newName, to: Self.fileName)
+        try storage.synchronize()
     }
 
     /// Returns the name of the file that holds the journal's state.
@@ -122,12 +122,12 @@ extension SQLiteJournal {
     /// and a backup leave such a log, so the replacement is then a leftover in the directory that they were
     /// copied to. After a crash it is safe too: the log is the first file to be removed, so the old journal is
     /// still whole, and nothing in the replacement has been reported as durable.
-    static func currentName(in folder: StorageFolder) -> String {
-        folder.has(newName) && !isWholeWithoutLog(in: folder) ? newName : fileName
+    static func currentName(in storage: StorageDirectory) -> String {
+        storage.has(newName) && !isWholeWithoutLog(in: storage) ? newName : fileName
     }
 
-    private static func isWholeWithoutLog(in folder: StorageFolder) -> Bool {
-        folder.size(of: fileName + "-wal") == 0 && (folder.size(of: fileName) ?? 0) > 0
+    private static func isWholeWithoutLog(in storage: StorageDirectory) -> Bool {
+        storage.size(of: fileName + "-wal") == 0 && (storage.size(of: fileName) ?? 0) > 0
     }
 
     /// What became of a replacement that an earlier process left. Each case has the name under which the other
@@ -141,16 +141,16 @@ extension SQLiteJournal {
     /// sets that file aside if it is not the current one.
     /// - Returns: Nil if no file was set aside.
     static func finishReplacement(
-        _ folder: StorageFolder, at now: Timestamp
+        _ storage: StorageDirectory, at now: Timestamp
     ) throws(OpeningFailure) -> EarlierReplacement? {
         do throws(JournalFailure) {
-            guard try folder.certainlyHas(newName) else { return nil }
-            if isWholeWithoutLog(in: folder) {
-                return try folder.setAside(newName, at: now).map { .discarded(newFile: $0) }
+            guard try storage.certainlyHas(newName) else { return nil }
+            if isWholeWithoutLog(in: storage) {
+                return try storage.setAside(newName, at: now).map { .discarded(newFile: $0) }
             }
-            let name = try folder.setAside(fileName, with: Database.endings, at: now)
-            try folder.rename(newName, to: fileName)
-            try folder.synchronize()
+            let name = try storage.setAside(fileName, with: Database.endings, at: now)
+            try storage.rename(newName, to: fileName)
+            try storage.synchronize()
             return name.map { .completed(oldFile: $0) }
         } catch {
             throw .failed(error)

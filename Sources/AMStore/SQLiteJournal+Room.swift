@@ -17,7 +17,7 @@ struct Room {
 }
 
 extension SQLiteJournal {
-    var reserve: Reserve { Reserve(folder: folder) }
+    var reserve: Reserve { Reserve(directory: storage) }
 
     /// Resizes the `Reserve` file when the journal has grown or shrunk by an eighth. It reserves space for a
     /// second copy of the silences and the notification log, plus an eighth of the journal. A small journal
@@ -47,7 +47,7 @@ extension SQLiteJournal {
         }
         guard fits else { throw JournalFailure(call: "write \(path)", ENOSPC) }
         reserve.resize(to: 0)
-        _ = try LockingMode.find(in: folder, options)
+        _ = try LockingMode.find(in: storage, options)
     }
 
     private func hasRoom(for size: StateSize) throws(JournalFailure) -> Bool {
@@ -55,11 +55,11 @@ extension SQLiteJournal {
         let whole = lasting + Int(Double(size.alerts) * room.safetyFactor)
         if options.pageLimit > 0, size.lasting + size.alerts > options.pageLimit * 4096 { return false }
         let isDeleted = outage == nil ? defect?.kind == .outdated : !isUnread && outage?.damage == nil
-        let old = Database.endings.reduce(0) { $0 + (folder.size(of: Self.fileName + $1) ?? 0) }
+        let old = Database.endings.reduce(0) { $0 + (storage.size(of: Self.fileName + $1) ?? 0) }
         // The log and the reserve need space too. Without it the journal would fail again at once.
         let working = whole + whole / 4 + min(whole, 8 << 20) + size.growth(options)
         let needed = max(lasting, working - (isDeleted ? old : 0))
-        let available = folder.calls.freeBytes(folder.path).map { $0 + reserve.size } ?? .max
+        let available = storage.calls.freeBytes(storage.path).map { $0 + reserve.size } ?? .max
         // Call `fill` even if the volume reports too little space. A read-only volume may report that too,
         // and `fill` then throws the real error.
         let found = try reserve.fill(upTo: available < needed ? 0 : min(available, max(needed, whole)))
@@ -68,8 +68,8 @@ extension SQLiteJournal {
     }
 
     private func removeSpareCopies() {
-        for name in room.spareCopies where folder.has(name) {
-            folder.remove(Database.endings.map { name + $0 })
+        for name in room.spareCopies where storage.has(name) {
+            storage.remove(Database.endings.map { name + $0 })
             note(.warn, "Deleted an old, renamed journal file to free disk space", file: name)
         }
         room.spareCopies = []

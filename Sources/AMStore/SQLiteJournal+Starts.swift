@@ -26,9 +26,9 @@ extension SQLiteJournal {
             let hasLasted = state.aliveAt.map { $0 >= Timestamp(seconds: numbers[1]) + lasting } ?? false
             if !hasLasted { short = Int(numbers[0]) }
             if numbers[0] > 0 {
-                let words =
+                let message =
                     "The last run did not shut down cleanly: it crashed or was killed, or the host failed"
-                note(.warn, words, file: Self.startsName)
+                note(.warn, message, file: Self.startsName)
             }
         }
         hasCountedStart = true
@@ -38,16 +38,16 @@ extension SQLiteJournal {
 
     /// Resets the count after a clean shutdown.
     func forgetStarts() {
-        if hasCountedStart, folder.isLocked { writeStarts(0) }
+        if hasCountedStart, storage.isLocked { writeStarts(0) }
         hasCountedStart = false
     }
 
-    private var startsPath: String { folder.path + "/" + Self.startsName }
+    private var startsPath: String { storage.path + "/" + Self.startsName }
 
     private func writeStarts(_ count: Int) {
         var text = Array("\(count) \(max(0, clock.now.seconds))".utf8)
         text += repeatElement(0x20, count: Self.startsLength - 1 - text.count) + [0x0A]
-        let file = folder.calls.createScratchFile(startsPath)
+        let file = storage.calls.createScratchFile(startsPath)
         defer { if file >= 0 { Glibc.close(file) } }
         // If the journal has failed, the same cause is already logged.
         guard file < 0 || !Descriptor.write(text, on: file), failure == nil else { return }

@@ -16,7 +16,7 @@ package final class SQLiteJournal {
     static let partName = "amserver.db.part"
 
     package let options: JournalOptions
-    let folder: StorageFolder
+    let storage: StorageDirectory
     /// The clock for the timestamps in the names of files that are set aside, and in `amserver.starts`.
     let clock: OpeningClock
     var database: Database
@@ -80,8 +80,8 @@ package final class SQLiteJournal {
     }
 
     /// Use `start` instead.
-    init(folder: StorageFolder, options: JournalOptions, clock: OpeningClock, _ file: OpenFile) {
-        self.folder = folder
+    init(storage: StorageDirectory, options: JournalOptions, clock: OpeningClock, _ file: OpenFile) {
+        self.storage = storage
         self.options = options
         self.clock = clock
         foldPlanner = FoldPlanner(options)
@@ -97,10 +97,10 @@ package final class SQLiteJournal {
     }
 
     /// The path of the storage directory.
-    package var directory: String { folder.path }
+    package var directory: String { storage.path }
 
     /// The path of the file.
-    package var path: String { folder.path + "/" + Self.fileName }
+    package var path: String { storage.path + "/" + Self.fileName }
 
     /// Returns the log lines about the file since the last call.
     package func takeNotices() -> [LogLine] {
@@ -145,7 +145,7 @@ package final class SQLiteJournal {
             }
         }
         do throws(OpeningFailure) {
-            try folder.take()
+            try storage.take()
             do throws(JournalFailure) { try findRoom(for: size) } catch {
                 // The volume cannot be written either, so the failed reads so far are no evidence of a
                 // damaged file.
@@ -154,7 +154,7 @@ package final class SQLiteJournal {
             }
             try findMissed()
         } catch {
-            throw error.asJournalFailure(folder)
+            throw error.asJournalFailure(storage)
         }
     }
 
@@ -178,7 +178,7 @@ package final class SQLiteJournal {
         }
         salvage = nil
         forgetStarts()
-        folder.release()
+        storage.release()
     }
 
     /// Runs the body as a transaction. Any error rolls it back and marks the file as unusable. Linux reports
@@ -232,8 +232,8 @@ package final class SQLiteJournal {
             let text = "\(Self.fileName)-wal was modified by another process while in use"
             throw SQLiteFailure(code: SQLITE_CORRUPT, text: text)
         }
-        if !isAfterCommit || folder.isLocked { return }
-        do throws(OpeningFailure) { try folder.take() } catch {
+        if !isAfterCommit || storage.isLocked { return }
+        do throws(OpeningFailure) { try storage.take() } catch {
             // Fail only if another process holds the lock or the path cannot be a directory. If this process
             // cannot create the lock file, no other process can either.
             guard case .refused(let failure) = error else { return }

@@ -69,7 +69,7 @@ package enum SystemFile {
     }
 
     /// Whether a path is a directory, or nil if nothing exists there.
-    package static func isFolder(_ path: String) -> Bool? {
+    package static func isDirectory(_ path: String) -> Bool? {
         var status = stat()
         guard stat(path, &status) == 0 else { return nil }
         return status.st_mode & S_IFMT == S_IFDIR
@@ -80,8 +80,8 @@ package enum SystemFile {
         return lstat(path, &status) == 0
     }
 
-    static func names(_ folder: String) -> [String]? {
-        guard let handle = opendir(folder) else { return nil }
+    static func names(_ directory: String) -> [String]? {
+        guard let handle = opendir(directory) else { return nil }
         defer { closedir(handle) }
         var names: [String] = []
         while let entry = readdir(handle) {

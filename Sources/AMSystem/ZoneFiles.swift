@@ -3,16 +3,16 @@ import Glibc
 
 /// The time zones of the system.
 package enum ZoneFiles {
-    package static let systemFolders = [
+    package static let systemDirectories = [
         "/usr/share/zoneinfo/", "/usr/share/lib/zoneinfo/", "/usr/lib/locale/TZ/", "/etc/zoneinfo/",
     ]
 
     /// Returns the database of all zones, which also knows their old names. `TZ` selects the local zone.
-    /// Each of `folders` must end with a slash.
-    package static func database(folders: [String] = systemFolders) -> ZoneDatabase {
+    /// Each of `directories` must end with a slash.
+    package static func database(directories: [String] = systemDirectories) -> ZoneDatabase {
         let read: @Sendable (String) -> [UInt8]? = { name in
-            for folder in folders {
-                if let bytes = content(folder + name) { return bytes }
+            for directory in directories {
+                if let bytes = content(directory + name) { return bytes }
             }
             return nil
         }

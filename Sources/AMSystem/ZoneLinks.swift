@@ -33,8 +33,8 @@ final class ZoneLinks: Sendable {
         var links = Self.systemV
         guard let text = source() else { return links }
         for line in text.split(separator: UInt8(ascii: "\n")) where line.first == UInt8(ascii: "L") {
-            let words = line.split { $0 <= UInt8(ascii: " ") }.map { String(decoding: $0, as: UTF8.self) }
-            if words.count >= 3 { links[words[2]] = words[1] }
+            let fields = line.split { $0 <= UInt8(ascii: " ") }.map { String(decoding: $0, as: UTF8.self) }
+            if fields.count >= 3 { links[fields[2]] = fields[1] }
         }
         known.withLock { $0 = links }
         return links

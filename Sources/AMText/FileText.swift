@@ -83,7 +83,7 @@ package enum FileText {
     /// Finds the first byte that is not UTF-8.
     private static func problem(in text: [UInt8]) -> InvalidEncoding? {
         if String(validating: text, as: UTF8.self) != nil { return nil }
-        let place = text.withUnsafeBufferPointer { buffer in
+        let offset = text.withUnsafeBufferPointer { buffer in
             var at = 0
             while at < buffer.count {
                 let length = GoUTF8.sequenceLength(buffer, at: at)
@@ -92,10 +92,10 @@ package enum FileText {
             }
             return at
         }
-        guard place < text.count else { return nil }
-        let digits = String(text[place], radix: 16, uppercase: true)
+        guard offset < text.count else { return nil }
+        let digits = String(text[offset], radix: 16, uppercase: true)
         return InvalidEncoding(
-            line: text[..<place].count { $0 == 0x0A } + 1,
+            line: text[..<offset].count { $0 == 0x0A } + 1,
             text: "the byte 0x\(digits) is not UTF-8: the file is in an old code page, "
                 + "perhaps Windows-1252; save it as UTF-8")
     }

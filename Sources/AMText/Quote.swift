@@ -108,8 +108,8 @@ package enum Quote {
     ) {
         out.append(UInt8(ascii: "\\"))
         out.append(UInt8(ascii: letter))
-        for place in stride(from: digits - 1, through: 0, by: -1) {
-            out.append(hexDigits[Int(value >> UInt32(4 * place) & 15)])
+        for digit in stride(from: digits - 1, through: 0, by: -1) {
+            out.append(hexDigits[Int(value >> UInt32(4 * digit) & 15)])
         }
     }
 

@@ -25,14 +25,14 @@ package struct SecretRedactor: Sendable {
             byStart = byStart.mapValues { $0.sorted { $0.count > $1.count } }
         }
 
-        /// Returns the length of the longest indexed string that starts at `place` in `bytes`, or 0 if there
+        /// Returns the length of the longest indexed string that starts at `offset` in `bytes`, or 0 if there
         /// is none.
-        func length(in bytes: [UInt8], at place: Int) -> Int {
-            guard isFirst[Int(bytes[place])] else { return 0 }
+        func length(in bytes: [UInt8], at offset: Int) -> Int {
+            guard isFirst[Int(bytes[offset])] else { return 0 }
             var longest = 0
-            for length in lengths where place + length <= bytes.count {
-                let found = byStart[bytes[place..<place + length]]?.first { form in
-                    form.count <= bytes.count - place && bytes[place...].starts(with: form)
+            for length in lengths where offset + length <= bytes.count {
+                let found = byStart[bytes[offset..<offset + length]]?.first { form in
+                    form.count <= bytes.count - offset && bytes[offset...].starts(with: form)
                 }
                 longest = max(longest, found?.count ?? 0)
             }
@@ -80,13 +80,13 @@ package struct SecretRedactor: Sendable {
         out.reserveCapacity(bytes.count)
         /// The end of the secret that is being hidden.
         var end = 0
-        for place in bytes.indices {
-            let length = layers.reduce(0) { max($0, $1.length(in: bytes, at: place)) }
+        for offset in bytes.indices {
+            let length = layers.reduce(0) { max($0, $1.length(in: bytes, at: offset)) }
             if length > 0 {
-                if place >= end { out += Array(Self.mask.utf8) }
-                end = max(end, place + length)
+                if offset >= end { out += Array(Self.mask.utf8) }
+                end = max(end, offset + length)
             }
-            if place >= end { out.append(bytes[place]) }
+            if offset >= end { out.append(bytes[offset]) }
         }
         return out
     }

@@ -121,14 +121,14 @@ private struct TitleWriter {
     /// Writes the lower case of a Greek `Σ` within a word: `σ` if another letter follows, otherwise the
     /// word-final `ς`.
     private mutating func sigma() {
-        let place = out.count
+        let offset = out.count
         out.append(contentsOf: "ς".utf8)
         var isAfterMiddle = false
         // Skips a limited number of case-ignorable characters to find the next letter.
         for _ in 0...30 where at < bytes.count {
             let (character, length) = next()
             guard let character, character.isIgnorable else {
-                if character?.isCased ?? false { out.replaceSubrange(place..<place + 2, with: "σ".utf8) }
+                if character?.isCased ?? false { out.replaceSubrange(offset..<offset + 2, with: "σ".utf8) }
                 return
             }
             let isMiddle = character.role == .middle

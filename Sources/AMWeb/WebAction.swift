@@ -72,7 +72,7 @@ package enum ReloadOutcome: Sendable, Equatable {
 
 /// What the server must do to handle a request. Every case ends in a response.
 package indirect enum WebAction: Sendable {
-    case answer(HTTPResponse)
+    case respond(HTTPResponse)
     /// Get a view and send the response that is built from it. This may be slow, so it runs on a reader
     /// thread.
     case read(@Sendable (ResponseContext) -> HTTPResponse)
@@ -85,23 +85,23 @@ package indirect enum WebAction: Sendable {
     /// Get a view with all alerts and perform the returned action, on a reader thread.
     case inspect(@Sendable (ResponseContext) -> WebAction)
     /// Submit the input to the engine, then send the response that is built from the reply.
-    case input(@Sendable (RequestID) -> Input, answer: @Sendable (Reply) -> HTTPResponse)
+    case input(@Sendable (RequestID) -> Input, makeResponse: @Sendable (Reply) -> HTTPResponse)
     /// Reload the configuration, then send the response. The history records `user` as the author of the
     /// reload.
-    case reload(user: String?, answer: @Sendable (ReloadOutcome) -> HTTPResponse)
+    case reload(user: String?, makeResponse: @Sendable (ReloadOutcome) -> HTTPResponse)
     /// Collect the metrics, get a view, then send the response, on a reader thread.
     case scrape(@Sendable (ResponseContext, ScrapeFacts) -> HTTPResponse)
 
     /// Returns the same action with `change` applied to its response.
-    package func mapAnswer(_ change: @escaping @Sendable (HTTPResponse) -> HTTPResponse) -> WebAction {
+    package func mapResponse(_ change: @escaping @Sendable (HTTPResponse) -> HTTPResponse) -> WebAction {
         switch self {
-        case .answer(let response): .answer(change(response))
+        case .respond(let response): .respond(change(response))
         case .read(let make): .read { change(make($0)) }
-        case .decode(let next): .decode { next($0).mapAnswer(change) }
-        case .convert(let next): .convert { next($0).mapAnswer(change) }
-        case .inspect(let next): .inspect { next($0).mapAnswer(change) }
-        case .input(let make, let answer): .input(make) { change(answer($0)) }
-        case .reload(let user, let answer): .reload(user: user) { change(answer($0)) }
+        case .decode(let next): .decode { next($0).mapResponse(change) }
+        case .convert(let next): .convert { next($0).mapResponse(change) }
+        case .inspect(let next): .inspect { next($0).mapResponse(change) }
+        case .input(let make, let makeResponse): .input(make) { change(makeResponse($0)) }
+        case .reload(let user, let makeResponse): .reload(user: user) { change(makeResponse($0)) }
         case .scrape(let make): .scrape { change(make($0, $1)) }
         }
     }
@@ -135,7 +135,7 @@ package struct WebRoute: Sendable {
     /// Whether the request is counted even if the limit of concurrent requests rejects it.
     package var isAPI: Bool
     /// Whether the request waits in a queue instead of counting against the limit of concurrent requests. An
-    /// action that already is a response (`answer`) skips the queue.
+    /// action that already is a response (`respond`) skips the queue.
     package var isQueued = false
     package var log: [LogLine]
 

@@ -98,7 +98,7 @@ package struct WebApp: Sendable {
     /// Finds the route of a request by its method and path alone.
     package func match(_ request: HTTPRequest) -> RouteMatch {
         guard let sent = RequestTarget(request.target) else {
-            return RouteMatch(WebRoute(.answer(Responses.plain(400, "400 Bad Request"))))
+            return RouteMatch(WebRoute(.respond(Responses.plain(400, "400 Bad Request"))))
         }
         // Serve a path with `//` or `..` as if it were clean, instead of redirecting. A redirect would lose
         // posted data, because most clients follow it with a GET or not at all.
@@ -106,7 +106,7 @@ package struct WebApp: Sendable {
         if let link = LinkRouter.match(request, target, in: self) { return link }
         if target.path == options.routePrefix + "/api/v2" {
             let location = target.path + "/" + target.querySuffix
-            return RouteMatch(WebRoute(.answer(Responses.redirect(301, to: location, request.method))))
+            return RouteMatch(WebRoute(.respond(Responses.redirect(301, to: location, request.method))))
         }
         if target.path.hasPrefix(options.routePrefix + Endpoint.v2Root) {
             let path = String(target.path.dropFirst(options.routePrefix.count))

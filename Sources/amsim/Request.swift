@@ -19,21 +19,21 @@ struct Request {
 
     /// Returns nil if the arguments are invalid.
     init?(_ arguments: ArraySlice<String>) {
-        guard let seed = arguments.first.flatMap({ UInt64($0) }), let word = arguments.dropFirst().first,
-            let kind = Self.kind(word)
+        guard let seed = arguments.first.flatMap({ UInt64($0) }), let argument = arguments.dropFirst().first,
+            let kind = Self.kind(argument)
         else { return nil }
         (self.seed, self.kind) = (seed, kind)
-        for word in arguments.dropFirst(2) {
-            if let number = UInt64(word) {
+        for argument in arguments.dropFirst(2) {
+            if let number = UInt64(argument) {
                 count = number
-            } else if word == "trace" {
+            } else if argument == "trace" {
                 isTraced = true
-            } else if word.hasPrefix("nodes="), let number = Int(word.dropFirst(6)), number > 0 {
+            } else if argument.hasPrefix("nodes="), let number = Int(argument.dropFirst(6)), number > 0 {
                 nodes = number
-            } else if word.hasPrefix("junit=") {
-                junitPath = String(word.dropFirst(6))
-            } else if word.hasPrefix("with=") {
-                let chosen = word.dropFirst(5).split(separator: ",").map { Switch(rawValue: String($0)) }
+            } else if argument.hasPrefix("junit=") {
+                junitPath = String(argument.dropFirst(6))
+            } else if argument.hasPrefix("with=") {
+                let chosen = argument.dropFirst(5).split(separator: ",").map { Switch(rawValue: String($0)) }
                 if chosen.contains(nil) { return nil }
                 switches = Set(chosen.compactMap(\.self))
             } else {
@@ -60,8 +60,9 @@ struct Request {
         }
     }
 
-    private static func kind(_ word: String) -> Kind? {
-        if word == "on-call" { return .onCall(feature: nil) }
-        return Switch.features.first { $0.rawValue == word }.map(Kind.onCall) ?? Double(word).map(Kind.hours)
+    private static func kind(_ argument: String) -> Kind? {
+        if argument == "on-call" { return .onCall(feature: nil) }
+        return Switch.features.first { $0.rawValue == argument }.map(Kind.onCall)
+            ?? Double(argument).map(Kind.hours)
     }
 }

@@ -63,7 +63,7 @@ struct Tool: Sendable {
 
     /// Throws if there is no file at the path. Alertmanager's command line checks this, too.
     func checkFile(_ path: String) throws(ToolError) {
-        switch system.isFolder(path) {
+        switch system.isDirectory(path) {
         case nil: throw ToolError("path '\(path)' does not exist")
         case true?: throw ToolError("'\(path)' is a directory")
         case false?: break
@@ -109,9 +109,9 @@ extension Tool {
                 if request.timeoutMilliseconds < 1 {
                     return .failure(Self.timeout(of: request))
                 }
-                let answer = await send(request)
-                if isVerbose { writeLog(Self.line(request, answer)) }
-                return answer
+                let outcome = await send(request)
+                if isVerbose { writeLog(Self.line(request, outcome)) }
+                return outcome
             }
         } catch {
             throw ToolError(error.description)
@@ -120,16 +120,16 @@ extension Tool {
     }
 
     private static func timeout(of request: OutgoingRequest) -> TransportFailure {
-        let word = request.method.prefix(1) + request.method.dropFirst().lowercased()
+        let operation = request.method.prefix(1) + request.method.dropFirst().lowercased()
         return TransportFailure(
-            .timeout, operation: String(word), url: request.url, cause: "context deadline exceeded")
+            .timeout, operation: String(operation), url: request.url, cause: "context deadline exceeded")
     }
 
     private static func line(
-        _ request: OutgoingRequest, _ answer: Result<IncomingResponse, TransportFailure>
+        _ request: OutgoingRequest, _ outcome: Result<IncomingResponse, TransportFailure>
     ) -> LogLine {
         let end =
-            switch answer {
+            switch outcome {
             case .success(let response): LogField("status", .int(response.status))
             case .failure(let failure): LogField("err", failure.text)
             }
@@ -143,7 +143,7 @@ extension Tool {
             var settings = try HTTPClientSettings.section.read(
                 try system.files.read(path), onto: .standard,
                 environment: DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil }))
-            settings.resolvePaths(in: FilePath.folder(of: path))
+            settings.resolvePaths(in: FilePath.directory(of: path))
             return try HTTPClientOptions(settings, system.files)
         } catch let error as ConfigError {
             throw ToolError("failed to load HTTP config file: \(error.text)", hasBlankLine: false)
@@ -175,9 +175,9 @@ extension Tool {
     }
 
     /// Runs a request and converts its error.
-    func ask<Answer>(
-        _ question: () async throws(ClientError) -> Answer
-    ) async throws(ToolError) -> Answer {
+    func ask<Value>(
+        _ question: () async throws(ClientError) -> Value
+    ) async throws(ToolError) -> Value {
         do throws(ClientError) {
             return try await question()
         } catch {

@@ -23,12 +23,12 @@ import Testing
             ("AAAAAA=", 7), ("YWJjZA=====", 8), ("A!\n", 1), ("A=\n", 1), ("Zm9v\nYg\r\n==\n", nil),
             ("Zm9-", 3),
         ]
-        let wrong = cases.filter { text, place in
+        let wrong = cases.filter { text, offset in
             do throws(Base64.Corruption) {
                 _ = try Base64.standard.decode(text)
-                return place != nil
+                return offset != nil
             } catch {
-                return place != error.offset || !error.text.hasSuffix("byte \(error.offset)")
+                return offset != error.offset || !error.text.hasSuffix("byte \(error.offset)")
             }
         }
         #expect(wrong.map(\.0) == [])

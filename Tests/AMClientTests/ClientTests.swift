@@ -7,15 +7,15 @@ import Testing
 
 /// A server with fixed responses by method and path, which records the requests.
 final class FakeServer: Sendable {
-    struct Answer: Sendable {
+    struct Response: Sendable {
         var status = 200
         var body: String
     }
 
-    private let answers: [String: Answer]
+    private let responses: [String: Response]
     private let received = Mutex<[OutgoingRequest]>([])
 
-    init(_ answers: [String: Answer]) { self.answers = answers }
+    init(_ responses: [String: Response]) { self.responses = responses }
 
     /// The requests so far.
     var requests: [OutgoingRequest] { received.withLock { $0 } }
@@ -26,8 +26,8 @@ final class FakeServer: Sendable {
         try AlertmanagerClient(url, options: options, timeout: { 1000 }) { [self] request in
             received.withLock { $0.append(request) }
             let path = request.url.split(separator: "?")[0]
-            let answer = answers["\(request.method) \(path)"] ?? Answer(status: 404, body: "\"nobody\"")
-            return .success(IncomingResponse(status: answer.status, body: Array(answer.body.utf8)))
+            let response = responses["\(request.method) \(path)"] ?? Response(status: 404, body: "\"nobody\"")
+            return .success(IncomingResponse(status: response.status, body: Array(response.body.utf8)))
         }
     }
 }

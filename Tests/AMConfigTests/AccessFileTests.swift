@@ -20,7 +20,7 @@ struct AccessFileTests {
             _ = try file.read(Array(text.utf8))
             return "none"
         } catch {
-            return "\(error.place?.line ?? 0) \(error.text)"
+            return "\(error.location?.line ?? 0) \(error.text)"
         }
     }
 
@@ -135,7 +135,7 @@ struct AccessFileTests {
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         let text = "route: {receiver: a}\nreceivers: [{name: a}]\nsilence_policy: {\(policy)}"
         return try ConfigurationLoader(catalogue: .known, environment: environment)
-            .load(Array(text.utf8), folder: ".")
+            .load(Array(text.utf8), directory: ".")
     }
 
     @Test(arguments: [
@@ -146,7 +146,7 @@ struct AccessFileTests {
     func `a wrong policy is refused with its key and line`(policy: String) {
         let error = #expect(throws: ConfigError.self) { try Self.load(policy: policy) }
         #expect(error?.text.contains(policy.prefix { $0 != ":" }) == true)
-        #expect(error?.place?.line == 3)
+        #expect(error?.location?.line == 3)
     }
 
     @Test func `the policy is printed as it was written`() throws {

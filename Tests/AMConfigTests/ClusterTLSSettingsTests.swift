@@ -5,7 +5,7 @@ import Testing
 @Suite struct ClusterTLSSettingsTests {
     private func read(_ text: String) -> String {
         do throws(ConfigError) {
-            let read = try ClusterTLSSettings(Array(text.utf8), folder: "/etc/am")
+            let read = try ClusterTLSSettings(Array(text.utf8), directory: "/etc/am")
             let server = [read.server.certificateFile, read.server.keyFile, read.server.clientCAFile]
             let client = [read.client.caFile, read.client.certificateFile, read.client.keyFile]
             return (server + [read.server.clientAuthType] + client + [read.client.serverName])

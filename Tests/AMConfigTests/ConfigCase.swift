@@ -54,9 +54,9 @@ enum Loading {
     private static let loader = ConfigurationLoader(catalogue: .known, environment: environment)
 
     static func load(
-        _ source: [UInt8], folder: String = "."
+        _ source: [UInt8], directory: String = "."
     ) throws(ConfigError) -> Configuration<any Integration> {
-        try loader.load(source, folder: folder)
+        try loader.load(source, directory: directory)
     }
 
     static func load(_ source: String) throws(ConfigError) -> Configuration<any Integration> {

@@ -7,9 +7,10 @@ import Testing
 
 /// The result of loading a configuration.
 struct ConfigurationTests {
-    private static func load(_ source: String, folder: String = ".") throws -> Configuration<any Integration>
-    {
-        try Loading.load(Array(source.utf8), folder: folder)
+    private static func load(_ source: String, directory: String = ".") throws -> Configuration<
+        any Integration
+    > {
+        try Loading.load(Array(source.utf8), directory: directory)
     }
 
     private static let tree = """
@@ -95,7 +96,7 @@ struct ConfigurationTests {
         #expect(day.elements[0].years == nil)
     }
 
-    @Test func `relative paths are joined with the folder of the file, once`() throws {
+    @Test func `relative paths are joined with the directory of the file, once`() throws {
         let source = """
             global: {http_config: {tls_config: {ca_file: ca.pem}, authorization: {credentials_file: /abs/t}}}
             route: {receiver: a}
@@ -106,7 +107,7 @@ struct ConfigurationTests {
               - {url: 'http://x/', http_config: {basic_auth: {username: u, password_file: ../p}}}
             templates: [t/*.tmpl, /abs/*.tmpl, ./x/../y, '']
             """
-        let original = try Self.load(source, folder: "conf").original
+        let original = try Self.load(source, directory: "conf").original
         let lines = Set(original.split(separator: "\n").map { $0.drop { $0 == " " || $0 == "-" } })
         let wanted = [
             "ca_file: conf/ca.pem", "credentials_file: /abs/t", "url_file: own.url", "password_file: p",
@@ -143,8 +144,8 @@ struct ConfigurationTests {
             """
         let lines = try Self.load(source).routeWarnings()
         let keys = lines.compactMap { line in line.fields.last?.value }
-        let places = lines.map { $0.message.contains("less than group_interval") }
-        #expect(keys == [.text("{}")] && places == [true])
+        let mentionsInterval = lines.map { $0.message.contains("less than group_interval") }
+        #expect(keys == [.text("{}")] && mentionsInterval == [true])
     }
 
     @Test func `the dialect decides which label names and matchers are valid`() {
@@ -152,7 +153,7 @@ struct ConfigurationTests {
             let environment = DecodingEnvironment(dialect: dialect, zones: SystemZones.database)
             let loader = ConfigurationLoader(catalogue: .known, environment: environment)
             do throws(ConfigError) {
-                _ = try loader.load(Array(source.utf8), folder: ".")
+                _ = try loader.load(Array(source.utf8), directory: ".")
                 return nil
             } catch {
                 return error.text

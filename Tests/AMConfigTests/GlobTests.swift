@@ -39,10 +39,10 @@ struct GlobTests {
         ("t/[", nil), ("[/a", nil),
     ]
 
-    @Test func `a glob finds existing files, folder by folder`() {
+    @Test func `a glob finds existing files, directory by directory`() {
         let listing = GlobPattern.Listing(
             exists: { path in
-                Self.tree.contains { folder, names in names.contains { folder + "/" + $0 == path } }
+                Self.tree.contains { directory, names in names.contains { directory + "/" + $0 == path } }
                     || Self.tree["."]?.contains(path) == true
             },
             names: { Self.tree[$0] })
@@ -56,8 +56,8 @@ struct GlobTests {
         let joined = [
             FilePath.join("a", "b"), FilePath.join("a/../c", "./b//d/.."), FilePath.join(".", "../x"),
             FilePath.join("/", "../x"), FilePath.join("a", "/b"), FilePath.join("a", ""),
-            FilePath.folder(of: "x"),
-            FilePath.folder(of: "/x"), FilePath.folder(of: "a/b/../c/x"), FilePath.clean("a/../.."),
+            FilePath.directory(of: "x"),
+            FilePath.directory(of: "/x"), FilePath.directory(of: "a/b/../c/x"), FilePath.clean("a/../.."),
         ]
         #expect(joined == ["a/b", "c/b", "../x", "/x", "/b", "", ".", "/", "a/c", ".."])
     }

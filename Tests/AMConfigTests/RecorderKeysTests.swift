@@ -19,11 +19,11 @@ struct RecorderKeysTests {
             try Loading.load(file("a", "", "")).ownKeys.map(\.reason) == [
                 "event_recorder \(kind) output requires a name"
             ])
-        for (wrong, words) in [
+        for (wrong, expected) in [
             (file("a", "a"), "is duplicated"), (file("a b"), "only letters"), (file("é"), "only letters"),
             (file(String(repeating: "a", count: 129)), "128 characters"),
         ] {
-            #expect(Loading.rejection(wrong)?.text.contains(words) == true)
+            #expect(Loading.rejection(wrong)?.text.contains(expected) == true)
         }
     }
 }

@@ -13,7 +13,7 @@ struct SharedKeysTests {
     }
 
     private static func load(_ entries: String) throws -> Configuration<any Integration> {
-        try Loading.load(Array(file(entries).utf8), folder: ".")
+        try Loading.load(Array(file(entries).utf8), directory: ".")
     }
 
     @Test func `notify_missed reaches the engine, entry by entry`() throws {
@@ -32,7 +32,7 @@ struct SharedKeysTests {
         let plain = try Self.load("  - url: http://x/\n").original
         let unset = try Self.load("  - {url: 'http://x/', notify_missed: false}\n").original
         let set = try Self.load("  - {url: 'http://x/', notify_missed: true}\n").original
-        let again = try Loading.load(Array(set.utf8), folder: ".")
+        let again = try Loading.load(Array(set.utf8), directory: ".")
         let last = "    timeout: 0s\n"
         let isFurther = set == plain.replacing(last, with: last + "    notify_missed: true\n")
         #expect(

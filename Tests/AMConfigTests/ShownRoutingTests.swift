@@ -8,9 +8,9 @@ import Testing
 /// amtool reads the routes of a server from the configuration in its status.
 struct ShownRoutingTests {
     private static func examples() throws -> [String] {
-        let files = try ["", "complete/", "demo/", "inbound/", "integrations/"].flatMap { folder in
-            try VectorFile.list("../../examples/" + folder).filter { $0.hasSuffix(".yml") }
-                .map { try VectorFile.text("../../examples/" + folder + $0) }
+        let files = try ["", "complete/", "demo/", "inbound/", "integrations/"].flatMap { directory in
+            try VectorFile.list("../../examples/" + directory).filter { $0.hasSuffix(".yml") }
+                .map { try VectorFile.text("../../examples/" + directory + $0) }
         }
         let blocks = try VectorFile.list("../../docs/guides").flatMap { page in
             try VectorFile.text("../../docs/guides/" + page).split(separator: "```")

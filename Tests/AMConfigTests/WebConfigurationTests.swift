@@ -16,7 +16,7 @@ struct WebConfigurationTests {
     /// Returns the startup error for a file, or nil if it is accepted.
     private static func rejection(_ source: String) -> String? {
         do throws(ConfigError) {
-            let web = try WebConfiguration(Array(source.utf8), folder: "conf")
+            let web = try WebConfiguration(Array(source.utf8), directory: "conf")
             try web.checkUsers()
             _ = try web.tls.material(files)
             return nil
@@ -102,7 +102,7 @@ struct WebConfigurationTests {
     }
 
     @Test func `an empty web configuration requires nothing`() throws {
-        let web = try WebConfiguration([], folder: ".")
+        let web = try WebConfiguration([], directory: ".")
         #expect(web == WebConfiguration() && !web.tls.isPresent && web.http.http2)
     }
 

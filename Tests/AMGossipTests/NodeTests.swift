@@ -90,7 +90,7 @@ import Testing
     }
 
     @Test func `an indirect ping is forwarded, and its result is returned`() {
-        for (answers, wantsNack, expected) in [
+        for (isResponsive, wantsNack, expected) in [
             (true, true, "ack"), (false, true, "nack"), (false, false, ""), (true, false, "ack"),
         ] {
             var bench = Bench { $0.gossipInterval = .zero }
@@ -103,7 +103,7 @@ import Testing
             var isPing = false
             if case .ping(let ping)? = pings.first?.message {
                 isPing = pings[0].to == target && ping.node == NodeName("n5") && ping.sequence != 900
-                if answers {
+                if isResponsive {
                     let ack = Ack(sequence: ping.sequence, payload: [])
                     replies += Self.sent(bench.receive(.ack(ack), from: 5)).map(\.message)
                 }
@@ -118,7 +118,9 @@ import Testing
                 default: nil
                 }
             }
-            #expect(isPing && early.isEmpty && kinds.joined() == expected, "\(answers) \(wantsNack) \(kinds)")
+            #expect(
+                isPing && early.isEmpty && kinds.joined() == expected, "\(isResponsive) \(wantsNack) \(kinds)"
+            )
         }
     }
 
@@ -256,12 +258,12 @@ import Testing
         let exchange = PushPull(isJoin: true, nodes: [theirs], userState: [5, 6])
         let asked = bench.handle(.received(.accepted(4), .pushPull(exchange)))
         let actions = bench.handle(.localState([1, 2, 3]))
-        guard case .answer(let answer)? = actions.first, case .pushPull(let own) = answer.message else {
+        guard case .reply(let reply)? = actions.first, case .pushPull(let own) = reply.message else {
             Issue.record("no answer")
             return
         }
         let names = own.nodes.map(\.name).sorted()
-        #expect(asked == [.askState] && answer.id == .accepted(4) && own.isJoin)
+        #expect(asked == [.askState] && reply.id == .accepted(4) && own.isJoin)
         #expect(names == [NodeName("me"), NodeName("n1")] && own.userState == [1, 2, 3])
         #expect(actions.contains(.deliverState([5, 6], isJoin: true)))
         // A missing port stands for the port of this node.
@@ -309,7 +311,7 @@ import Testing
         let broken = bench.handle(.ended(id, .unreadable(.encrypted)))
         let foreign = bench.handle(.ended(id, .unreadable(.otherLabel)))
         let messages = (ack + broken).compactMap { action -> StreamMessage? in
-            if case .answer(let answer) = action { answer.message } else { nil }
+            if case .reply(let reply) = action { reply.message } else { nil }
         }
         let text = "remote state is encrypted and encryption is not configured"
         #expect(messages == [.ack(Ack(sequence: 42, payload: nil)), .error(text)])

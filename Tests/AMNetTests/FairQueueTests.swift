@@ -58,7 +58,8 @@ import Testing
         #expect(burst(respondingAfter: milliseconds).peak == 64)
     }
 
-    @Test func `behind thousands that hang the newest starts within a second, and the next with its answer`()
+    @Test
+    func `behind thousands that hang the newest starts within a second, and the next with its response`()
         throws
     {
         let queue = FairQueue<String>(total: 2_048, perHost: 64)

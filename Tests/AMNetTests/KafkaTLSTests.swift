@@ -10,15 +10,15 @@ import Testing
         version: String = "-tls1_3", serverOptions: [String] = [], isAuthorityOfSystem: Bool = false,
         _ change: (inout HTTPClientOptions.TLS) -> Void
     ) async throws -> Bool {
-        let folder = TestFolder()
-        let identity = OpenSSLServer.identity(in: folder, "broker", names: "DNS:broker.test")
+        let directory = TestDirectory()
+        let identity = OpenSSLServer.identity(in: directory, "broker", names: "DNS:broker.test")
         let server = try #require(OpenSSLServer(identity, [version] + serverOptions))
-        defer { withExtendedLifetime(folder) { server.stop() } }
+        defer { withExtendedLifetime(directory) { server.stop() } }
         var tls = HTTPClientOptions.TLS()
         tls.ca = .file(identity.certificate)
         change(&tls)
         // OpenSSL itself would not look at a file of such a name.
-        let environment = isAuthorityOfSystem ? ["SSL_CERT_DIR": folder.path] : [:]
+        let environment = isAuthorityOfSystem ? ["SSL_CERT_DIR": directory.path] : [:]
         let properties = [
             "bootstrap.servers": "127.0.0.1:\(server.port)", "api.version.request.timeout.ms": "1",
         ]
@@ -53,8 +53,8 @@ import Testing
     }
 
     @Test func `a system without authorities is named as the cause`() {
-        let folder = TestFolder()
-        let environment = ["SSL_CERT_FILE": folder.path + "/none", "SSL_CERT_DIR": folder.path]
+        let directory = TestDirectory()
+        let environment = ["SSL_CERT_FILE": directory.path + "/none", "SSL_CERT_DIR": directory.path]
         let failure = #expect(throws: KafkaFailure.self) {
             try KafkaProducer(topic: "events", properties: [:], tls: .init(), environment: environment)
         }
@@ -64,10 +64,10 @@ import Testing
     @Test(arguments: [false, true]) func `an inline certificate is sent with its chain`(hasChain: Bool)
         async throws
     {
-        let folder = TestFolder()
-        var chain = [OpenSSLServer.identity(in: folder, "root", names: "DNS:root.test")]
+        let directory = TestDirectory()
+        var chain = [OpenSSLServer.identity(in: directory, "root", names: "DNS:root.test")]
         for name in ["intermediate", "client"] {
-            let (issuer, path) = (chain[0], "\(folder.path)/\(name)")
+            let (issuer, path) = (chain[0], "\(directory.path)/\(name)")
             OpenSSLServer.run([
                 "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj",
                 "/CN=\(name)", "-CA", issuer.certificate, "-CAkey", issuer.key, "-keyout", path + ".key",
@@ -85,7 +85,7 @@ import Testing
             tls.key = .inline(TestFile.read(chain[0].key))
         }
         #expect(connects == hasChain)
-        withExtendedLifetime(folder) {}
+        withExtendedLifetime(directory) {}
     }
 
     @Test(arguments: [("", "-tls1_2", true), ("TLS13", "-tls1_2", false), ("TLS13", "-tls1_3", true)])

@@ -83,12 +83,12 @@ struct SimulatedConnection {
     mutating func sendHead(_ line: String, _ fields: [String: String] = [:], version: String = "1.1")
         -> [String]
     {
-        let words = line.split(separator: " ").map(String.init)
+        let parts = line.split(separator: " ").map(String.init)
         var all = [HTTPFields.Field("Host", "h")]
         for (name, value) in fields.sorted(by: <) { all.append(.init(name, value)) }
         let keepsAlive = version == "1.1" && fields["Connection"] != "close"
         let head = RequestHead(
-            method: words[0], target: words[1], fields: all, isHTTP10: version == "1.0",
+            method: parts[0], target: parts[1], fields: all, isHTTP10: version == "1.0",
             keepsAlive: keepsAlive)
         handle(.bytesArrived)
         return handle(.received(.head(head)))

@@ -74,7 +74,7 @@ import Testing
 
     @Test func `a late response is replaced, and ignored when it comes`() {
         var client = SimulatedConnection {
-            $0.limits.answerMilliseconds = 1_000
+            $0.limits.responseMilliseconds = 1_000
             $0.timeoutResponse = { HTTPResponse(status: 504) }
         }
         client.send("GET /0")

@@ -34,13 +34,13 @@ import Testing
     private func curl(_ server: ServerUnderTest, _ path: String, _ options: String..., input: String = "")
         -> () -> String
     {
-        let words = [
+        let arguments = [
             "curl", "-q", "--no-progress-meter", "--noproxy", "*", "--cacert", authority.path("ca.pem"),
             "-m", "50", "-w", "[%{http_version} %{http_code} %{num_connects}]",
             "https://127.0.0.1:\(server.port)\(path)",
         ]
         let output = BlockingQueue<String>()
-        SystemThread.detached { output.put(Command.run(words + options, input: input).output) }
+        SystemThread.detached { output.put(Command.run(arguments + options, input: input).output) }
         return { withExtendedLifetime(server) { output.take(within: 60_000) ?? "" } }
     }
 
@@ -96,7 +96,7 @@ import Testing
     @Test func `a request beyond a limit is refused, and its connection stays open`() throws {
         let waiting = BlockingQueue<HTTPResponder>()
         let server = try start({ waiting.put($1) }) {
-            ($0.limits.bodyBytes, $0.limits.headFields, $0.limits.answerMilliseconds) = (4, 5, 1)
+            ($0.limits.bodyBytes, $0.limits.headFields, $0.limits.responseMilliseconds) = (4, 5, 1)
         }
         #expect(curl(server, "/[1-2]", "-d", "12345")().hasSuffix("[2 413 0]"))
         #expect(curl(server, "/[1-2]", "-H", "a: 1", "-H", "b: 2", "-H", "c: 3")().hasSuffix("[2 431 0]"))

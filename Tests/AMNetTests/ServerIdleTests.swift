@@ -18,18 +18,20 @@ import Testing
         let unused = try RawClient(server.port)
         let used = try RawClient(server.port)
         used.send(Self.request)
-        let first = used.answer()?.body
+        let first = used.response()?.body
         // A client that begins a request and stops is cut. By then a limit for the others would have passed
         // too.
         for _ in 0..<3 {
             let slow = try RawClient(server.port)
             slow.send("GET / HT")
-            #expect(slow.answer()?.line == "HTTP/1.1 408 Request Timeout")
+            #expect(slow.response()?.line == "HTTP/1.1 408 Request Timeout")
         }
         unused.send(Self.request)
         used.send(Self.request)
         #expect(
-            [first, unused.answer()?.body, used.answer()?.body] == ["GET /late ", "GET /late ", "GET /late "])
+            [first, unused.response()?.body, used.response()?.body] == [
+                "GET /late ", "GET /late ", "GET /late ",
+            ])
     }
 
     @Test func `the kernel probes idle clients`() throws {
@@ -37,7 +39,7 @@ import Testing
         let idle = try RawClient(server.port)
         let later = try RawClient(server.port)
         later.send(Self.request)
-        #expect(later.answer()?.body == "GET /late ")
+        #expect(later.response()?.body == "GET /late ")
         let lines = Command.run(["cat", "/proc/net/tcp"]).output.split(separator: "\n")
         let port = String(server.port, radix: 16, uppercase: true)
         let own = ":" + String(repeating: "0", count: 4 - port.count) + port
@@ -101,12 +103,12 @@ import Testing
         let clients = try (0..<5).map { number in
             let client = try RawClient(server.port)
             client.send("GET /\(number) HTTP/1.1\r\nHost: h\r\n\r\n")
-            #expect(client.answer()?.body == "GET /\(number) ")
+            #expect(client.response()?.body == "GET /\(number) ")
             return client
         }
         #expect(clients[0].readToEnd() == "")
         for client in clients[1...] { client.send(Self.request) }
-        #expect(clients[1...].map { $0.answer()?.body } == .init(repeating: "GET /late ", count: 4))
+        #expect(clients[1...].map { $0.response()?.body } == .init(repeating: "GET /late ", count: 4))
         #expect(server.server.counts.openConnections == 4)
     }
 }

@@ -60,8 +60,8 @@ import Testing
         let server = try ServerUnderTest(change: { $0.limits.bodyBytes = 100 }, ServerUnderTest.echo)
         let client = try RawClient(server.port)
         client.send(request)
-        let answer = try #require(client.answer())
-        #expect(answer.body == text && answer.line.hasSuffix(text.prefix { $0 != ":" }))
+        let response = try #require(client.response())
+        #expect(response.body == text && response.line.hasSuffix(text.prefix { $0 != ":" }))
         #expect(client.readToEnd() == "" && server.server.counts.rejectedRequests == 1)
     }
 
@@ -71,7 +71,7 @@ import Testing
         let client = try RawClient(server.port)
         client.send("GET / HTTP/1.1\r\nHost: h\r\n\r\nGARBAGE\r\n\r\n")
         try #require(waiting.take()).respond(HTTPResponse(status: 202))
-        let lines = [client.answer()?.line, client.answer()?.line]
+        let lines = [client.response()?.line, client.response()?.line]
         #expect(lines == ["HTTP/1.1 202 Accepted", "HTTP/1.1 400 Bad Request"])
     }
 
@@ -84,7 +84,7 @@ import Testing
             let body = String(repeating: "x", count: size)
             let framed = size == 100_000 ? body : "\(String(size, radix: 16))\r\n\(body)\r\n0\r\n\r\n"
             client.send("POST / HTTP/1.1\r\nHost: h\r\n\(field)\r\n\r\n\(framed)")
-            lines.append(client.answer()?.line)
+            lines.append(client.response()?.line)
         }
         #expect(lines == ["HTTP/1.1 200 OK", "HTTP/1.1 413 Request Entity Too Large"])
     }
@@ -96,7 +96,7 @@ import Testing
         let client = try RawClient(server.port)
         client.send("POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 1000000\r\n\r\n")
         client.send([UInt8](repeating: 0x78, count: 300_000))
-        #expect(client.answer()?.line == "HTTP/1.1 413 Request Entity Too Large")
+        #expect(client.response()?.line == "HTTP/1.1 413 Request Entity Too Large")
     }
 
     @Test func `the bodies of all clients share one limit, and are released with the response`() async throws
@@ -109,9 +109,10 @@ import Testing
         try await pollWhile { server.server.counts.heldBodyBytes < 700 }
         second.send(
             "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 400\r\n\r\n" + String(repeating: "b", count: 400))
-        let refused = second.answer()?.line
+        let refused = second.response()?.line
         first.send(String(repeating: "a", count: 100))
-        #expect([refused, first.answer()?.line] == ["HTTP/1.1 503 Service Unavailable", "HTTP/1.1 200 OK"])
+        #expect(
+            [refused, first.response()?.line] == ["HTTP/1.1 503 Service Unavailable", "HTTP/1.1 200 OK"])
         #expect(second.readToEnd() == "" && server.server.counts.heldBodyBytes == 0)
     }
 
@@ -130,7 +131,7 @@ import Testing
         let lines = try sections.map { section in
             let client = try RawClient(server.port)
             client.send("GET / HTTP/1.1\r\nHost: h\r\n\(section)\r\n")
-            return client.answer()?.line
+            return client.response()?.line
         }
         let refused = "HTTP/1.1 431 Request Header Fields Too Large"
         #expect(lines == ["HTTP/1.1 200 OK", refused, refused, refused])
@@ -182,14 +183,14 @@ import Testing
             client.send("x")
             drips += 1
         }
-        #expect(client.answer()?.line == "HTTP/1.1 408 Request Timeout")
+        #expect(client.response()?.line == "HTTP/1.1 408 Request Timeout")
     }
 
     @Test func `a late response is replaced, and ignored when it comes`() throws {
         let waiting = BlockingQueue<HTTPResponder>()
         let server = try ServerUnderTest(
             change: {
-                $0.limits.answerMilliseconds = 30
+                $0.limits.responseMilliseconds = 30
                 $0.timeoutResponse = { HTTPResponse(status: 503, body: .bytes(Array("late\n".utf8))) }
             },
             { request, responder in
@@ -198,10 +199,10 @@ import Testing
             })
         let client = try RawClient(server.port)
         client.send("GET /slow HTTP/1.1\r\nHost: h\r\n\r\nGET /slower HTTP/1.1\r\nHost: h\r\n\r\n")
-        let bodies = [client.answer()?.body, client.answer()?.body]
+        let bodies = [client.response()?.body, client.response()?.body]
         for _ in 0..<2 { try #require(waiting.take()).respond(HTTPResponse(status: 200)) }
         client.send("GET /quick HTTP/1.1\r\nHost: h\r\n\r\n")
-        #expect(bodies == ["late\n", "late\n"] && client.answer()?.line == "HTTP/1.1 200 OK")
+        #expect(bodies == ["late\n", "late\n"] && client.response()?.line == "HTTP/1.1 200 OK")
     }
 
     @Test func `connections beyond the limit wait while all others are in use`() throws {
@@ -222,21 +223,21 @@ import Testing
         let open = server.server.counts.openConnections
         responders[0]?.respond(HTTPResponse(status: 204))
         waiting.take()?.respond(HTTPResponse(status: 202))
-        #expect(third.answer()?.line == "HTTP/1.1 202 Accepted")
+        #expect(third.response()?.line == "HTTP/1.1 202 Accepted")
         #expect(notice == .connectionLimitReached(limit: 2, times: 1) && open == 2)
         #expect(server.server.counts.acceptedConnections == 3)
     }
 
     @Test func `idle connections are closed for new ones`() throws {
         let server = try ServerUnderTest(change: { $0.limits.connections = 3 }, ServerUnderTest.echo)
-        var answers: [String?] = []
+        var responses: [String?] = []
         let clients = try (0..<9).map { number in
             let client = try RawClient(server.port)
             client.send("GET /\(number) HTTP/1.1\r\nHost: h\r\n\r\n")
-            answers.append(client.answer()?.body)
+            responses.append(client.response()?.body)
             return client
         }
-        #expect(answers == (0..<clients.count).map { "GET /\($0) " })
+        #expect(responses == (0..<clients.count).map { "GET /\($0) " })
     }
 
     @Test func `a damaged request ends its own connection only`() throws {
@@ -265,6 +266,7 @@ import Testing
         let client = try RawClient(server.port)
         client.send("GET /after HTTP/1.1\r\nHost: h\r\n\r\n")
         #expect(
-            silent == 0 && client.answer()?.body == "GET /after " && server.server.counts.heldBodyBytes == 0)
+            silent == 0 && client.response()?.body == "GET /after " && server.server.counts.heldBodyBytes == 0
+        )
     }
 }

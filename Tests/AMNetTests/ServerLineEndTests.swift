@@ -35,7 +35,7 @@ import Testing
         for cut in 0..<bytes.count {
             client.send(bytes[..<cut])
             client.send(bytes[cut...])
-            if [client.answer()?.body, client.answer()?.body] != [echo, echo] { wrong.append(cut) }
+            if [client.response()?.body, client.response()?.body] != [echo, echo] { wrong.append(cut) }
         }
         #expect(wrong == [])
     }
@@ -49,7 +49,7 @@ import Testing
         let server = try ServerUnderTest(Self.echo)
         let client = try RawClient(server.port)
         client.send(request + Self.next)
-        #expect(client.answer()?.body == "/a [] ")
+        #expect(client.response()?.body == "/a [] ")
         #expect(client.readToEnd() == "")
     }
 
@@ -69,7 +69,7 @@ import Testing
         let server = try ServerUnderTest(Self.echo)
         let client = try RawClient(server.port)
         client.send("POST /a HTTP/1.1\r\nHost: h\r\n" + rest + Self.next)
-        let body = client.answer()?.body ?? ""
+        let body = client.response()?.body ?? ""
         #expect(body.hasPrefix("400 Bad Request: " + cause), "\(body)")
         #expect(client.readToEnd() == "")
     }

@@ -7,9 +7,10 @@ import Testing
 
 /// Listening, and stopping.
 @Suite(.exclusive) struct ServerListenTests {
-    private static func start(_ places: [HTTPServerConfiguration.Listen]) -> Result<[String], HTTPServerError>
-    {
-        let server = HTTPServer(configuration: HTTPServerConfiguration(listen: places)) { _, responder in
+    private static func start(_ listeners: [HTTPServerConfiguration.Listen]) -> Result<
+        [String], HTTPServerError
+    > {
+        let server = HTTPServer(configuration: HTTPServerConfiguration(listen: listeners)) { _, responder in
             responder.respond(HTTPResponse(status: 204))
         }
         defer { server.stop(deadlineMilliseconds: 0) }
@@ -42,8 +43,8 @@ import Testing
     }
 
     @Test func `the bound addresses are printed as in Go`() throws {
-        let places = ["127.0.0.1:0", "localhost:0", ":0", "0.0.0.0:0", "[::]:", "127.0.0.1:"]
-        let bound = try Self.start(places.map { .address($0) }).get()
+        let listeners = ["127.0.0.1:0", "localhost:0", ":0", "0.0.0.0:0", "[::]:", "127.0.0.1:"]
+        let bound = try Self.start(listeners.map { .address($0) }).get()
         let hosts = bound.map { $0.split(separator: ":").dropLast().joined(separator: ":") }
         let any = hosts[2] == "[" ? "[" : hosts[2]
         #expect(["[:]", "0.0.0.0", "["].contains(any) || any.hasPrefix("["))
@@ -65,15 +66,15 @@ import Testing
     }
 
     @Test func `all addresses are served, the one for every address over IPv4 too`() throws {
-        let places: [HTTPServerConfiguration.Listen] = [.address(":0"), .address("127.0.0.1:0")]
+        let listeners: [HTTPServerConfiguration.Listen] = [.address(":0"), .address("127.0.0.1:0")]
         let server = HTTPServer(
-            configuration: HTTPServerConfiguration(listen: places), handler: ServerUnderTest.echo)
+            configuration: HTTPServerConfiguration(listen: listeners), handler: ServerUnderTest.echo)
         defer { server.stop(deadlineMilliseconds: 0) }
         let ports = try server.start().compactMap { UInt16($0.split(separator: ":").last ?? "") }
         let bodies = try ports.map { port in
             let client = try RawClient(port)
             client.send("GET / HTTP/1.1\r\nHost: h\r\n\r\n")
-            return client.answer()?.body
+            return client.response()?.body
         }
         #expect(bodies == ["GET / ", "GET / "])
     }
@@ -92,7 +93,7 @@ import Testing
         let address = try server.start()[0]
         let client = try RawClient(UInt16(address.split(separator: ":").last ?? "") ?? 0)
         client.send("GET / HTTP/1.1\r\nHost: h\r\n\r\n")
-        #expect(address.hasPrefix("0.0.0.0:") && client.answer()?.body == "GET / ")
+        #expect(address.hasPrefix("0.0.0.0:") && client.response()?.body == "GET / ")
     }
 
     @Test func `the port of a virtual machine has 32 bits`() throws {
@@ -148,7 +149,7 @@ import Testing
         }
         let idle = try RawClient(server.port)
         idle.send("GET /1 HTTP/1.1\r\nHost: h\r\n\r\n")
-        #expect(idle.answer()?.body == "GET /1 ")
+        #expect(idle.response()?.body == "GET /1 ")
         let busy = try RawClient(server.port)
         busy.send("GET /slow HTTP/1.1\r\nHost: h\r\n\r\n")
         let responder = try #require(waiting.take())
@@ -160,8 +161,8 @@ import Testing
         #expect(idle.readToEnd() == "")
         #expect((try? RawClient(server.port)) == nil)
         responder.respond(HTTPResponse(status: 200, body: .bytes(Array("done".utf8))))
-        let answer = busy.answer()
-        #expect(answer?.body == "done" && answer?.fields["connection"] == "close")
+        let response = busy.response()
+        #expect(response?.body == "done" && response?.fields["connection"] == "close")
         #expect(busy.readToEnd() == "" && stopped.take() == true && thread.hasBegun)
     }
 

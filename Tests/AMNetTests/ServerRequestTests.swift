@@ -16,12 +16,12 @@ import Testing
         }
         let client = try RawClient(server.port)
         client.send("GET / HTTP/1.1\r\nHost: h\r\n\r\n")
-        var answer = try #require(client.answer())
-        let date = answer.fields.removeValue(forKey: "date") ?? ""
-        let expected = RawClient.Answer(
+        var response = try #require(client.response())
+        let date = response.fields.removeValue(forKey: "date") ?? ""
+        let expected = RawClient.Response(
             line: "HTTP/1.1 201 Created",
             fields: ["x-one": "a  X-Forged: yes", "content-length": "5"], body: "hello")
-        #expect(answer == expected)
+        #expect(response == expected)
         #expect(date.hasSuffix(" GMT") && date.utf8.count == 29)
     }
 
@@ -33,10 +33,10 @@ import Testing
         for cut in 1..<request.count {
             client.send(request[..<cut])
             client.send(request[cut...])
-            if client.answer()?.body != "POST /a?b=c hello" { wrong.append(cut) }
+            if client.response()?.body != "POST /a?b=c hello" { wrong.append(cut) }
         }
         for byte in request { client.send([byte]) }
-        if client.answer()?.body != "POST /a?b=c hello" { wrong.append(0) }
+        if client.response()?.body != "POST /a?b=c hello" { wrong.append(0) }
         #expect(wrong == [])
     }
 
@@ -49,7 +49,7 @@ import Testing
         for cut in 1..<request.count {
             client.send(request[..<cut])
             client.send(request[cut...])
-            if client.answer()?.body != "POST / abc0123456789" { wrong.append(cut) }
+            if client.response()?.body != "POST / abc0123456789" { wrong.append(cut) }
         }
         #expect(wrong == [])
     }
@@ -65,7 +65,7 @@ import Testing
         for (target, responder) in responders.reversed() {
             responder.respond(HTTPResponse(status: 200, body: .bytes(Array(target.utf8))))
         }
-        let bodies = (0..<8).map { _ in client.answer()?.body }
+        let bodies = (0..<8).map { _ in client.response()?.body }
         #expect(bodies == (0..<8).map { "/\($0)" })
     }
 
@@ -85,7 +85,7 @@ import Testing
             let (target, responder) = try #require(waiting.take())
             open.withLock { $0.now -= 1 }
             responder.respond(HTTPResponse(status: 200, body: .bytes(Array(target.utf8))))
-            bodies.append(client.answer()?.body)
+            bodies.append(client.response()?.body)
         }
         #expect(bodies == (0..<50).map { "/\($0)" })
         #expect(open.withLock(\.most) == 3)
@@ -99,7 +99,7 @@ import Testing
         }
         let client = try RawClient(server.port)
         client.send("GET /never HTTP/1.1\r\nHost: h\r\n\r\nGET /twice HTTP/1.1\r\nHost: h\r\n\r\n")
-        let lines = [client.answer()?.line, client.answer()?.line]
+        let lines = [client.response()?.line, client.response()?.line]
         #expect(lines == ["HTTP/1.1 500 Internal Server Error", "HTTP/1.1 200 OK"])
     }
 
@@ -109,11 +109,11 @@ import Testing
         client.send(
             "GET /1 HTTP/1.1\r\nHost: h\r\n\r\n"
                 + "POST /2 HTTP/1.1\r\nHost: h\r\nExpect: 100-Continue\r\nContent-Length: 3\r\n\r\n")
-        let first = client.answer()?.body
-        let interim = client.answer()?.line
+        let first = client.response()?.body
+        let interim = client.response()?.line
         client.send("abc")
         #expect(
-            [first, interim, client.answer()?.body] == ["GET /1 ", "HTTP/1.1 100 Continue", "POST /2 abc"])
+            [first, interim, client.response()?.body] == ["GET /1 ", "HTTP/1.1 100 Continue", "POST /2 abc"])
     }
 
     @Test func `bodiless responses have no length, and HEAD has only the length`() throws {
@@ -125,7 +125,7 @@ import Testing
         var lengths: [String?] = []
         for request in ["GET /204", "GET /304", "HEAD /200", "HEAD /empty", "GET /empty", "GET /200"] {
             client.send("\(request) HTTP/1.1\r\nHost: h\r\n\r\n")
-            lengths.append(client.answer(isHead: request.hasPrefix("HEAD"))?.fields["content-length"])
+            lengths.append(client.response(isHead: request.hasPrefix("HEAD"))?.fields["content-length"])
         }
         #expect(lengths == [nil, nil, "4", nil, "0", "4"])
         #expect(client.unread.isEmpty)
@@ -146,10 +146,10 @@ import Testing
         let server = try ServerUnderTest(ServerUnderTest.echo)
         let client = try RawClient(server.port)
         client.send(request)
-        let answer = client.answer()
+        let response = client.response()
         client.send("GET /again HTTP/1.1\r\nHost: h\r\n\r\n")
-        let again = client.answer()?.body
-        #expect(answer?.line == line && answer?.fields["connection"] == field)
+        let again = client.response()?.body
+        #expect(response?.line == line && response?.fields["connection"] == field)
         #expect(again == (stays ? "GET /again " : nil))
     }
 
@@ -159,7 +159,7 @@ import Testing
         var bodies: [String?] = []
         for target in ["http://h:1/a?b", "HTTP://h", "https://h?q", "*", "/http://x"] {
             client.send("OPTIONS \(target) HTTP/1.1\r\nHost: h\r\n\r\n")
-            bodies.append(client.answer()?.body)
+            bodies.append(client.response()?.body)
         }
         #expect(bodies == ["/a?b", "/", "/?q", "*", "/http://x"].map { "OPTIONS \($0) " })
     }
@@ -171,7 +171,7 @@ import Testing
             for (number, client) in clients.enumerated() {
                 client.send("GET /\(round)/\(number) HTTP/1.1\r\nHost: h\r\n\r\n")
             }
-            let bodies = clients.map { $0.answer()?.body }
+            let bodies = clients.map { $0.response()?.body }
             #expect(bodies == (0..<60).map { "GET /\(round)/\($0) " })
         }
         #expect(server.server.counts.openConnections == 60)

@@ -49,11 +49,11 @@ import Testing
         let client = try RawClient(server.port)
         let get = { (target: String) in "GET \(target) HTTP/1.1\r\nHost: h\r\n\r\n" }
         client.send(get("/1") + get("/stream") + get("/2") + get("/stream"))
-        let answers = (0..<4).map { _ in client.answer() }
-        #expect(answers.map { $0?.body } == ["GET /1 ", "abcd", "GET /2 ", "abcd"])
+        let responses = (0..<4).map { _ in client.response() }
+        #expect(responses.map { $0?.body } == ["GET /1 ", "abcd", "GET /2 ", "abcd"])
         #expect(
-            answers[1]?.fields["transfer-encoding"] == "chunked"
-                && answers[1]?.fields["content-length"] == nil)
+            responses[1]?.fields["transfer-encoding"] == "chunked"
+                && responses[1]?.fields["content-length"] == nil)
     }
 
     @Test func `a stream to an HTTP 1.0 client ends with the connection, and HEAD produces no piece`() throws
@@ -78,7 +78,7 @@ import Testing
         while client.unread.count < 400 * 65_536, client.receive() {
             farthestAhead = max(farthestAhead, source.produced.withLock { $0 } * 65_536 - client.unread.count)
         }
-        #expect(farthestAhead < 16 << 20 && client.answer()?.body.utf8.count == 400 * 65_536)
+        #expect(farthestAhead < 16 << 20 && client.response()?.body.utf8.count == 400 * 65_536)
     }
 
     @Test func `a stream is released when the client disconnects`() throws {
@@ -124,7 +124,7 @@ import Testing
             _ = client.receive(milliseconds: 100)
             go.put(true)
         }
-        #expect(client.answer()?.body == "xy")
+        #expect(client.response()?.body == "xy")
     }
 
     @Test func `large requests and responses arrive complete`() throws {
@@ -136,8 +136,8 @@ import Testing
         let sender = Mutex(false)
         client.send("POST / HTTP/1.1\r\nHost: h\r\nContent-Length: \(body.count)\r\n\r\n")
         sender.withLock { $0 = client.send(body) }
-        let answer = client.answer()
-        #expect(answer?.body == String(decoding: body, as: UTF8.self))
+        let response = client.response()
+        #expect(response?.body == String(decoding: body, as: UTF8.self))
         #expect(sender.withLock { $0 } && server.server.counts.heldBodyBytes == 0)
     }
 }

@@ -72,7 +72,7 @@ final class RawClient {
     private(set) var unread: [UInt8] = []
 
     /// A parsed response.
-    struct Answer: Equatable {
+    struct Response: Equatable {
         var line: String
         var fields: [String: String]
         var body: String
@@ -162,7 +162,7 @@ final class RawClient {
 
     /// The next response, or nil if there is none. With `isHead` the response has no body, whatever its
     /// header says.
-    func answer(isHead: Bool = false) -> Answer? {
+    func response(isHead: Bool = false) -> Response? {
         guard let head = take(upTo: "\r\n\r\n") else { return nil }
         let lines = head.split(separator: "\r\n", omittingEmptySubsequences: false)
         var fields: [String: String] = [:]
@@ -170,18 +170,18 @@ final class RawClient {
             let parts = line.split(separator: ": ", maxSplits: 1, omittingEmptySubsequences: false)
             fields[parts[0].lowercased()] = parts.count > 1 ? String(parts[1]) : ""
         }
-        var answer = Answer(line: String(lines[0]), fields: fields, body: "")
-        if isHead || answer.line.contains(" 100 ") { return answer }
+        var response = Response(line: String(lines[0]), fields: fields, body: "")
+        if isHead || response.line.contains(" 100 ") { return response }
         if fields["transfer-encoding"] == "chunked" {
             while let size = take(upTo: "\r\n").flatMap({ Int($0, radix: 16) }), let piece = take(size + 2) {
-                if size == 0 { return answer }
-                answer.body += piece.dropLast(1)
+                if size == 0 { return response }
+                response.body += piece.dropLast(1)
             }
             return nil
         }
         guard let body = take(fields["content-length"].flatMap { Int($0) } ?? 0) else { return nil }
-        answer.body = body
-        return answer
+        response.body = body
+        return response
     }
 
     private func take(upTo end: String) -> String? {

@@ -3,14 +3,14 @@ import Synchronization
 
 /// Certificates for one test, made with openssl in a directory that is deleted with this object.
 final class TestAuthority {
-    let folder: String
+    let directory: String
 
     /// Makes an authority `ca`, certificates that it signs for `server`, `other` and `client`, and the
     /// self-signed `stranger`.
     init() throws {
         var template = Array("/tmp/amserver-tls-XXXXXX".utf8CString)
         guard let made = mkdtemp(&template) else { throw CommandFailure(text: "mkdtemp") }
-        folder = String(cString: made)
+        directory = String(cString: made)
         let sign = ["-CA", path("ca.pem"), "-CAkey", path("ca.key")]
         let client = ["-addext", "extendedKeyUsage=clientAuth"]
         let names =
@@ -22,9 +22,9 @@ final class TestAuthority {
         try make("stranger", client)
     }
 
-    deinit { _ = Command.run(["rm", "-rf", folder]) }
+    deinit { _ = Command.run(["rm", "-rf", directory]) }
 
-    func path(_ name: String) -> String { "\(folder)/\(name)" }
+    func path(_ name: String) -> String { "\(directory)/\(name)" }
 
     func bytes(_ name: String) -> [UInt8] { Command.contents(path(name)) }
 
@@ -43,12 +43,12 @@ final class TestAuthority {
 /// Runs programs for tests.
 enum Command {
     /// Runs a program with this text as input and returns both outputs together.
-    static func run(_ words: [String], input: String = "") -> (status: CInt, output: String) {
-        run(words, bytes: Array(input.utf8))
+    static func run(_ command: [String], input: String = "") -> (status: CInt, output: String) {
+        run(command, bytes: Array(input.utf8))
     }
 
-    static func run(_ words: [String], bytes: [UInt8]) -> (status: CInt, output: String) {
-        guard let (process, inward, outward) = spawning.withLock({ _ in spawn(words) }) else {
+    static func run(_ command: [String], bytes: [UInt8]) -> (status: CInt, output: String) {
+        guard let (process, inward, outward) = spawning.withLock({ _ in spawn(command) }) else {
             return (-1, "")
         }
         _ = write(inward, bytes, bytes.count)
@@ -63,7 +63,7 @@ enum Command {
     /// Programs are started one at a time, so that none inherits the pipes of another.
     private static let spawning = Mutex(())
 
-    private static func spawn(_ words: [String]) -> (process: pid_t, input: CInt, output: CInt)? {
+    private static func spawn(_ command: [String]) -> (process: pid_t, input: CInt, output: CInt)? {
         var inward: [CInt] = [0, 0]
         var outward: [CInt] = [0, 0]
         guard pipe(&inward) == 0, pipe(&outward) == 0 else { return nil }
@@ -74,10 +74,10 @@ enum Command {
         posix_spawn_file_actions_adddup2(&actions, inward[0], 0)
         posix_spawn_file_actions_adddup2(&actions, outward[1], 1)
         posix_spawn_file_actions_adddup2(&actions, outward[1], 2)
-        var arguments: [UnsafeMutablePointer<CChar>?] = words.map { strdup($0) } + [nil]
+        var arguments: [UnsafeMutablePointer<CChar>?] = command.map { strdup($0) } + [nil]
         defer { for argument in arguments { free(argument) } }
         var process: pid_t = 0
-        let status = posix_spawnp(&process, words[0], &actions, nil, &arguments, environ)
+        let status = posix_spawnp(&process, command[0], &actions, nil, &arguments, environ)
         close(inward[0])
         close(outward[1])
         return status == 0 ? (process, inward[1], outward[0]) : nil

@@ -23,12 +23,12 @@ import Testing
     private static func get(
         _ port: UInt16, _ authority: TestAuthority, _ options: [String] = []
     ) -> String? {
-        let words = [
+        let arguments = [
             "openssl", "s_client", "-connect", "127.0.0.1:\(port)", "-quiet", "-verify_return_error",
         ]
         let trust = ["-CAfile", authority.path("ca.pem"), "-verify_ip", "127.0.0.1"]
         let request = "GET / HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"
-        let output = Command.run(["timeout", "60"] + words + trust + options, input: request).output
+        let output = Command.run(["timeout", "60"] + arguments + trust + options, input: request).output
         guard output.contains("HTTP/1.1 200 OK"), let end = output.split(separator: "\r\n\r\n").last else {
             return nil
         }
@@ -81,12 +81,12 @@ import Testing
             }
             responder.respond(HTTPResponse(status: 200, body: body))
         }
-        let words = [
+        let arguments = [
             "timeout", "60", "openssl", "s_client", "-connect", "127.0.0.1:\(server.port)", "-quiet",
         ]
         let counts = ["/bytes", "/stream"].map { target in
             let request = "GET \(target) HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"
-            let output = Command.run(words, input: request).output.utf8
+            let output = Command.run(arguments, input: request).output.utf8
             return output.count { $0 == 2 || $0 == 3 }
         }
         #expect(counts == [3_000_000, 3_000_000])
@@ -292,8 +292,8 @@ import Testing
             client.send(request.utf8.dropFirst(3))
             return client.readToEnd()
         }
-        let words = "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n"
-        #expect(texts == [words, words])
+        let expected = "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n"
+        #expect(texts == [expected, expected])
     }
 
     @Test func `garbage and incomplete handshakes end their own connection only`()

@@ -13,7 +13,7 @@ import Testing
         for cut in 1..<request.count {
             client.send(request[..<cut])
             client.send(request[cut...])
-            if client.answer()?.body != "GET /a?filter=team=\"m%C3%BCller\" " { wrong.append(cut) }
+            if client.response()?.body != "GET /a?filter=team=\"m%C3%BCller\" " { wrong.append(cut) }
         }
         #expect(wrong == [])
     }
@@ -27,7 +27,7 @@ import Testing
             client.send(Array(head.utf8))
             for byte in body { client.send([byte]) }
             let target = path == "/plain" ? path : "/%C3%BC"
-            #expect(client.answer()?.body == "POST \(target) " + String(decoding: body, as: UTF8.self))
+            #expect(client.response()?.body == "POST \(target) " + String(decoding: body, as: UTF8.self))
         }
     }
 }

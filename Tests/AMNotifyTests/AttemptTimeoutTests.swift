@@ -11,16 +11,16 @@ import Testing
     /// Returns how the attempt ended, and how long it took in milliseconds.
     /// - Parameter answers: The responses before the service hangs; each takes two seconds.
     private static func attempt(
-        _ entry: SampleEntry, answers: [String] = []
+        _ entry: SampleEntry, responses: [String] = []
     ) async throws -> (result: DeliveryOutcome.Result, took: Int) {
         let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
         let ready = try entry.load().receivers[0].build(IntegrationResources(files: files))[0]
-        let state = Mutex((took: 0, answers: answers[...]))
+        let state = Mutex((took: 0, responses: responses[...]))
         var context = IntegrationContext(
             http: { request in
                 let body: String? = state.withLock { state in
-                    state.took += state.answers.isEmpty ? request.timeoutMilliseconds : 2_000
-                    return state.answers.popFirst()
+                    state.took += state.responses.isEmpty ? request.timeoutMilliseconds : 2_000
+                    return state.responses.popFirst()
                 }
                 let failure = TransportFailure(.timeout, operation: "Post", url: request.url, cause: "late")
                 return body.map { Attempts.response(200, $0) } ?? .failure(failure)
@@ -52,7 +52,7 @@ import Testing
     @Test func `the requests of an attempt share the time`() async throws {
         let (_, took) = try await Self.attempt(
             SampleEntry("wechat", "{api_url: 'http://far/', corp_id: c, api_secret: s, timeout: 5s}"),
-            answers: [#"{"access_token":"t"}"#])
+            responses: [#"{"access_token":"t"}"#])
         #expect(took == 5_000)
     }
 

@@ -41,10 +41,10 @@ import Testing
                 (599, "retry, serverError"), (600, "failed, other"),
             ]
             for (status, expected) in table {
-                let end = try await OneAttempt(kind, settings, service: OneAttempt.answering(status, body))
-                let words =
+                let end = try await OneAttempt(kind, settings, service: OneAttempt.responding(status, body))
+                let message =
                     expected == "delivered" ? "" : ": \(prefix)unexpected status code \(status): \(shown)"
-                if end.outcome != expected + words { faults.append("\(kind) \(status): \(end.outcome)") }
+                if end.outcome != expected + message { faults.append("\(kind) \(status): \(end.outcome)") }
             }
         }
         #expect(faults == [])
@@ -81,11 +81,11 @@ import Testing
             guard inFile != settings else { continue }
             let files = ["/u": " http://h/other\n"]
             let delivered = try await OneAttempt(
-                kind, inFile, files: files, service: OneAttempt.answering(200))
-            let lost = try await OneAttempt(kind, inFile, service: OneAttempt.answering(200))
-            let words = "failed, other: read \(key): open /u: no such file or directory"
+                kind, inFile, files: files, service: OneAttempt.responding(200))
+            let lost = try await OneAttempt(kind, inFile, service: OneAttempt.responding(200))
+            let message = "failed, other: read \(key): open /u: no such file or directory"
             let urls = delivered.sent.map { $0.url.replacing("?wait=true", with: "") }
-            if urls != ["http://h/other"] || lost.outcome != words {
+            if urls != ["http://h/other"] || lost.outcome != message {
                 faults.append("\(kind): \(delivered.sent.map(\.url)), \(lost.outcome)")
             }
         }
@@ -122,7 +122,7 @@ import Testing
         ]
         var faults: [String] = []
         for (body, expected) in table {
-            let end = try await OneAttempt("telegram", entry, service: OneAttempt.answering(500, body))
+            let end = try await OneAttempt("telegram", entry, service: OneAttempt.responding(500, body))
             if end.outcome != expected { faults.append("\(body): \(end.outcome)") }
         }
         #expect(faults == [])
@@ -145,7 +145,7 @@ import Testing
         ]
         var faults: [String] = []
         for (body, expected) in table {
-            let end = try await OneAttempt("rocketchat", entry, service: OneAttempt.answering(200, body))
+            let end = try await OneAttempt("rocketchat", entry, service: OneAttempt.responding(200, body))
             if end.outcome != expected { faults.append("\(body): \(end.outcome)") }
         }
         #expect(faults == [])
@@ -158,9 +158,9 @@ import Testing
             (#"{"errors":["a"]}"#, ": a"), (#"{"message":1}"#, ""), ("{}", ""), ("[1]", ""), ("<p>", ""),
         ]
         var faults: [String] = []
-        for (body, words) in table {
-            let end = try await OneAttempt("incidentio", entry, service: OneAttempt.answering(400, body))
-            if end.outcome != "failed, clientError: unexpected status code 400" + words {
+        for (body, message) in table {
+            let end = try await OneAttempt("incidentio", entry, service: OneAttempt.responding(400, body))
+            if end.outcome != "failed, clientError: unexpected status code 400" + message {
                 faults.append("\(body): \(end.outcome)")
             }
         }
@@ -171,7 +171,7 @@ import Testing
         let long = String(repeating: "ä", count: 3_800)
         let entry =
             "{api_url: 'http://h', room_id: r, message: \(long), http_config: {authorization: {credentials: c}}}"
-        let end = try await OneAttempt("webex", entry, service: OneAttempt.answering(200))
+        let end = try await OneAttempt("webex", entry, service: OneAttempt.responding(200))
         let sent = try end.sent.map { try JSONValue(parsing: $0.body)["markdown"]?.string ?? "" }
         #expect(sent == [String(repeating: "ä", count: 3_718) + "…"])
     }

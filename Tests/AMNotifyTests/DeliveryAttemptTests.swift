@@ -19,7 +19,7 @@ import Testing
             var last = 200
             for address in addresses {
                 switch await context.http(OutgoingRequest(method: "POST", url: address)) {
-                case .success(let answer): last = answer.status
+                case .success(let response): last = response.status
                 case .failure(let failure): throw DeliveryFailure(failure.text, mayRetry: false)
                 }
             }
@@ -35,11 +35,11 @@ import Testing
     /// for one.
     /// - Parameter answers: The responses by URL. A nil response means that the connection fails.
     private static func ending(
-        _ addresses: [String], _ answers: [String: IncomingResponse?]
+        _ addresses: [String], _ responses: [String: IncomingResponse?]
     ) async -> String {
         var context = IntegrationContext(
             http: { request in
-                if let answer = answers[request.url] ?? nil { return .success(answer) }
+                if let response = responses[request.url] ?? nil { return .success(response) }
                 return .failure(TransportFailure(.connection, "refused"))
             },
             readFile: { _ in .success([]) }, externalURL: "", userAgent: "", millisecondsLeft: { _ in 1_000 })
@@ -50,16 +50,16 @@ import Testing
             groupLabels: [:], routeLabels: [:], alerts: [], reason: .firstNotification, flushedAt: Self.now,
             deadline: SteadyTime(nanoseconds: 1), attempt: 1, repeatInterval: .hours(4), receiverValues: [])
         let ending = await DeliveryAttempt.make(notification, by: Steps(addresses: addresses), over: context)
-        var words =
+        var text =
             switch ending.result {
             case .delivered: "delivered"
             case .failed(_, let retry, _): retry ? "retry" : "failed"
             }
-        if ending.retryAfter != .zero { words += " after \(ending.retryAfter)" }
-        return words
+        if ending.retryAfter != .zero { text += " after \(ending.retryAfter)" }
+        return text
     }
 
-    private static func answer(_ status: Int, _ retryAfter: String? = nil) -> IncomingResponse {
+    private static func response(_ status: Int, _ retryAfter: String? = nil) -> IncomingResponse {
         var headers = HTTPFields()
         if let retryAfter { headers.add("retry-after", retryAfter) }
         return IncomingResponse(status: status, headers: headers)
@@ -69,16 +69,16 @@ import Testing
     private static func faults(_ table: [(Int, String?, String)]) async -> [String] {
         var faults: [String] = []
         for (status, header, expected) in table {
-            let found = await ending(["a"], ["a": answer(status, header)])
+            let found = await ending(["a"], ["a": response(status, header)])
             if found != expected { faults.append("\(status) \(header ?? "-"): \(found), not \(expected)") }
         }
         return faults
     }
 
     @Test func `the pause in Discord's own header wins over Retry-After`() async {
-        var answer = Self.answer(429, "64000")
-        answer.headers.add("x-ratelimit-reset-after", "1.5")
-        #expect(await Self.ending(["a"], ["a": answer]) == "retry after 1.5s")
+        var response = Self.response(429, "64000")
+        response.headers.add("x-ratelimit-reset-after", "1.5")
+        #expect(await Self.ending(["a"], ["a": response]) == "retry after 1.5s")
     }
 
     @Test func `a status of 429 is retried, whatever the integration makes of it`() async {
@@ -116,9 +116,9 @@ import Testing
     }
 
     @Test func `the last response of an attempt decides`() async {
-        let answers: [String: IncomingResponse?] = [
-            "ok": Self.answer(200), "busy": Self.answer(429, "9"), "bad": Self.answer(400),
-            "down": Self.answer(503, "4"), "none": nil,
+        let responses: [String: IncomingResponse?] = [
+            "ok": Self.response(200), "busy": Self.response(429, "9"), "bad": Self.response(400),
+            "down": Self.response(503, "4"), "none": nil,
         ]
         let table: [([String], String)] = [
             (["ok", "busy"], "retry after 9s"), (["busy", "ok"], "delivered"), (["busy", "bad"], "failed"),
@@ -127,7 +127,7 @@ import Testing
         ]
         var faults: [String] = []
         for (addresses, expected) in table {
-            let found = await Self.ending(addresses, answers)
+            let found = await Self.ending(addresses, responses)
             if found != expected { faults.append("\(addresses): \(found), not \(expected)") }
         }
         #expect(faults == [])

@@ -10,7 +10,7 @@ import Testing
     @Test func `a Pushover user without a device is not notified`() async throws {
         let attempt = try await OneAttempt(
             "pushover", "{user_key: u, token: t}",
-            service: OneAttempt.answering(200, #"{"status":1,"info":"no active devices to send to"}"#))
+            service: OneAttempt.responding(200, #"{"status":1,"info":"no active devices to send to"}"#))
         #expect(
             attempt.outcome
                 == "failed, clientError: error response from Pushover: no active devices to send to")
@@ -65,7 +65,7 @@ import Testing
     @Test func `a failure in the response of VictorOps is a failure`() async throws {
         let attempt = try await OneAttempt(
             "victorops", "{api_key: k, routing_key: r, api_url: 'http://h/'}",
-            service: OneAttempt.answering(200, #"{"result":"failure","message":"Missing fields"}"#))
+            service: OneAttempt.responding(200, #"{"result":"failure","message":"Missing fields"}"#))
         #expect(attempt.outcome == "failed, clientError: error response from VictorOps: Missing fields")
     }
 

@@ -8,7 +8,7 @@ import Testing
 @Suite struct FieldFailureTests {
     /// The usual mistake: a template asks the group for the labels of an alert.
     private static let mistake = "'{{ .Labels.severity }}'"
-    private static let words = "can't evaluate field Labels in type *template.Data"
+    private static let message = "can't evaluate field Labels in type *template.Data"
 
     /// An integration, the keys that it requires, and its fields.
     private struct Kind {
@@ -115,7 +115,7 @@ import Testing
         for kind in Self.pagers + Self.chats {
             for (field, name) in kind.fields {
                 let attempts = try Attempts(
-                    kind.name, Self.entry(kind, field), answer: StrictService.answers(to: kind.name))
+                    kind.name, Self.entry(kind, field), service: StrictService.service(to: kind.name))
                 let result = await attempts.attempt()
                 let isNoted = attempts.failures.map(\.field) == [name]
                 let sent = attempts.sent.map { $0.url + $0.text }.joined()
@@ -133,9 +133,9 @@ import Testing
         for kind in Self.pagers + Self.chats {
             for (field, name) in kind.required {
                 let attempts = try Attempts(
-                    kind.name, Self.entry(kind, field), answer: StrictService.answers(to: kind.name))
+                    kind.name, Self.entry(kind, field), service: StrictService.service(to: kind.name))
                 let result = await attempts.attempt()
-                if !result.contains(name) || !result.contains(Self.words) {
+                if !result.contains(name) || !result.contains(Self.message) {
                     faults.append("\(kind.name) \(field): \(result)")
                 }
             }
@@ -167,7 +167,7 @@ import Testing
                 "'{{ .CommonAnnotations.nothing }}: ({{ .CommonAnnotations.nothing }})'",
             ] {
                 let attempts = try Attempts(
-                    kind, "{\(entry.replacing("?", with: blank))}", answer: StrictService.answers(to: kind))
+                    kind, "{\(entry.replacing("?", with: blank))}", service: StrictService.service(to: kind))
                 let result = await attempts.attempt()
                 let sent = attempts.sent.map { $0.url + $0.text }.joined()
                 if result != "delivered" || !sent.contains("Disk") || attempts.failures != [] {

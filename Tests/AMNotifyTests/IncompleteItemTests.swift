@@ -9,7 +9,7 @@ import Testing
     private static func rocketchat(_ keys: String) async throws -> (attachment: JSONValue, logged: [String]) {
         let end = try await OneAttempt(
             "rocketchat", "{api_url: 'http://h', token: t, token_id: i, \(keys)}",
-            service: OneAttempt.answering(200, #"{"success":true}"#))
+            service: OneAttempt.responding(200, #"{"success":true}"#))
         #expect(end.outcome == "delivered")
         let body = try JSONValue(parsing: try #require(end.sent.first).body)
         return (try #require(body["attachments"]?.array?.first), end.logged)
@@ -42,7 +42,7 @@ import Testing
         let responders = "{\(key): \(Self.missing), type: user}, {\(key): on-call, type: user}"
         let end = try await OneAttempt(
             "opsgenie", "{api_url: 'http://h/', api_key: k, responders: [\(responders)]}",
-            service: OneAttempt.answering(202))
+            service: OneAttempt.responding(202))
         let body = try #require(end.sent.first).text
         #expect(body.contains(#""responders":[{"\#(key)":"on-call","type":"user"}]"#))
     }

@@ -27,7 +27,7 @@ import Testing
         }
         var faults: [String] = []
         for (kind, entry) in Self.services {
-            let attempts = try Attempts(kind, "{\(entry)}", answer: StrictService.answers(to: kind))
+            let attempts = try Attempts(kind, "{\(entry)}", service: StrictService.service(to: kind))
             let result = await attempts.attempt(alerts)
             guard let request = attempts.sent.last else { continue }
             let query = request.url.split(separator: "?").last.map(String.init) ?? ""

@@ -7,12 +7,12 @@ import Testing
 /// Each service limits messages in its own unit. The text here has a different length in bytes, UTF-16 code
 /// units, Unicode scalars and characters.
 @Suite struct MessageSizeTests {
-    private static let words = String(repeating: "🔥🔥磁盘已满é\u{301}<", count: 400)
+    private static let summary = String(repeating: "🔥🔥磁盘已满é\u{301}<", count: 400)
     private static let labels: LabelSet = ["alertname": String(repeating: "🔥磁", count: 200)]
     /// 560,000 bytes of annotations, which exceeds every limit.
     private static let alerts = (1...56).map { number in
         Attempts.alert(
-            LabelSet(labels.labels + [Label("pod", "api-\(number)")]), annotations: ["summary": words])
+            LabelSet(labels.labels + [Label("pod", "api-\(number)")]), annotations: ["summary": summary])
     }
     private static let list = "'{{ range .Alerts }}{{ .Annotations.summary }} {{ .Labels.pod }};{{ end }}'"
     private static let hook = "webhook_url: 'http://h/'"
@@ -55,7 +55,7 @@ import Testing
     @Test(arguments: services.indices)
     func `a large group of non-Latin text is accepted`(index: Int) async throws {
         let (kind, entry, isCounted) = Self.services[index]
-        let attempts = try Attempts(kind, "{\(entry)}", answer: StrictService.answers(to: kind))
+        let attempts = try Attempts(kind, "{\(entry)}", service: StrictService.service(to: kind))
         #expect(await attempts.attempt(Self.alerts, group: Self.labels) == "delivered", "\(kind)")
         guard isCounted, let request = attempts.sent.last else { return }
         let hasCount = (request.url.replacing("+", with: " ") + request.text).contains(

@@ -29,7 +29,7 @@ import Testing
         for (kind, entry) in Self.table + others where entry.contains("_file: /s") {
             func sent(_ secret: String) async throws -> String {
                 let inline = entry.replacing("_file: /s", with: ": " + Quote.quote(secret))
-                let end = try await OneAttempt(kind, "{\(inline)}", service: StrictService.answers(to: kind))
+                let end = try await OneAttempt(kind, "{\(inline)}", service: StrictService.service(to: kind))
                 let request = try #require(end.sent.first)
                 return
                     "\(request.url) \(request.headers.all) \(request.options.authorization) \(request.text)"
@@ -46,7 +46,7 @@ import Testing
                     "/s": "\(mark)secret\(padding)", "/u": "\(mark)http://secret/\(padding)",
                 ]
                 let end = try await OneAttempt(
-                    kind, "{\(entry)}", files: files, service: StrictService.answers(to: kind))
+                    kind, "{\(entry)}", files: files, service: StrictService.service(to: kind))
                 let sent =
                     end.sent.first.map { request in
                         let headers = request.headers.all.map { "\($0.name)=\($0.value)|" }.joined()

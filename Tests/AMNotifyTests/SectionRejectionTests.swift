@@ -18,7 +18,7 @@ import Testing
             receivers: [{name: r, \(kind)_configs: [\(entry)]}]
             """
         do throws(ConfigError) {
-            return try loader.load(Array(text.utf8), folder: "/etc/am").original
+            return try loader.load(Array(text.utf8), directory: "/etc/am").original
         } catch {
             return error.text
         }

@@ -7,14 +7,14 @@ import Testing
 /// A reload cancels a request if, and only if, the settings of its integration may have changed.
 @Suite struct SettingsHashTests {
     /// The hash of the first integration. The word is the content of every file, and replaces `WORD`.
-    private func hash(_ entries: String, _ global: String, word: String) throws -> UInt64? {
+    private func hash(_ entries: String, _ global: String, value: String) throws -> UInt64? {
         let text = "{global: {\(global)}, route: {receiver: r}, receivers: [{name: r, \(entries)}]}"
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         let configuration = try ConfigurationLoader<any Integration>(
             catalogue: .known, environment: environment
         )
-        .load(Array(text.replacing("WORD", with: word).utf8), folder: "/")
-        let files = FileAccess(read: { _ in Array(word.utf8) }, glob: { _ in [] })
+        .load(Array(text.replacing("WORD", with: value).utf8), directory: "/")
+        let files = FileAccess(read: { _ in Array(value.utf8) }, glob: { _ in [] })
         let loaded = try LoadedConfiguration(configuration, IntegrationResources(files: files))
         return loaded.settings.receivers[0].integrations[0].settingsHash
     }
@@ -45,7 +45,7 @@ import Testing
     func `the hash follows the settings of one integration`(entries: String, global: String, differs: Bool)
         throws
     {
-        let (old, new) = (try hash(entries, global, word: "old"), try hash(entries, global, word: "new"))
+        let (old, new) = (try hash(entries, global, value: "old"), try hash(entries, global, value: "new"))
         #expect((new == nil || old != new) == differs)
     }
 
@@ -57,11 +57,11 @@ import Testing
         old: String, new: String, differs: Bool
     ) throws {
         let entries = "webhook_configs: [{url: 'http://far/', payload: {WORD}}]"
-        #expect(try (hash(entries, "", word: old) != hash(entries, "", word: new)) == differs)
+        #expect(try (hash(entries, "", value: old) != hash(entries, "", value: new)) == differs)
     }
 
     @Test func `another Unicode spelling of a secret changes the hash`() throws {
         let entries = "pagerduty_configs: [{routing_key: WORD}]"
-        #expect(try hash(entries, "", word: "e\u{301}") != hash(entries, "", word: "\u{E9}"))
+        #expect(try hash(entries, "", value: "e\u{301}") != hash(entries, "", value: "\u{E9}"))
     }
 }

@@ -22,9 +22,9 @@ import Testing
     }
 
     private static func start(_ rules: String = rules(), _ flags: [String] = []) throws -> TestNode {
-        let folder = TestFolder()
-        folder.write("access.yml", rules)
-        return try TestNode(plain, ["--web.access-file=\(folder.path)/access.yml"] + flags, in: folder)
+        let directory = TestDirectory()
+        directory.write("access.yml", rules)
+        return try TestNode(plain, ["--web.access-file=\(directory.path)/access.yml"] + flags, in: directory)
     }
 
     private static func bearer(_ token: String) -> [HTTPFields.Field] {
@@ -45,17 +45,17 @@ import Testing
         #expect(status.contains("The access file gives nobody the permission send"))
         #expect(metrics.contains(#"amserver_alert_posts_refused_total{code="401"} 1"#))
         #expect(metrics.contains("amserver_config_problems 1"))
-        for words in ["Rejected a request with alerts", "nobody-may-send"] {
-            #expect(node.log.messages.contains { $0.hasPrefix("WARN") && $0.contains(words) })
+        for expected in ["Rejected a request with alerts", "nobody-may-send"] {
+            #expect(node.log.messages.contains { $0.hasPrefix("WARN") && $0.contains(expected) })
         }
-        node.folder.write("access.yml", "grants: [{to: [anyone], can: [read, send]}]")
+        node.directory.write("access.yml", "grants: [{to: [anyone], can: [read, send]}]")
         #expect(try await node.send("POST", "/-/reload").status == 200)
         #expect(try await node.get("/metrics").text.contains("amserver_config_problems 0"))
     }
 
     @Test func `a wrong file leaves the old one in force, and no token is shown`() async throws {
         let node = try Self.start()
-        node.folder.write("access.yml", "tokens: {admin: [\(Self.admin)]}")
+        node.directory.write("access.yml", "tokens: {admin: [\(Self.admin)]}")
         let reload = try await node.send("POST", "/-/reload", "", Self.bearer(Self.admin))
         var shown = [reload]
         for path in ["/api/amserver/v1/status", "/api/amserver/v1/history", "/api/v2/status", "/metrics"] {
@@ -65,7 +65,8 @@ import Testing
         node.server.stop()
         #expect(shown.map(\.status) == [500, 200, 200, 200, 200, 401])
         #expect(
-            reload.text.contains("--web.access-file: \(node.folder.path)/access.yml:1:18: tokens: expected"))
+            reload.text.contains(
+                "--web.access-file: \(node.directory.path)/access.yml:1:18: tokens: expected"))
         #expect(shown[1].text.contains(#""success":false"#))
         #expect(node.log.messages.contains { $0.hasPrefix("ERROR \"Loading the access file failed\"") })
         #expect((shown.map(\.text) + node.log.all).filter { $0.contains("amst_") } == [])
@@ -81,8 +82,8 @@ import Testing
                 header: "Host: x\r\nAuthorization: Bearer " + token)
         }
         for stream in streams { #expect(stream.read(until: "event: alerts")) }
-        node.folder.write("access.yml", Self.rules(viewerCan: "send"))
-        node.folder.write("alertmanager.yml", "route: [")
+        node.directory.write("access.yml", Self.rules(viewerCan: "send"))
+        node.directory.write("alertmanager.yml", "route: [")
         #expect(try await node.send("GET", "/metrics", "", Self.bearer(Self.viewer)).status == 200)
         #expect(try await node.send("POST", "/-/reload", "", Self.bearer(Self.admin)).status == 500)
         #expect(try await node.send("GET", "/metrics", "", Self.bearer(Self.viewer)).status == 403)
@@ -105,7 +106,7 @@ import Testing
             _ = try await node.send("POST", "/api/v2/silences", silence, headers)
         }
         node.server.stop()
-        let again = try TestNode(Self.plain, in: node.folder)
+        let again = try TestNode(Self.plain, in: node.directory)
         let page = try await again.get("/api/amserver/v1/history").text
         again.server.stop()
         let records = try JSONValue(parsing: Array(page.utf8))["records"]?.array ?? []

@@ -10,11 +10,11 @@ import Testing
 
 @Suite(.exclusive, .timeLimit(.minutes(5))) struct AckLinkTests {
     private static func node(_ receiver: TestReceiver, _ flags: [String] = []) throws -> TestNode {
-        let folder = TestFolder()
-        folder.write("ack.key", String(repeating: "k", count: 32))
+        let directory = TestDirectory()
+        directory.write("ack.key", String(repeating: "k", count: 32))
         return try TestNode(
-            TestNode.configuration(receiver), ["--web.ack-key-file=\(folder.path)/ack.key"] + flags,
-            in: folder)
+            TestNode.configuration(receiver), ["--web.ack-key-file=\(directory.path)/ack.key"] + flags,
+            in: directory)
     }
 
     /// Makes an alert fire. Returns the link in its notification, if any.
@@ -56,9 +56,9 @@ import Testing
         #expect(throws: StartFailure.self) { try TestNode(file) }
         let node = try TestNode("{route: {receiver: r}, receivers: [{name: r}]}")
         defer { node.server.stop() }
-        node.folder.write("alertmanager.yml", file)
-        let answer = try await node.send("POST", "/-/reload")
-        #expect(answer.text.contains("r/telegram[0]: ack_button needs --web.ack-key-file"))
+        node.directory.write("alertmanager.yml", file)
+        let response = try await node.send("POST", "/-/reload")
+        #expect(response.text.contains("r/telegram[0]: ack_button needs --web.ack-key-file"))
     }
 
     @Test func `export-state counts the acknowledgements that would become silences`() async throws {
@@ -68,9 +68,9 @@ import Testing
         #expect(try await node.send("POST", "/ack/\(token)").status == 200)
         _ = try await node.silence("B")
         node.server.stop()
-        let target = TestFolder()
+        let target = TestDirectory()
         let result = ExportStateCommand(
-            options: .init(storagePath: node.folder.path + "/data", target: target.path),
+            options: .init(storagePath: node.directory.path + "/data", target: target.path),
             isThere: { access($0, F_OK) == 0 }, now: SystemClock.now().wall
         ).run()
         #expect(String(decoding: result.out, as: UTF8.self).contains("\nActive acknowledgements: 1. "))

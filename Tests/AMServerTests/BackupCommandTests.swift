@@ -23,12 +23,12 @@ import Testing
         // A query waits until the records before it are written.
         _ = try await node.get("/api/amserver/v1/history")
         if !isRunning { node.server.stop() }
-        let folder = TestFolder()
-        let outcome = try Self.backup("--storage.path=\(node.folder.path)/data", folder.path + "/data")
+        let directory = TestDirectory()
+        let outcome = try Self.backup("--storage.path=\(node.directory.path)/data", directory.path + "/data")
         if isRunning { node.server.stop() }
         #expect(outcome.code == 0)
         #expect(outcome.lines.first?.hasPrefix("backed up 1 alerts, 1 silences and the history") == true)
-        let again = try TestNode(Self.quiet, ["--web.cors.origin="], in: folder)
+        let again = try TestNode(Self.quiet, ["--web.cors.origin="], in: directory)
         defer { again.server.stop() }
         #expect(try await again.get("/api/v2/alerts").text.contains(#""state":"suppressed""#))
         #expect(try await again.get("/api/amserver/v1/history").text.contains("backed up"))
@@ -38,17 +38,17 @@ import Testing
     }
 
     @Test func `a wrong command line names its cause`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         let neither = BackupCommand.Outcome(lines: ["error: specify either a directory or --stdout"], code: 1)
         #expect(try Self.backup() == neither)
-        #expect(try Self.backup("--stdout", folder.path + "/new") == neither)
+        #expect(try Self.backup("--stdout", directory.path + "/new") == neither)
         #expect(
-            try Self.backup("--temp.path=" + folder.path, folder.path + "/new").lines == [
+            try Self.backup("--temp.path=" + directory.path, directory.path + "/new").lines == [
                 "error: --temp.path is only for --stdout"
             ])
         #expect(
-            try Self.backup("--storage.path=" + folder.path, folder.path + "/new").lines == [
-                "error: open \(folder.path)/amserver.db: no such file or directory"
+            try Self.backup("--storage.path=" + directory.path, directory.path + "/new").lines == [
+                "error: open \(directory.path)/amserver.db: no such file or directory"
             ])
     }
 }

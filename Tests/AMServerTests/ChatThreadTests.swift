@@ -31,7 +31,7 @@ private final class ChatServices: Sendable {
     init() throws {
         server = HTTPServer(configuration: HTTPServerConfiguration(listen: [.address("127.0.0.1:0")])) {
             [state] request, responder in
-            let (status, text) = Self.answer(request, state)
+            let (status, text) = Self.response(request, state)
             let headers = HTTPFields([.init("Content-Type", "application/json")])
             responder.respond(HTTPResponse(status: status, headers: headers, body: .bytes(Array(text.utf8))))
         }
@@ -49,7 +49,7 @@ private final class ChatServices: Sendable {
         state.telegram.withLock { _ = $0.deleted.insert(telegram) }
     }
 
-    private static func answer(_ request: HTTPRequest, _ state: State) -> (Int, String) {
+    private static func response(_ request: HTTPRequest, _ state: State) -> (Int, String) {
         let body = (try? JSONValue(parsing: request.body)) ?? .null
         let text = body["text"]?.string ?? ""
         switch request.target {
@@ -72,8 +72,8 @@ private final class ChatServices: Sendable {
             return state.telegram.withLock { chat in
                 let first = body["reply_parameters"]?["message_id"]?.integer
                 if let first, !chat.has(first) {
-                    let words = "Bad Request: message to be replied not found"
-                    return (400, #"{"ok":false,"error_code":400,"description":"\#(words)"}"#)
+                    let description = "Bad Request: message to be replied not found"
+                    return (400, #"{"ok":false,"error_code":400,"description":"\#(description)"}"#)
                 }
                 chat.messages.append(text + (first.map { " under \($0)" } ?? ""))
                 return (200, #"{"ok":true,"result":{"message_id":\#(chat.messages.count)}}"#)
@@ -122,7 +122,7 @@ private final class ChatServices: Sendable {
         _ = try await before.post("A")
         try await Self.wait(for: 1, on: before)
         before.server.stop()
-        let node = try TestNode(Self.configuration(services), in: before.folder)
+        let node = try TestNode(Self.configuration(services), in: before.directory)
         defer { node.server.stop() }
         _ = try await node.post("A")
         _ = try await node.post("B")

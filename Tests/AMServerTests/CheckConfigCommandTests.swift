@@ -40,7 +40,7 @@ import Testing
             })
         return CheckConfigRun.Environment(
             files: files, zones: ZoneDatabase { _ in nil }, year: 2026, address: { _ in nil },
-            isFolder: { $0 == "folder" ? true : contents[$0] == nil ? nil : false },
+            isDirectory: { $0 == "folder" ? true : contents[$0] == nil ? nil : false },
             standardInput: { input.map { Array($0.utf8) } },
             standardInputStatus: { _ in (input != nil, false) })
     }
@@ -242,7 +242,7 @@ import Testing
             .filter { $0.contains("Alertmanager") || $0.hasPrefix("= ") }
     }
 
-    @Test func `each file of the folder is reported, with its settings of AMServer`() {
+    @Test func `each file of the directory is reported, with its settings of AMServer`() {
         let file = "route: {receiver: a, routes: [{receiver: b, matchers: [x=y]}]}"
         #expect(
             Self.incompatibilities("--config.dir=teams", of: file) == [

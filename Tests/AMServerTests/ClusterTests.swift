@@ -21,12 +21,12 @@ import Testing
     /// A node with a name; its peers are given by their addresses.
     private static func node(
         _ name: String, _ configuration: String = plain, peers: [String] = [], flags: [String] = [],
-        in folder: TestFolder = TestFolder()
+        in directory: TestDirectory = TestDirectory()
     ) throws -> TestNode {
         try TestNode(
             configuration,
             ["--cluster.listen-address=127.0.0.1:0", "--cluster.peer-name=\(name)"] + quick
-                + peers.map { "--cluster.peer=\($0)" } + flags, in: folder)
+                + peers.map { "--cluster.peer=\($0)" } + flags, in: directory)
     }
 
     /// The part of the status about the cluster.
@@ -193,12 +193,15 @@ import Testing
         let address = try await Self.address(first)
         let second = try Self.node("bravo", peers: [address])
         try await Self.untilJoined(first, second)
-        let place = try await Self.cluster(second)["peers"]?[1]?["address"]?.string ?? ""
+        let peerAddress = try await Self.cluster(second)["peers"]?[1]?["address"]?.string ?? ""
         second.server.stop()
         _ = try await first.silence("X", comment: "meanwhile")
         let third = try TestNode(
             Self.plain,
-            ["--cluster.listen-address=\(place)", "--cluster.peer-name=bravo", "--cluster.peer=\(address)"]
+            [
+                "--cluster.listen-address=\(peerAddress)", "--cluster.peer-name=bravo",
+                "--cluster.peer=\(address)",
+            ]
                 + Self.quick)
         try await Self.until { try await third.get("/api/v2/silences").text.contains("meanwhile") }
         try await Self.until { try await Self.names(first) == ["alpha", "bravo"] }

@@ -22,9 +22,9 @@ import Testing
         private func note(_ event: String) { events.withLock { _ = $0.insert(event) } }
     }
 
-    @Test func `a download keeps its permit only while all places are taken`() {
+    @Test func `a download keeps its permit only while all slots are taken`() {
         let scene = Scene()
-        let downloads = Downloads(places: 1, clock: { scene.time.withLock { $0 } }, startThread: { _ in })
+        let downloads = Downloads(slotCount: 1, clock: { scene.time.withLock { $0 } }, startThread: { _ in })
         var open = ["a", "b", "c"].map { scene.add($0, to: downloads) }
         #expect(scene.seen == ["a placed"])
         open.removeFirst()
@@ -32,9 +32,9 @@ import Testing
         #expect(open[0]() == [1])
     }
 
-    @Test func `a stalled download is broken off only when another one needs its place`() {
+    @Test func `a stalled download is broken off only when another one needs its slot`() {
         let scene = Scene()
-        let downloads = Downloads(places: 2, clock: { scene.time.withLock { $0 } }, startThread: { _ in })
+        let downloads = Downloads(slotCount: 2, clock: { scene.time.withLock { $0 } }, startThread: { _ in })
         var open = ["reads", "stalls"].map { scene.add($0, to: downloads) }
         scene.time.withLock { $0 = $0 + Downloads.patience }
         _ = open[0]()

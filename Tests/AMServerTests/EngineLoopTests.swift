@@ -14,10 +14,10 @@ import Testing
 /// The engine loop.
 @Suite(.exclusive, .timeLimit(.minutes(5))) struct EngineLoopTests {
     /// Starts an engine. Inputs that are in the inbox already are taken in its first turns.
-    private static func start(_ inbox: Inbox, in folder: TestFolder) throws {
-        folder.write("alertmanager.yml", "route: {receiver: a}\nreceivers: [{name: a}]")
+    private static func start(_ inbox: Inbox, in directory: TestDirectory) throws {
+        directory.write("alertmanager.yml", "route: {receiver: a}\nreceivers: [{name: a}]")
         let options = try TestNode.options([
-            "--config.file=\(folder.path)/alertmanager.yml", "--storage.path=\(folder.path)/data",
+            "--config.file=\(directory.path)/alertmanager.yml", "--storage.path=\(directory.path)/data",
             "--cluster.listen-address=", "--history.retention=0s",
         ])
         let services = Services(
@@ -50,10 +50,10 @@ import Testing
             now: later)
         var recovery = Recovery(
             options: options, settings: settings, randomSource: SeededRandom(seed: 4), now: later)
-        let folder = TestFolder()
-        let journal = try SQLiteJournal.start(directory: folder.path, at: now.wall)
+        let directory = TestDirectory()
+        let journal = try SQLiteJournal.start(directory: directory.path, at: now.wall)
         try #require(journal.failure == nil)
-        defer { withExtendedLifetime(folder) { journal.close() } }
+        defer { withExtendedLifetime(directory) { journal.close() } }
         try journal.commit(whole)
         let other = recovery.engine(from: journal)
         #expect(one.wholeState() == other.wholeState() && one.tableSizes == other.tableSizes)
@@ -76,14 +76,14 @@ import Testing
     }
 
     @Test func `a silence is refused if the journal fails in the same turn`() async throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         let inbox = Inbox()
         let reply: Reply = try await withCheckedThrowingContinuation { done in
             // Both are taken in one turn, since the engine has not started yet.
             _ = inbox.submit({ .setSilence(Self.draft(), $0) }, reply: { done.resume(returning: $0) })
             inbox.submit(.journal(failure: "the disk is gone"))
             do {
-                try Self.start(inbox, in: folder)
+                try Self.start(inbox, in: directory)
             } catch {
                 done.resume(throwing: error)
             }
@@ -95,40 +95,40 @@ import Testing
     }
 
     @Test func `a small request is answered before an earlier large one, each once`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         let inbox = Inbox()
-        let answers = Mutex<[Int]>([])
+        let replies = Mutex<[Int]>([])
         for count in [5000, 3, 2000, 1] {
             let alerts = (0..<count).map { PlainAlert(labels: LabelSet([Label("n\(count)", "\($0)")])) }
             let intake = AlertBatch(alerts: alerts, now: SystemClock.now().wall)
             let isTaken = inbox.submit(
-                { .alerts(intake, $0) }, reply: { _ in answers.withLock { $0.append(count) } })
+                { .alerts(intake, $0) }, reply: { _ in replies.withLock { $0.append(count) } })
             #expect(isTaken)
         }
-        try Self.start(inbox, in: folder)
+        try Self.start(inbox, in: directory)
         // Requests that were accepted before the stop are answered.
         inbox.stop()
-        #expect(answers.withLock { $0 } == [3, 1, 5000, 2000])
+        #expect(replies.withLock { $0 } == [3, 1, 5000, 2000])
     }
 
     @Test func `a full inbox refuses requests and accepts all else, until the engine stops`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         let inbox = Inbox()
-        let answers = Mutex(0)
+        let replies = Mutex(0)
         func ask() -> Bool {
-            inbox.submit({ .expireSilence(id: "x", $0) }, reply: { _ in answers.withLock { $0 += 1 } })
+            inbox.submit({ .expireSilence(id: "x", $0) }, reply: { _ in replies.withLock { $0 += 1 } })
         }
         var taken = 0
         while taken < 30_000, ask() { taken += 1 }
         let isAccepted = inbox.submit(.wake)
         let count = inbox.count
-        try Self.start(inbox, in: folder)
+        try Self.start(inbox, in: directory)
         inbox.submitAndWait(.wake)
         let isFree = ask()
         inbox.stop()
         let isLate = ask() || inbox.submit(.wake) || inbox.submit(.gossip(.wake))
         #expect(taken == Limits().waitingInputs && isAccepted && count == taken + 1 && isFree && !isLate)
-        #expect(answers.withLock { $0 } == taken + 1)
+        #expect(replies.withLock { $0 } == taken + 1)
     }
 
     @Test func `requests during a reload share the next one`() async {
@@ -144,9 +144,9 @@ import Testing
             if number == 1 { mayEnd.wait() }
             return .failed("\(number)")
         }
-        let (answers, answer) = AsyncStream.makeStream(of: String.self)
+        let (failures, continuation) = AsyncStream.makeStream(of: String.self)
         let report: @Sendable (ReloadOutcome) -> Void = { outcome in
-            if case .failed(let text) = outcome { answer.yield(text) }
+            if case .failed(let text) = outcome { continuation.yield(text) }
         }
         reloader.request(report)
         var starts = begun.makeAsyncIterator()
@@ -154,7 +154,7 @@ import Testing
         for _ in 0..<3 { reloader.request(report) }
         mayEnd.open()
         var all: [String] = []
-        for await text in answers.prefix(4) { all.append(text) }
+        for await text in failures.prefix(4) { all.append(text) }
         #expect(all == ["1", "2", "2", "2"])
     }
 }

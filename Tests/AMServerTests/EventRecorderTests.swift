@@ -22,7 +22,7 @@ import Testing
     }
 
     private static func events(_ node: TestNode, in file: String) -> [JSONValue] {
-        node.folder.read(file).split(separator: 0x0A).compactMap { try? JSONValue(parsing: Array($0)) }
+        node.directory.read(file).split(separator: 0x0A).compactMap { try? JSONValue(parsing: Array($0)) }
     }
 
     private static func kind(_ event: JSONValue) -> String { event["data"]?.object?.first?.0 ?? "" }
@@ -58,7 +58,7 @@ import Testing
             _ = await receiver.next()
         }
         let labels =
-            #"{event_type="alert_resolved",output="file:\#(node.folder.path)/events",result="success"}"#
+            #"{event_type="alert_resolved",output="file:\#(node.directory.path)/events",result="success"}"#
         try await pollWhile { try await node.metric("alertmanager_events_recorded_total" + labels) == nil }
         node.server.stop()
         let ours = Set(Self.events(node, in: "events").map { Self.stable($0) })
@@ -91,11 +91,11 @@ import Testing
             Self.events(node, in: file).compactMap { $0["data"]?[kind] }.first
         }
         let sent = try #require(first("notification", in: "two"))
-        for (place, (name, list)) in [("Down", "firing"), ("Over", "resolved"), ("Quiet", "muted")]
+        for (index, (name, list)) in [("Down", "firing"), ("Over", "resolved"), ("Quiet", "muted")]
             .enumerated()
         {
             let fingerprint = JSONValue.string(String(Fingerprint(of: ["alertname": name]).rawValue))
-            let alert = sent["alerts"]?[place]
+            let alert = sent["alerts"]?[index]
             #expect(alert?["details"]?["labels"]?["alertname"]?.string == name)
             #expect(alert?["fingerprint"] == fingerprint)
             #expect(sent[list + "Alerts"] == .array([.object([("fingerprint", fingerprint)])]))
@@ -107,11 +107,11 @@ import Testing
     @Test func `a renamed file is made anew, and a reload replaces all outputs or none`() async throws {
         let node = try TestNode(Self.configuration("file_outputs: [{path: one}]"), Self.flags)
         func reload(_ files: String) async throws {
-            node.folder.write("alertmanager.yml", Self.configuration("file_outputs: [\(files)]"))
+            node.directory.write("alertmanager.yml", Self.configuration("file_outputs: [\(files)]"))
             #expect(try await node.send("POST", "/-/reload").status == 200)
         }
         try await pollWhile { Self.events(node, in: "one").isEmpty }
-        rename(node.folder.path + "/one", node.folder.path + "/old")
+        rename(node.directory.path + "/one", node.directory.path + "/old")
         try await reload("{path: two}, {path: missing/three}")
         _ = try await node.silence("A")
         try await reload("{path: two}")
@@ -124,7 +124,7 @@ import Testing
     @Test func `without the feature the section has no effect`() throws {
         let node = try TestNode(Self.configuration("file_outputs: [{path: one}]"))
         node.server.stop()
-        #expect(node.folder.read("one") == [])
+        #expect(node.directory.read("one") == [])
     }
 
     @Test(arguments: [
@@ -177,21 +177,21 @@ import Testing
         return result
     }
 
-    @Test func `an output that hangs holds up no answer and no other output, also after a reload`()
+    @Test func `an output that hangs holds up no response and no other output, also after a reload`()
         async throws
     {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         // Opening a named pipe waits for its reader.
-        mkfifo(folder.path + "/pipe", 0o600)
+        mkfifo(directory.path + "/pipe", 0o600)
         let node = try TestNode(
-            Self.configuration("file_outputs: [{path: pipe}, {path: one}]"), Self.flags, in: folder)
+            Self.configuration("file_outputs: [{path: pipe}, {path: one}]"), Self.flags, in: directory)
         #expect(try await node.silence("A").status == 200)
         try await pollWhile { Self.events(node, in: "one").count < 2 }
-        folder.write("alertmanager.yml", Self.configuration("file_outputs: [{path: pipe}, {path: two}]"))
+        directory.write("alertmanager.yml", Self.configuration("file_outputs: [{path: pipe}, {path: two}]"))
         #expect(try await node.send("POST", "/-/reload").status == 200)
         _ = try await node.silence("B")
         try await pollWhile { Self.events(node, in: "two").isEmpty }
-        let piped = Self.drain(folder.path + "/pipe")
+        let piped = Self.drain(directory.path + "/pipe")
         node.server.stop()
         let lines = piped.wait { $0 }.split(separator: 0x0A)
         let kinds = try lines.map { Self.kind(try JSONValue(parsing: Array($0))) }
@@ -201,10 +201,10 @@ import Testing
     @Test func `a storm costs a stalled output no notification, and each loss is counted and logged`()
         async throws
     {
-        let (folder, log) = (TestFolder(), TestLog())
-        mkfifo(folder.path + "/pipe", 0o600)
+        let (directory, log) = (TestDirectory(), TestLog())
+        mkfifo(directory.path + "/pipe", 0o600)
         var settings = EventRecorderSettings()
-        settings.files = [.init(path: folder.path + "/pipe")]
+        settings.files = [.init(path: directory.path + "/pipe")]
         let sink = log.sink()
         let recorder = EventRecorder(settings, client: HTTPClient()) { sink.write($0) }
         let storm = Array(repeating: SampleEvents.frequent(SampleEvents.megabyte), count: 100)
@@ -212,7 +212,7 @@ import Testing
         let dropped = try #require(recorder.stats.dropped["inhibition_muted_alert"])
         #expect(Int(dropped) + recorder.stats.queueLength == 304)
         #expect(log.messages.count { $0.contains("Events were dropped") } == 1)
-        let piped = Self.drain(folder.path + "/pipe")
+        let piped = Self.drain(directory.path + "/pipe")
         try await pollWhile { recorder.stats.outputs.values.first?.accepted["notification"] != 3 }
         recorder.close()
         let stats = recorder.stats

@@ -12,7 +12,7 @@ import Testing
 /// A volume that neither writes nor fails: no use of a file holds up notifications.
 @Suite(.exclusive, .timeLimit(.minutes(5))) struct HangingVolumeTests {
     private let receiver: TestReceiver
-    private let folder = TestFolder()
+    private let directory = TestDirectory()
 
     init() throws {
         FreezingLayer.thaw()
@@ -22,7 +22,7 @@ import Testing
     private func start(_ flags: [String] = [], change: (inout ServerOptions) -> Void = { _ in }) throws
         -> TestNode
     {
-        try TestNode(TestNode.configuration(receiver), flags, in: folder) { options in
+        try TestNode(TestNode.configuration(receiver), flags, in: directory) { options in
             options.journalProbe = .milliseconds(20)
             options.journal.deadline = .seconds(2)
             options.journal.fileLayer = FreezingLayer.name
@@ -37,12 +37,12 @@ import Testing
     }
 
     /// Posts an alert, and expects that it is the next one to be notified.
-    private func page(_ name: String, _ node: TestNode, at place: SourceLocation = #_sourceLocation)
+    private func page(_ name: String, _ node: TestNode, at location: SourceLocation = #_sourceLocation)
         async throws
     {
-        #expect(try await node.post(name).status == 200, sourceLocation: place)
+        #expect(try await node.post(name).status == 200, sourceLocation: location)
         let body = String(decoding: await receiver.next()?.body ?? [], as: UTF8.self)
-        #expect(body.contains("\"alertname\":\"\(name)\""), sourceLocation: place)
+        #expect(body.contains("\"alertname\":\"\(name)\""), sourceLocation: location)
     }
 
     private func keepSilence(_ name: String, _ node: TestNode) async throws {
@@ -105,7 +105,7 @@ import Testing
         FreezingLayer.thaw()
         try await keepSilence("Kept", node)
         node.server.stop()
-        let journal = try SQLiteJournal.start(directory: folder.path + "/data", at: SystemClock.wall())
+        let journal = try SQLiteJournal.start(directory: directory.path + "/data", at: SystemClock.wall())
         try #require(journal.failure == nil)
         #expect(try journal.load().alerts.count == 2)
         journal.close()
@@ -161,15 +161,15 @@ import Testing
     /// Opening a pipe waits until it has a writer.
     @Test(arguments: ["alertmanager.yml", "web.yml"])
     func `a configuration file that hangs holds up neither posts nor pages`(name: String) async throws {
-        folder.write("web.yml", "{}")
-        let node = try start(["--web.config.file=\(folder.path)/web.yml"])
-        mkfifo(folder.path + "/pipe", 0o644)
-        rename(folder.path + "/pipe", folder.path + "/" + name)
+        directory.write("web.yml", "{}")
+        let node = try start(["--web.config.file=\(directory.path)/web.yml"])
+        mkfifo(directory.path + "/pipe", 0o644)
+        rename(directory.path + "/pipe", directory.path + "/" + name)
         node.server.reload()
         try await page("First", node)
         try await page("Second", node)
         node.server.stop()
-        close(open(folder.path + "/" + name, O_WRONLY | O_NONBLOCK))
+        close(open(directory.path + "/" + name, O_WRONLY | O_NONBLOCK))
     }
 }
 

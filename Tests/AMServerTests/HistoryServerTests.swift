@@ -23,10 +23,10 @@ import Testing
         try await pollWhile { try await Self.page(node, "outcome=delivered")["records"]?[0] == nil }
         _ = try await node.silence("Up")
         _ = try await node.send("POST", "/-/reload")
-        node.folder.write("alertmanager.yml", "nonsense")
+        node.directory.write("alertmanager.yml", "nonsense")
         _ = try await node.send("POST", "/-/reload")
         node.server.stop()
-        let again = try TestNode(Self.quiet, in: node.folder)
+        let again = try TestNode(Self.quiet, in: node.directory)
         defer { again.server.stop() }
         // Whether a flush has seen the silence depends on time.
         let records =
@@ -54,14 +54,16 @@ import Testing
         _ = try await node.post("Up")
         let start = try #require(try await Self.page(node, "kind=config")["records"]?[0]?["time"]?.string)
         node.server.stop()
-        let again = try TestNode(file("new", "two"), in: node.folder)
+        let again = try TestNode(file("new", "two"), in: node.directory)
         defer { again.server.stop() }
         _ = try await again.post("Up")
-        let answer = try await again.get(
+        let response = try await again.get(
             "/api/amserver/v1/oncall?member=one&start=\(start)&end=\((try Timestamp.parseAPI(start).moment + .hours(1)).apiText())"
         )
-        let shifts = try JSONValue(parsing: Array(answer.text.utf8)).array?.map { $0["shifts"]?.array?.count }
-        #expect(shifts == [0, 1], "\(answer)")
+        let shifts = try JSONValue(parsing: Array(response.text.utf8)).array?.map {
+            $0["shifts"]?.array?.count
+        }
+        #expect(shifts == [0, 1], "\(response)")
     }
 
     @Test func `pages and the export have the same records`() async throws {
@@ -87,14 +89,14 @@ import Testing
     func `the end of a silence names the user of the proxy, or the one whose password was checked`(
         hasUsers: Bool, header: String, expected: String
     ) async throws {
-        let folder = TestFolder()
-        let flags = ["--web.config.file=\(folder.path)/web.yml", "--web.user-header=X-User"]
-        folder.write("web.yml", "{}")
-        let node = try TestNode(Self.quiet, flags, in: folder)
+        let directory = TestDirectory()
+        let flags = ["--web.config.file=\(directory.path)/web.yml", "--web.user-header=X-User"]
+        directory.write("web.yml", "{}")
+        let node = try TestNode(Self.quiet, flags, in: directory)
         defer { node.server.stop() }
         let id = try JSONValue(parsing: Array(try await node.silence("Up").text.utf8))["silenceID"]?.string
         let hash = "$2b$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW"
-        if hasUsers { folder.write("web.yml", "basic_auth_users: {operator: \(hash)}") }
+        if hasUsers { directory.write("web.yml", "basic_auth_users: {operator: \(hash)}") }
         let password = "Basic " + Base64.standard.encode(Array("operator:U*U".utf8))
         let headers: [HTTPFields.Field] =
             [.init("Authorization", password)] + (header.isEmpty ? [] : [.init("X-User", header)])
@@ -111,10 +113,10 @@ import Testing
         _ = try await node.post("Kept")
         _ = try await node.silence("Up", comment: "soon damaged")
         node.server.stop()
-        var bytes = node.folder.read("data/history.db")
+        var bytes = node.directory.read("data/history.db")
         bytes[try #require(bytes.firstRange(of: Array("soon damaged".utf8))).lowerBound] ^= 1
-        node.folder.write("data/history.db", bytes)
-        let again = try TestNode(Self.quiet, in: node.folder)
+        node.directory.write("data/history.db", bytes)
+        let again = try TestNode(Self.quiet, in: node.directory)
         defer { again.server.stop() }
         for _ in 0..<2 {
             let lines = try await again.get(Self.path + "format=ndjson").text.split(separator: "\n")
@@ -138,10 +140,10 @@ import Testing
             "outcome=ok", "limit=0",
             "limit=10001", "maxAlerts=-1", "cursor=-", "fingerprint=xyz", "receiver=(", "format=csv",
         ] {
-            let answer = try await node.get(Self.path + query)
+            let response = try await node.get(Self.path + query)
             #expect(
-                answer.status == 400 && answer.text.contains(query.prefix { $0 != "=" }),
-                "\(query): \(answer)")
+                response.status == 400 && response.text.contains(query.prefix { $0 != "=" }),
+                "\(query): \(response)")
         }
     }
 
@@ -150,7 +152,7 @@ import Testing
         #expect(try await node.get(Self.path).status == 503)
         #expect(try await node.metric("amserver_history_healthy") == nil)
         node.server.stop()
-        #expect(node.folder.read("data/history.db") == [])
+        #expect(node.directory.read("data/history.db") == [])
     }
 
     @Test func `sizes are read with their units`() {

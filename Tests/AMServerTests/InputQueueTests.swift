@@ -98,12 +98,12 @@ import Testing
         var queue = InputQueue()
         var put: [Fingerprint: [UInt64]] = [:]
         var taken: [Fingerprint: [UInt64]] = [:]
-        var answered: [UInt64] = []
+        var completed: [UInt64] = []
         func take() {
             for input in queue.next(withPart: Bool.random(using: &random)) {
                 guard case .alerts(let intake, let request) = input else { continue }
                 for alert in intake.alerts { taken[alert.fingerprint, default: []].append(request.number) }
-                if !intake.isContinued { answered.append(request.number) }
+                if !intake.isContinued { completed.append(request.number) }
             }
         }
         for number in 1...20 as ClosedRange<UInt64> {
@@ -119,6 +119,6 @@ import Testing
             while Int.random(in: 0..<3, using: &random) == 0 { take() }
         }
         while queue.count > 0 { take() }
-        #expect(taken == put && answered.sorted() == Array(1...20))
+        #expect(taken == put && completed.sorted() == Array(1...20))
     }
 }

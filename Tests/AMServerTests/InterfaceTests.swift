@@ -20,7 +20,7 @@ import Testing
         let node = try TestNode(Self.plain, ["--web.external-url=http://user:password@127.0.0.1:1"])
         defer { node.server.stop() }
         _ = try await node.post("A")
-        node.folder.write("alertmanager.yml", "route: {receiver: b}")
+        node.directory.write("alertmanager.yml", "route: {receiver: b}")
         _ = try await node.send("POST", "/-/reload")
         let status = try await json(node, "status")
         #expect(status["reload"]?["error"]?.string?.contains("undefined receiver") == true)
@@ -31,13 +31,13 @@ import Testing
     }
 
     @Test func `a reload reads the defaults again, and keeps them after a mistake`() async throws {
-        let folder = TestFolder()
-        folder.write("ui.yml", try VectorFile.read("../../examples/ui-defaults.yml"))
-        let node = try TestNode(Self.plain, ["--web.ui-defaults=\(folder.path)/ui.yml"], in: folder)
+        let directory = TestDirectory()
+        directory.write("ui.yml", try VectorFile.read("../../examples/ui-defaults.yml"))
+        let node = try TestNode(Self.plain, ["--web.ui-defaults=\(directory.path)/ui.yml"], in: directory)
         defer { node.server.stop() }
         #expect(try await json(node, "bootstrap")["defaults"]?["silenceDuration"]?.integer == 7_200)
         for text in ["refresh: off\ntheme:", "refresh: never"] {
-            folder.write("ui.yml", text)
+            directory.write("ui.yml", text)
             #expect(try await node.send("POST", "/-/reload").status == 200)
             #expect(try await json(node, "bootstrap")["defaults"] == .object([("refresh", .string("off"))]))
         }

@@ -22,7 +22,7 @@ import Testing
             let (stream, continuation) = AsyncStream.makeStream(of: Void.self)
             requests = stream
             var configuration = HTTPServerConfiguration(listen: [.address("127.0.0.1:0")])
-            configuration.limits.answerMilliseconds = 600_000
+            configuration.limits.responseMilliseconds = 600_000
             let kept = kept
             server = HTTPServer(configuration: configuration) { _, responder in
                 kept.hold(responder)
@@ -81,8 +81,8 @@ import Testing
         async throws
     {
         let (team, pager) = (try TestReceiver(), try TestReceiver())
-        let folder = TestFolder()
-        let path = folder.path + "/url"
+        let directory = TestDirectory()
+        let path = directory.path + "/url"
         mkfifo(path, 0o600)
         let node = try TestNode(
             """
@@ -94,14 +94,14 @@ import Testing
             receivers:
             - {name: team, webhook_configs: [{url_file: '\(path)'}]}
             - {name: pager, webhook_configs: [{url: 'http://\(pager.address)/'}]}
-            """, in: folder)
+            """, in: directory)
         for number in 0..<20 { _ = try await Self.post("web-\(number)", to: node) }
         _ = try await Self.post("db", to: node)
         #expect(Self.text(await pager.next()).contains("\"db\""))
         while !node.log.all.contains(where: { $0.contains("read url_file: read \(path): i/o timeout") }) {
             _ = try await node.get("/-/ready")
         }
-        folder.write("url", "http://\(team.address)/")
+        directory.write("url", "http://\(team.address)/")
         #expect(Self.text(await team.next()).contains("\"web-"))
         node.server.stop()
     }

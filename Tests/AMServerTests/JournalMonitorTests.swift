@@ -9,7 +9,7 @@ import Testing
 
 /// A disk that passes the probe, and on which the whole state still cannot be written.
 @Suite(.exclusive, .timeLimit(.minutes(5))) struct JournalMonitorTests {
-    @Test func `a rewrite that fails after more than the pause keeps back no answer and no notification`()
+    @Test func `a rewrite that fails after more than the pause keeps back no response and no notification`()
         async throws
     {
         let receiver = try TestReceiver()
@@ -22,7 +22,7 @@ import Testing
                 return EIO
             }
         }
-        unlink(node.folder.path + "/data/amserver.db-wal")
+        unlink(node.directory.path + "/data/amserver.db-wal")
         #expect(try await node.post("During").status == 200)
         #expect(await receiver.next() != nil)
         #expect(try await node.silence("Refused").status == 503)

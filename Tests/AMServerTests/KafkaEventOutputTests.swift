@@ -124,21 +124,21 @@ import Testing
     @Test func `a changed file of tls_config is read, and the producer stays while it is unusable`() throws {
         let kafka = try MockKafka(topic: "events")
         try kafka.goDown()
-        let folder = TestFolder()
+        let directory = TestDirectory()
         let authorities = SystemRoots(environment: [:]).certificates()
         try #require(authorities.count >= 2)
-        folder.write("ca.pem", PEMCertificates.text([authorities[0]]))
+        directory.write("ca.pem", PEMCertificates.text([authorities[0]]))
         let output = try output(kafka.address) { settings in
             var tls = TLSClientSettings()
-            tls.caFile = folder.path + "/ca.pem"
+            tls.caFile = directory.path + "/ca.pem"
             settings.tls = tls
         }
         _ = try send("waiting", to: output)
         _ = output.poll(at: start)
-        folder.write("ca.pem", "half written")
+        directory.write("ca.pem", "half written")
         _ = output.poll(at: start + KafkaEventOutput.renewalPause)
         #expect(log.messages.contains { $0.contains("Failed to restart the Kafka producer") })
-        folder.write("ca.pem", PEMCertificates.text([authorities[1]]))
+        directory.write("ca.pem", PEMCertificates.text([authorities[1]]))
         _ = output.poll(at: start + KafkaEventOutput.renewalPause * 2)
         #expect(log.messages.contains { $0.contains("Reloaded the certificates of the Kafka output") })
         #expect(output.abandon() == 1)

@@ -28,9 +28,9 @@ import Testing
     /// A number in the style of the page: 10,000.
     private static func count(_ number: Int) -> String {
         let digits = Array(String(number))
-        return digits.indices.reduce(into: "") { text, place in
-            if place > 0, (digits.count - place).isMultiple(of: 3) { text += "," }
-            text.append(digits[place])
+        return digits.indices.reduce(into: "") { text, index in
+            if index > 0, (digits.count - index).isMultiple(of: 3) { text += "," }
+            text.append(digits[index])
         }
     }
 
@@ -83,7 +83,7 @@ import Testing
             ("reading a secret", [seconds(client.fileMilliseconds), count(BlockingCalls<Int>.maxThreads)]),
             (
                 "downloads at a time",
-                [count(Downloads.places), "\(Downloads.patience.nanoseconds / 1_000_000_000) s"]
+                [count(Downloads.slotCount), "\(Downloads.patience.nanoseconds / 1_000_000_000) s"]
             ),
             ("connecting, TLS included", ["\(client.connectSeconds) s"]),
             ("a DNS lookup", ["\(client.connectSeconds) s", count(NameResolver.maxLookups)]),

@@ -11,17 +11,17 @@ import Testing
     private final class Reader: Sendable {
         private struct State {
             var text: [UInt8] = []
-            var answers: [Int] = []
+            var results: [Int] = []
             var isOpen = true
         }
         private let state = ConditionLock(State())
         private let begun = Latch()
 
-        /// `answers` are the results of the first writes: a count of bytes or a negative error number. Later
+        /// `results` are the results of the first writes: a count of bytes or a negative error number. Later
         /// writes take everything.
-        init(answers: [Int] = [], isOpen: Bool = true) {
+        init(results: [Int] = [], isOpen: Bool = true) {
             state.withLock {
-                $0.answers = answers.reversed()
+                $0.results = results.reversed()
                 $0.isOpen = isOpen
             }
         }
@@ -42,9 +42,9 @@ import Testing
                     begun.open()
                     return state.wait { state in
                         guard state.isOpen else { return nil }
-                        let answer = state.answers.popLast() ?? bytes.count
-                        state.text += bytes.prefix(max(0, answer))
-                        return min(answer, bytes.count)
+                        let result = state.results.popLast() ?? bytes.count
+                        state.text += bytes.prefix(max(0, result))
+                        return min(result, bytes.count)
                     }
                 }, rest: { _ in })
         }
@@ -52,7 +52,7 @@ import Testing
 
     private static func notice(_ count: UInt64) -> [UInt8] { Array("missing \(count)\n".utf8) }
 
-    @Test func `a blocked reader delays nothing, and a line marks the place of missing lines`() {
+    @Test func `a blocked reader delays nothing, and a line marks the position of missing lines`() {
         let reader = Reader(isOpen: false)
         let writer = LogWriter(to: reader.output)
         writer.start(notice: Self.notice)
@@ -75,8 +75,8 @@ import Testing
 
     @Test func `no line is cut or lost by partial or failed writes`() async throws {
         let errors = [-Int(EINTR), -Int(EAGAIN), -Int(ENOSPC), -Int(EPIPE), -Int(EIO), 0]
-        let answers = (0..<600).map { $0 % 3 == 0 ? errors[$0 / 3 % errors.count] : $0 % 7 + 1 }
-        let reader = Reader(answers: answers)
+        let results = (0..<600).map { $0 % 3 == 0 ? errors[$0 / 3 % errors.count] : $0 % 7 + 1 }
+        let reader = Reader(results: results)
         let writer = LogWriter(to: reader.output)
         writer.start(notice: Self.notice)
         for number in 0..<500 { writer.put(Array("line \(number)\n".utf8)) }
@@ -85,12 +85,12 @@ import Testing
     }
 
     @Test func `a flush waits for a slow reader, but not for one that is gone`() {
-        let slow = Reader(answers: .init(repeating: 1, count: 4_000))
+        let slow = Reader(results: .init(repeating: 1, count: 4_000))
         let writer = LogWriter(to: slow.output)
         writer.start(notice: Self.notice)
         for _ in 0..<400 { writer.put(Array("ten bytes\n".utf8)) }
         writer.flush()
-        let gone = Reader(answers: .init(repeating: -Int(EPIPE), count: 1 << 20))
+        let gone = Reader(results: .init(repeating: -Int(EPIPE), count: 1 << 20))
         let other = LogWriter(to: gone.output)
         other.start(notice: Self.notice)
         other.put(Array("nobody reads this\n".utf8))

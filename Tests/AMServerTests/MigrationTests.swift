@@ -32,9 +32,9 @@ import Testing
 
     @Test func `state of Alertmanager is taken over once, and again only after it has changed`() async throws
     {
-        let folder = TestFolder()
-        folder.makeFolder("data")
-        let files = SnapshotFiles(directory: folder.path + "/data")
+        let directory = TestDirectory()
+        directory.makeDirectory("data")
+        let files = SnapshotFiles(directory: directory.path + "/data")
         let now = SystemClock.now().wall
         _ = try files.write([Self.silence(1, "one", at: now), Self.silence(2, "two", at: now)])
         let key = LogKey(groupKey: "{}:{}", receiver: "a", integration: "webhook", index: 0)
@@ -42,22 +42,22 @@ import Testing
             key: key, timestamp: now, firing: [1], resolved: [], expiresAt: now + .hours(100))
         _ = try files.write([entry])
 
-        let first = try TestNode(Self.plain, in: folder)
+        let first = try TestNode(Self.plain, in: directory)
         let found = try await Self.comments(first)
         let entries = try await first.metric("amserver_notification_log_entries")
         _ = try await first.silence("B", comment: "own")
         first.server.stop()
-        let bytes = folder.read("data/silences")
+        let bytes = directory.read("data/silences")
         let left = try ClusterCodec.decodeSilences(bytes).map(\.comment).sorted()
-        let log = try ClusterCodec.decodeLogEntries(folder.read("data/nflog"))
+        let log = try ClusterCodec.decodeLogEntries(directory.read("data/nflog"))
 
-        let second = try TestNode(Self.plain, in: folder)
+        let second = try TestNode(Self.plain, in: directory)
         let kept = try await Self.comments(second)
         second.server.stop()
         // The other server ran meanwhile: it changed one silence and had an older version of another.
         let (earlier, later) = (now - .seconds(5), now + .seconds(5))
         _ = try files.write([Self.silence(1, "changed", at: later), Self.silence(2, "older", at: earlier)])
-        let third = try TestNode(Self.plain, in: folder)
+        let third = try TestNode(Self.plain, in: directory)
         let merged = try await Self.comments(third)
         third.server.stop()
         #expect(found == ["one", "two"])
@@ -79,16 +79,16 @@ import Testing
         let node = try TestNode(Self.plain, ["--data.maintenance-interval=30ms"])
         _ = try await node.silence("A", comment: "seen")
         func written() throws -> [String] {
-            try ClusterCodec.decodeSilences(node.folder.read("data/silences")).map(\.comment)
+            try ClusterCodec.decodeSilences(node.directory.read("data/silences")).map(\.comment)
         }
         try await pollWhile { try written() != ["seen"] }
         // The metrics follow a moment after the write.
-        let size = Double(node.folder.read("data/silences").count)
+        let size = Double(node.directory.read("data/silences").count)
         try await pollWhile { try await node.metric("alertmanager_silences_snapshot_size_bytes") != size }
         let count = try await node.metric("alertmanager_nflog_snapshot_duration_seconds_count") ?? 0
         // From here on the file cannot be written; the temporary name is free between two writes.
         let errors = "alertmanager_nflog_maintenance_errors_total"
-        while try await node.metric(errors) == 0 { node.folder.makeFolder("data/nflog.amserver-new") }
+        while try await node.metric(errors) == 0 { node.directory.makeDirectory("data/nflog.amserver-new") }
         node.server.stop()
         let line = "ERROR \"Running maintenance failed\" component=nflog"
         #expect(size > 0)
@@ -99,14 +99,14 @@ import Testing
     @Test func `export-state writes the state of a stopped server`() async throws {
         let node = try TestNode(Self.plain)
         _ = try await node.silence("A", comment: "exported")
-        let target = TestFolder()
+        let target = TestDirectory()
         func export(_ storage: String) -> CheckConfigCommand.CommandResult {
             ExportStateCommand(
                 options: .init(storagePath: storage, target: target.path),
                 isThere: { access($0, F_OK) == 0 }, now: SystemClock.now().wall
             ).run()
         }
-        let data = node.folder.path + "/data"
+        let data = node.directory.path + "/data"
         let running = export(data)
         node.server.stop()
         let stopped = export(data)
@@ -127,11 +127,11 @@ import Testing
     func `export-state as root gives its files to the owner of the journal`() throws {
         let node = try TestNode(Self.plain)
         node.server.stop()
-        let data = node.folder.path + "/data"
+        let data = node.directory.path + "/data"
         try #require(withRootCapabilities { chown(data + "/amserver.db", 1234, 5678) } == 0)
         // A restored backup has none, so the command creates it.
         try #require(unlink(data + "/amserver.lock") == 0)
-        let elsewhere = TestFolder()
+        let elsewhere = TestDirectory()
         for target in [data, elsewhere.path] {
             let command = ExportStateCommand(
                 options: .init(storagePath: data, target: target), isThere: { access($0, F_OK) == 0 },

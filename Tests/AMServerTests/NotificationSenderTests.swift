@@ -44,7 +44,7 @@ import Testing
             "route: {receiver: team}\nreceivers: [{name: team, webhook_configs: [{url: 'http://x/'}]}]\n"
         let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
         return try LoadedConfiguration(
-            loader.load(Array(file.utf8), folder: "."),
+            loader.load(Array(file.utf8), directory: "."),
             IntegrationResources(files: files, templates: TemplateSet(functions: FunctionTable())))
     }
 
@@ -56,12 +56,12 @@ import Testing
         let configurations = ConfigurationStore(try configuration(Probe(body: body)))
         let (reports, report) = AsyncStream.makeStream(of: String.self)
         let sender = NotificationSender(configurations, in: context) { outcome in
-            let words =
+            let summary =
                 switch outcome.result {
                 case .delivered(let keep): "delivered, keeps \(keep?.count ?? 0)"
                 case .failed(let text, let retry, let reason): "\(text), \(retry), \(reason)"
                 }
-            report.yield("\(outcome.id.number): \(words)")
+            report.yield("\(outcome.id.number): \(summary)")
         }
         return (sender, reports)
     }

@@ -35,8 +35,9 @@ import Testing
             ("application/jsonp", 403), ("application/x-www-form-urlencoded", 403),
             ("multipart/form-data", 403),
         ] {
-            let answer = try await node.send("POST", "/-/reload", "", [origin, .init("Content-Type", type)])
-            #expect(answer.status == status, "\(type)")
+            let response = try await node.send(
+                "POST", "/-/reload", "", [origin, .init("Content-Type", type)])
+            #expect(response.status == status, "\(type)")
         }
         let unknown = "/api/v2/silence/00000000-0000-4000-8000-000000000000"
         #expect(try await node.send("DELETE", unknown, "", [origin]).status == 404)
@@ -67,10 +68,12 @@ import Testing
     }
 
     @Test func `senders, signed links and the own pages behind a proxy always pass`() async throws {
-        let folder = TestFolder()
-        folder.write("key", String(repeating: "k", count: 64))
-        let flags = ["--web.external-url=http://alerts.example.org", "--web.ack-key-file=\(folder.path)/key"]
-        let node = try TestNode(Self.plain, flags + ["--web.cors.origin="], in: folder)
+        let directory = TestDirectory()
+        directory.write("key", String(repeating: "k", count: 64))
+        let flags = [
+            "--web.external-url=http://alerts.example.org", "--web.ack-key-file=\(directory.path)/key",
+        ]
+        let node = try TestNode(Self.plain, flags + ["--web.cors.origin="], in: directory)
         defer { node.server.stop() }
         #expect(try await node.send("POST", "/api/v2/alerts", "[]").status == 200)
         #expect(try await Self.reload(node, from: "http://alerts.example.org") == 200)
@@ -78,10 +81,10 @@ import Testing
     }
 
     @Test func `the flag adds to the origins of an access file`() async throws {
-        let folder = TestFolder()
-        folder.write("access.yml", "origins: ['http://listed']\ngrants: [{to: [anyone], can: [send]}]")
-        let flags = ["--web.access-file=\(folder.path)/access.yml", "--web.cors.origin=http://matched"]
-        let node = try TestNode(Self.plain, flags, in: folder)
+        let directory = TestDirectory()
+        directory.write("access.yml", "origins: ['http://listed']\ngrants: [{to: [anyone], can: [send]}]")
+        let flags = ["--web.access-file=\(directory.path)/access.yml", "--web.cors.origin=http://matched"]
+        let node = try TestNode(Self.plain, flags, in: directory)
         defer { node.server.stop() }
         for (host, status) in [("listed", 200), ("matched", 200), ("other", 403)] {
             #expect(try await Self.post(on: node, from: "http://" + host) == status)

@@ -48,12 +48,12 @@ import Testing
         let program = try RunningProgram("route: {receiver: a}\nreceivers: [{name: a}]")
         let before = program.limitDescriptors(to: 3)
         let address = program.address
-        async let answer = Self.send(HTTPClient(), address, "GET", "/api/v2/status")
-        let words = program.readLog(until: "Connections could not be accepted")
+        async let response = Self.send(HTTPClient(), address, "GET", "/api/v2/status")
+        let output = program.readLog(until: "Connections could not be accepted")
         _ = program.limitDescriptors(to: before)
-        let isAnswered = try await answer.contains("uptime")
+        let hasResponse = try await response.contains("uptime")
         let log = program.stop()
-        #expect(words.contains("too many open files") && isAnswered, "\(words) \(log)")
+        #expect(output.contains("too many open files") && hasResponse, "\(output) \(log)")
         // Tried many times, but logged once.
         #expect(!log.contains("could not be accepted") && program.status == 0, "\(log.suffix(2_000))")
     }
@@ -79,21 +79,21 @@ import Testing
     }
 
     @Test func `an error at the start reaches the log`() {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         let refused = RunningProgram.output([
             "amserver", "--config.file=/none.yml", "--cluster.listen-address=",
-            "--storage.path=\(folder.path)",
+            "--storage.path=\(directory.path)",
         ])
         #expect(refused.contains("open /none.yml: no such file"), "\(refused)")
     }
 
     @Test func `a limit on open files that is too low is refused`() {
-        let folder = TestFolder()
-        folder.write("alertmanager.yml", "route: {receiver: a}\nreceivers: [{name: a}]")
+        let directory = TestDirectory()
+        directory.write("alertmanager.yml", "route: {receiver: a}\nreceivers: [{name: a}]")
         for limit in [8, 31] {
             let refused = RunningProgram.output([
                 "sh", "-c", "ulimit -n \(limit); exec \"$@\"", "sh", RunningProgram.path("amserver"),
-                "--config.file=\(folder.path)/alertmanager.yml", "--storage.path=\(folder.path)/data",
+                "--config.file=\(directory.path)/alertmanager.yml", "--storage.path=\(directory.path)/data",
                 "--web.listen-address=127.0.0.1:0", "--cluster.listen-address=",
             ])
             #expect(refused.contains("(ulimit -n) is \(limit), and must be at least 32\"\n"), "\(refused)")
@@ -121,16 +121,16 @@ import Testing
     }
 
     @Test func `a preloaded library that sets a variable does not hide the arguments`() {
-        let folder = TestFolder()
-        folder.write(
+        let directory = TestDirectory()
+        directory.write(
             "agent.c",
             """
             #include <stdlib.h>
             __attribute__((constructor)) static void begin(void) { setenv("SET_BY_THE_AGENT", "1", 1); }
             """)
-        let library = folder.path + "/agent.so"
+        let library = directory.path + "/agent.so"
         let built = RunningProgram.output([
-            "clang", "-shared", "-fPIC", "-o", library, folder.path + "/agent.c",
+            "clang", "-shared", "-fPIC", "-o", library, directory.path + "/agent.c",
         ])
         #expect(built == "")
         let output = RunningProgram.output([
@@ -148,13 +148,13 @@ import Testing
             let alerts = Self.alerts("A\(number)\(filler)")
             _ = try await Self.send(client, program.address, "POST", "/api/v2/alerts", alerts)
         }
-        let words = program.readLog(until: "The journal cannot be written")
+        let output = program.readLog(until: "The journal cannot be written")
         _ = try await Self.send(client, program.address, "POST", "/api/v2/alerts", Self.alerts("Late"))
         var isNotified = false
         while !isNotified, let request = await receiver.next() {
             isNotified = String(decoding: request.body, as: UTF8.self).contains("\"alertname\":\"Late\"")
         }
         _ = program.stop()
-        #expect(isNotified && program.status == 0, "\(words.suffix(300))")
+        #expect(isNotified && program.status == 0, "\(output.suffix(300))")
     }
 }

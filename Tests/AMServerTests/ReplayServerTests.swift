@@ -11,7 +11,7 @@ import Testing
         RunningProgram.output([
             "amtool", "config", "diff", "-o", "json", "--alertmanager.url=http://\(node.server.addresses[0])",
             flag,
-            node.folder.path + "/alertmanager.yml", node.folder.path + "/new.yml",
+            node.directory.path + "/alertmanager.yml", node.directory.path + "/new.yml",
         ])
     }
 
@@ -20,7 +20,7 @@ import Testing
         // The replay computes every flush, so a short interval costs CPU time.
         let node = try TestNode(TestNode.configuration(receiver).replacing("50ms", with: "500ms"))
         defer { node.server.stop() }
-        node.folder.write("new.yml", "route: {receiver: team}\nreceivers: [{name: team}]\n")
+        node.directory.write("new.yml", "route: {receiver: team}\nreceivers: [{name: team}]\n")
         func wait(for count: Int) async throws {
             let path = "/api/amserver/v1/history?outcome=delivered&format=ndjson"
             try await pollWhile { try await node.get(path).text.count(where: { $0 == "\n" }) < count }
@@ -35,8 +35,8 @@ import Testing
         while SystemClock.now().wall < isOver { _ = try await node.get("/-/healthy") }
         _ = try await node.post("Last")
         try await wait(for: 4)
-        node.folder.write("export", try await node.get("/api/amserver/v1/history?format=ndjson").text)
-        for flag in ["--replay=1h", "--replay-file=\(node.folder.path)/export"] {
+        node.directory.write("export", try await node.get("/api/amserver/v1/history?format=ndjson").text)
+        for flag in ["--replay=1h", "--replay-file=\(node.directory.path)/export"] {
             let output = Self.diff(node, flag)
             let replay = try #require(try? JSONValue(parsing: Array(output.utf8))["replay"], "\(output)")
             #expect(replay["alerts"]?.integer == 4 && replay["recorded"]?.integer == 4, "\(output)")
@@ -50,7 +50,7 @@ import Testing
         let plain = "route: {receiver: a}\nreceivers: [{name: a}]\n"
         let node = try TestNode(plain, ["--history.retention=0"])
         defer { node.server.stop() }
-        node.folder.write("new.yml", plain)
+        node.directory.write("new.yml", plain)
         #expect(
             Self.diff(node, "--replay=1h").contains("error: the history is off: --history.retention is 0"))
     }

@@ -21,11 +21,11 @@ import Testing
             descriptor = socket(AF_INET, CInt(SOCK_STREAM.rawValue), 0)
             var size: CInt = 4096
             setsockopt(descriptor, SOL_SOCKET, SO_RCVBUF, &size, socklen_t(MemoryLayout<CInt>.size))
-            var place = sockaddr_in()
-            place.sin_family = sa_family_t(AF_INET)
-            place.sin_port = (UInt16(address.split(separator: ":").last ?? "") ?? 0).bigEndian
-            place.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
-            withUnsafePointer(to: &place) { raw in
+            var socketAddress = sockaddr_in()
+            socketAddress.sin_family = sa_family_t(AF_INET)
+            socketAddress.sin_port = (UInt16(address.split(separator: ":").last ?? "") ?? 0).bigEndian
+            socketAddress.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
+            withUnsafePointer(to: &socketAddress) { raw in
                 raw.withMemoryRebound(to: sockaddr.self, capacity: 1) {
                     _ = connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
                 }
@@ -90,10 +90,10 @@ import Testing
         }
         // The response waits for the disk, so it cannot overtake the timer.
         FreezingLayer.freeze()
-        let answer = try? await node.silence("Late")
+        let response = try? await node.silence("Late")
         FreezingLayer.thaw()
         node.server.stop()
-        #expect(answer == .init(status: 503, text: "Exceeded configured timeout of 1ns.\n"))
+        #expect(response == .init(status: 503, text: "Exceeded configured timeout of 1ns.\n"))
     }
 
     @Test func `all paths have the prefix, and the server listens on several addresses`() async throws {
@@ -117,9 +117,9 @@ import Testing
     }
 
     @Test func `the web configuration is reloaded, and an invalid one refuses requests`() async throws {
-        let folder = TestFolder()
-        folder.write("web.yml", "basic_auth_users: {alice: \(Self.hash)}")
-        let node = try TestNode(Self.plain, ["--web.config.file=\(folder.path)/web.yml"], in: folder)
+        let directory = TestDirectory()
+        directory.write("web.yml", "basic_auth_users: {alice: \(Self.hash)}")
+        let node = try TestNode(Self.plain, ["--web.config.file=\(directory.path)/web.yml"], in: directory)
         var statuses: [Int] = []
         func ask(_ user: String, _ password: String) async throws {
             statuses.append(try await node.send("GET", "/-/ready", "", Self.basic(user, password)).status)
@@ -128,12 +128,12 @@ import Testing
         try await ask("alice", "U*U")
         try await ask("alice", "wrong")
         try await ask("bob", "U*U")
-        folder.write("web.yml", "basic_auth_users: {bob: \(Self.hash)}\n")
+        directory.write("web.yml", "basic_auth_users: {bob: \(Self.hash)}\n")
         try await ask("alice", "U*U")
         try await ask("bob", "U*U")
-        folder.write("web.yml", "nonsense: [")
+        directory.write("web.yml", "nonsense: [")
         try await ask("bob", "U*U")
-        folder.write("web.yml", "{}")
+        directory.write("web.yml", "{}")
         statuses.append(try await node.get("/-/ready").status)
         node.server.stop()
         let isLogged = node.log.messages.contains { $0.hasPrefix("ERROR \"Unable to parse configuration\"") }
@@ -143,16 +143,16 @@ import Testing
     @Test(arguments: ["", ", guest: '$2b$05$CCCCCCCCCCCCCCCCCCCCC.VGOzA784oUp/Z0DY336zx7pLYAy0lwK'"])
     func `an event stream ends when its user is removed or gets another password`(guest: String) async throws
     {
-        let folder = TestFolder()
-        folder.write("web.yml", "basic_auth_users: {admin: \(Self.hash), guest: \(Self.hash)}")
-        let node = try TestNode(Self.plain, ["--web.config.file=\(folder.path)/web.yml"], in: folder)
+        let directory = TestDirectory()
+        directory.write("web.yml", "basic_auth_users: {admin: \(Self.hash), guest: \(Self.hash)}")
+        let node = try TestNode(Self.plain, ["--web.config.file=\(directory.path)/web.yml"], in: directory)
         let streams = ["admin", "guest"].map { user in
             SilentClient(
                 node.server.addresses[0], "/api/amserver/v1/stream",
                 header: "Host: x\r\nAuthorization: " + Self.basic(user, "U*U")[0].value)
         }
         for stream in streams { #expect(stream.read(until: "event: alerts")) }
-        folder.write("web.yml", "basic_auth_users: {admin: \(Self.hash)\(guest)}")
+        directory.write("web.yml", "basic_auth_users: {admin: \(Self.hash)\(guest)}")
         _ = try await node.send(
             "POST", "/api/v2/alerts", #"[{"labels":{"alertname":"A"}}]"#, Self.basic("admin", "U*U"))
         #expect(streams[0].read(until: "event: alerts"))
@@ -162,9 +162,9 @@ import Testing
     }
 
     @Test func `requests above the rate limit are refused`() async throws {
-        let folder = TestFolder()
-        folder.write("web.yml", "rate_limit: {burst: 3, interval: 1h}")
-        let node = try TestNode(Self.plain, ["--web.config.file=\(folder.path)/web.yml"], in: folder)
+        let directory = TestDirectory()
+        directory.write("web.yml", "rate_limit: {burst: 3, interval: 1h}")
+        let node = try TestNode(Self.plain, ["--web.config.file=\(directory.path)/web.yml"], in: directory)
         var statuses: [Int] = []
         for _ in 0..<5 { statuses.append(try await node.get("/-/ready").status) }
         node.server.stop()

@@ -10,7 +10,7 @@ final class RunningProgram {
     private(set) var address = ""
     /// The status with which it ended.
     private(set) var status: Int32 = -1
-    private let folder = TestFolder()
+    private let directory = TestDirectory()
     private let process: pid_t
     private let log: Int32
     private var isOver = false
@@ -20,19 +20,20 @@ final class RunningProgram {
     init(
         _ configuration: String, flags: [String] = [], descriptors: Int? = nil, largestFile: Int? = nil
     ) throws {
-        folder.write("alertmanager.yml", configuration)
-        var words = [
-            "amserver", "--config.file=\(folder.path)/alertmanager.yml", "--storage.path=\(folder.path)/data",
+        directory.write("alertmanager.yml", configuration)
+        var command = [
+            "amserver", "--config.file=\(directory.path)/alertmanager.yml",
+            "--storage.path=\(directory.path)/data",
             "--web.listen-address=127.0.0.1:0", "--cluster.listen-address=",
         ]
-        words += flags
-        words[0] = Self.path("amserver")
+        command += flags
+        command[0] = Self.path("amserver")
         // This sets the hard limits, too: the program raises soft ones.
         let limits =
             (descriptors.map { "ulimit -n \($0);" } ?? "")
             + (largestFile.map { "ulimit -f \($0 * 2);" } ?? "")
-        words = ["sh", "-c", "ulimit -c 0; \(limits) exec \"$@\"", "sh"] + words
-        guard let (process, log) = Self.spawn(words) else { throw Failure(text: "spawn: \(errno)") }
+        command = ["sh", "-c", "ulimit -c 0; \(limits) exec \"$@\"", "sh"] + command
+        guard let (process, log) = Self.spawn(command) else { throw Failure(text: "spawn: \(errno)") }
         self.process = process
         self.log = log
         let text = readLog(until: "Listening on")
@@ -62,12 +63,12 @@ final class RunningProgram {
     }
 
     /// Reads the log up to the end of the first line with these words.
-    func readLog(until words: String) -> String {
+    func readLog(until expected: String) -> String {
         var text: [UInt8] = []
         var byte: UInt8 = 0
         while read(log, &byte, 1) == 1 {
             text.append(byte)
-            if byte == 0x0A, String(decoding: text, as: UTF8.self).contains(words) { break }
+            if byte == 0x0A, String(decoding: text, as: UTF8.self).contains(expected) { break }
         }
         return String(decoding: text, as: UTF8.self)
     }
@@ -75,9 +76,9 @@ final class RunningProgram {
     /// Sets the limit on descriptors of the running program.
     /// - Returns: The previous limit.
     func limitDescriptors(to count: Int) -> Int {
-        let words = ["prlimit", "--pid=\(process)"]
-        let old = Self.output(words + ["--nofile", "--output=SOFT", "--noheadings"]).filter(\.isNumber)
-        _ = Self.output(words + ["--nofile=\(count):"])
+        let command = ["prlimit", "--pid=\(process)"]
+        let old = Self.output(command + ["--nofile", "--output=SOFT", "--noheadings"]).filter(\.isNumber)
+        _ = Self.output(command + ["--nofile=\(count):"])
         return Int(old) ?? 0
     }
 
@@ -105,8 +106,8 @@ final class RunningProgram {
 
     /// Runs a program to its end.
     /// - Returns: Its output and errors.
-    static func output(_ words: [String]) -> String {
-        guard let (process, output) = spawn(words) else { return "" }
+    static func output(_ command: [String]) -> String {
+        guard let (process, output) = spawn(command) else { return "" }
         defer { close(output) }
         let text = everything(output)
         waitpid(process, nil, 0)
@@ -123,7 +124,7 @@ final class RunningProgram {
         }
     }
 
-    private static func spawn(_ words: [String]) -> (pid_t, Int32)? {
+    private static func spawn(_ command: [String]) -> (pid_t, Int32)? {
         var ends: [Int32] = [0, 0]
         guard pipe(&ends) == 0 else { return nil }
         for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
@@ -134,9 +135,9 @@ final class RunningProgram {
         posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0)
         posix_spawn_file_actions_adddup2(&actions, ends[1], 1)
         posix_spawn_file_actions_adddup2(&actions, ends[1], 2)
-        var arguments = words.map { strdup($0) } + [nil]
+        var arguments = command.map { strdup($0) } + [nil]
         defer { for argument in arguments { free(argument) } }
-        let file = words[0].hasPrefix("am") ? path(words[0]) : words[0]
+        let file = command[0].hasPrefix("am") ? path(command[0]) : command[0]
         var process = pid_t()
         guard posix_spawnp(&process, file, &actions, nil, &arguments, environ) == 0 else { return nil }
         return (process, ends[0])

@@ -57,15 +57,15 @@ import Testing
 
     @Test func `a restart keeps the state and repeats no notification`() async throws {
         let receiver = try TestReceiver()
-        let folder = TestFolder()
-        let first = try TestNode(TestNode.configuration(receiver), in: folder)
+        let directory = TestDirectory()
+        let first = try TestNode(TestNode.configuration(receiver), in: directory)
         _ = try await first.post("Up")
         let notification = await receiver.next()
         _ = try await first.silence("Other", comment: "kept")
         // A shutdown cancels an attempt whose response is still on its way, and the restart would repeat it.
         try await pollWhile { try await first.metric("amserver_notification_log_entries") != 1 }
         first.server.stop()
-        let second = try TestNode(TestNode.configuration(receiver, path: "/second"), in: folder)
+        let second = try TestNode(TestNode.configuration(receiver, path: "/second"), in: directory)
         let alerts = try await second.get("/api/v2/alerts").text
         let silences = try await second.get("/api/v2/silences").text
         _ = try await second.post("New")
@@ -84,15 +84,15 @@ import Testing
         let node = try TestNode(TestNode.configuration(receiver))
         let name = "alertmanager_config_last_reload_successful"
         let before = try await node.metric("alertmanager_config_hash")
-        node.folder.write("alertmanager.yml", "route: {receiver: nobody}\nreceivers: [{name: a}]")
+        node.directory.write("alertmanager.yml", "route: {receiver: nobody}\nreceivers: [{name: a}]")
         let bad = try await node.send("POST", "/-/reload")
         let failed = try await node.metric(name)
         let kept = try await node.metric("alertmanager_config_hash")
-        node.folder.write(
+        node.directory.write(
             "alertmanager.yml",
             TestNode.configuration(receiver) + "\n        http_config: {tls_config: {ca_file: /none.pem}}\n")
         let unusable = try await node.send("POST", "/-/reload").status
-        node.folder.write("alertmanager.yml", TestNode.configuration(receiver, path: "/new"))
+        node.directory.write("alertmanager.yml", TestNode.configuration(receiver, path: "/new"))
         var statuses: [Int] = []
         for _ in 0..<12 { statuses.append(try await node.send("POST", "/-/reload").status) }
         let works = try await node.metric(name)
@@ -143,8 +143,10 @@ import Testing
         while kept.status != 200 { kept = try await node.silence("Kept") }
         let healthy = try await node.metric("amserver_journal_healthy")
         // The state that a kill would leave.
-        let copy = TestFolder()
-        for name in ["amserver.db", "amserver.db-wal"] { copy.write(name, node.folder.read("data/" + name)) }
+        let copy = TestDirectory()
+        for name in ["amserver.db", "amserver.db-wal"] {
+            copy.write(name, node.directory.read("data/" + name))
+        }
         node.server.stop()
         let journal = try SQLiteJournal.start(directory: copy.path, at: SystemClock.now().wall)
         try #require(journal.failure == nil)
@@ -180,7 +182,7 @@ import Testing
         let taken = try TestNode(plain)
         defer { taken.server.stop() }
         let busy = taken.server.addresses[0]
-        let file = TestFolder()
+        let file = TestDirectory()
         file.write("file", "")
         let table: [([String], String, String)] = [
             (["--config.file=/none.yml"], plain, "open /none.yml: no such file or directory"),

@@ -21,12 +21,12 @@ import Testing
     /// Starts a shadow of a peer, and returns when it begins to compare notifications.
     private static func shadow(
         _ configuration: String, of member: TestNode, _ flags: [String] = [],
-        in folder: TestFolder = TestFolder()
+        in directory: TestDirectory = TestDirectory()
     ) async throws -> TestNode {
         let address =
             try await json(member, "/api/v2/status")["cluster"]?["peers"]?[0]?["address"]?.string ?? ""
         let own = ["--shadow", "--shadow.warm-up=0s", "--cluster.peer-name=a", "--cluster.peer=\(address)"]
-        let node = try TestNode(configuration, quick + own + flags, in: folder)
+        let node = try TestNode(configuration, quick + own + flags, in: directory)
         try await pollWhile { try await json(node, route)["warmUpEndsAt"] == nil }
         return node
     }
@@ -57,11 +57,11 @@ import Testing
 
     @Test func `it sends nothing, keeps its result, and pages what is owed when it is promoted`() async throws
     {
-        let (theirs, ours, folder) = (try TestReceiver(), try TestReceiver(), TestFolder())
+        let (theirs, ours, directory) = (try TestReceiver(), try TestReceiver(), TestDirectory())
         let member = try TestNode(TestNode.configuration(theirs), Self.quick + ["--cluster.peer-name=z"])
         #expect(try await member.get(Self.route).status == 404)
         let pretended = TestNode.configuration(ours, path: "/pretended")
-        var shadow = try await Self.shadow(pretended, of: member, in: folder)
+        var shadow = try await Self.shadow(pretended, of: member, in: directory)
         let result = try await Self.post(to: [shadow, member]) { $0["same"]?.integer ?? 0 > 0 }
         #expect(
             try await Self.json(member, "/api/v2/status")["cluster"]?["peers"]?[1]?["name"]?.string == "~a")
@@ -70,7 +70,7 @@ import Testing
         #expect(rejection.status == 403 && rejection.text.contains("--shadow"))
         shadow.server.stop()
 
-        shadow = try await Self.shadow(pretended, of: member, in: folder)
+        shadow = try await Self.shadow(pretended, of: member, in: directory)
         let kept = try await Self.json(shadow, Self.route)
         #expect(kept["since"] == result["since"] && kept["same"]?.integer ?? 0 > 0)
         #expect(kept["receivers"]?[0]?["ours"]?.integer ?? 0 > 0 && kept["hasAlerts"] == .bool(true))
@@ -82,7 +82,7 @@ import Testing
         }
         shadow.server.stop()
 
-        let promoted = try TestNode(TestNode.configuration(ours, path: "/real"), in: folder)
+        let promoted = try TestNode(TestNode.configuration(ours, path: "/real"), in: directory)
         defer { promoted.server.stop() }
         while let request = await ours.next() {
             #expect(request.target == "/real")
@@ -133,11 +133,11 @@ import Testing
     }
 
     @Test func `a key file that would stop the promoted server stops the shadow`() {
-        let folder = TestFolder()
-        folder.write("keys", "short")
-        let flags = ["--shadow", "--cluster.peer=127.0.0.1:9", "--web.ack-key-file=\(folder.path)/keys"]
+        let directory = TestDirectory()
+        directory.write("keys", "short")
+        let flags = ["--shadow", "--cluster.peer=127.0.0.1:9", "--web.ack-key-file=\(directory.path)/keys"]
         let error = #expect(throws: StartFailure.self) {
-            try TestNode("route: {receiver: a}\nreceivers: [{name: a}]", Self.quick + flags, in: folder)
+            try TestNode("route: {receiver: a}\nreceivers: [{name: a}]", Self.quick + flags, in: directory)
                 .server.stop()
         }
         #expect("\(error as Any)".contains("--web.ack-key-file"))
@@ -145,54 +145,54 @@ import Testing
 
     @Test func `it warns of the secret files that exist and cannot be read`() throws {
         // Not even root can read a directory.
-        let folder = TestFolder()
-        for name in ["keys", "token", "url"] { folder.makeFolder(name) }
-        folder.write("readable", "http://127.0.0.1:9/")
+        let directory = TestDirectory()
+        for name in ["keys", "token", "url"] { directory.makeDirectory(name) }
+        directory.write("readable", "http://127.0.0.1:9/")
         let configuration = """
             route: {receiver: a}
             receivers:
             - name: a
               webhook_configs:
-              - {url_file: '\(folder.path)/url', http_config: {authorization: {credentials_file: token}}}
-              - {url_file: '\(folder.path)/url'}
-              - {url_file: '\(folder.path)/readable', signing_secret_file: /missing/key}
+              - {url_file: '\(directory.path)/url', http_config: {authorization: {credentials_file: token}}}
+              - {url_file: '\(directory.path)/url'}
+              - {url_file: '\(directory.path)/readable', signing_secret_file: /missing/key}
             """
-        let flags = ["--shadow", "--cluster.peer=127.0.0.1:9", "--web.ack-key-file=\(folder.path)/keys"]
-        let shadow = try TestNode(configuration, Self.quick + flags, in: folder)
+        let flags = ["--shadow", "--cluster.peer=127.0.0.1:9", "--web.ack-key-file=\(directory.path)/keys"]
+        let shadow = try TestNode(configuration, Self.quick + flags, in: directory)
         shadow.server.stop()
         let warnings = shadow.log.messages.filter { $0.contains("Failed to read a file") }
         #expect(warnings.count == 3)
         for (line, name) in zip(warnings, ["keys", "token", "url"]) {
-            #expect(line.hasPrefix("WARN") && line.contains("\(folder.path)/\(name): is a directory"))
+            #expect(line.hasPrefix("WARN") && line.contains("\(directory.path)/\(name): is a directory"))
         }
     }
 
-    @Test func `it leaves the files of an Alertmanager in its folder alone`() async throws {
-        let (configuration, folder) = ("route: {receiver: a}\nreceivers: [{name: a}]", TestFolder())
-        folder.makeFolder("data")
-        for name in ["silences", "nflog"] { folder.write("data/" + name, "of another program") }
+    @Test func `it leaves the files of an Alertmanager in its directory alone`() async throws {
+        let (configuration, directory) = ("route: {receiver: a}\nreceivers: [{name: a}]", TestDirectory())
+        directory.makeDirectory("data")
+        for name in ["silences", "nflog"] { directory.write("data/" + name, "of another program") }
         let member = try TestNode(configuration, Self.quick)
         defer { member.server.stop() }
         _ = try await member.silence("X")
-        try await Self.shadow(configuration, of: member, in: folder).server.stop()
+        try await Self.shadow(configuration, of: member, in: directory).server.stop()
         for name in ["silences", "nflog"] {
-            let bytes = try FileAccess.system(limit: 100).read("\(folder.path)/data/\(name)")
+            let bytes = try FileAccess.system(limit: 100).read("\(directory.path)/data/\(name)")
             #expect(bytes == Array("of another program".utf8))
         }
     }
 
     @Test func `the result of 0.3.0 is read whole, and survives the next start`() async throws {
-        let (configuration, folder) = ("route: {receiver: a}\nreceivers: [{name: a}]", TestFolder())
-        folder.makeFolder("data")
+        let (configuration, directory) = ("route: {receiver: a}\nreceivers: [{name: a}]", TestDirectory())
+        directory.makeDirectory("data")
         let old = #"""
             {"version":1,"since":"2026-01-01T00:00:00Z","same":3,"only-theirs":2,"only-ours":0,"other-alerts":0,\#
             "would-fail":0,"differences":[["only-theirs","2026-01-02T00:00:00Z","db","slack[0]","{}:{}","muted"]]}
             """#
-        folder.write("data/shadow.json", old)
+        directory.write("data/shadow.json", old)
         let member = try TestNode(configuration, Self.quick)
         defer { member.server.stop() }
         for _ in 0..<2 {
-            let shadow = try await Self.shadow(configuration, of: member, in: folder)
+            let shadow = try await Self.shadow(configuration, of: member, in: directory)
             defer { shadow.server.stop() }
             _ = try await shadow.post("A")
             let result = try await Self.json(shadow, Self.route)
@@ -205,12 +205,12 @@ import Testing
 
     @Test(arguments: ["", #"{"version":1,"since":"2026-01-01T00:00:00Z","same":3,"differ"#, "[]"])
     func `a damaged result is set aside, and the comparison begins anew`(content: String) async throws {
-        let (configuration, folder) = ("route: {receiver: a}\nreceivers: [{name: a}]", TestFolder())
-        folder.makeFolder("data")
-        folder.write("data/shadow.json", content)
+        let (configuration, directory) = ("route: {receiver: a}\nreceivers: [{name: a}]", TestDirectory())
+        directory.makeDirectory("data")
+        directory.write("data/shadow.json", content)
         let member = try TestNode(configuration, Self.quick)
         defer { member.server.stop() }
-        let shadow = try await Self.shadow(configuration, of: member, in: folder)
+        let shadow = try await Self.shadow(configuration, of: member, in: directory)
         defer { shadow.server.stop() }
         #expect(try await Self.json(shadow, Self.route)["same"]?.integer == 0)
         #expect(

@@ -32,13 +32,13 @@ import Testing
         let node = try TestNode(Self.undefined)
         let warnings = node.log.all.filter { $0.contains("A template is faulty") }
         node.server.stop()
-        let words = "receivers[0].webhook_configs[0].payload.text"
-        let fields = "receiver=team field=\(words) line=6 err=\"template \\\"nope\\\" is not defined\""
+        let field = "receivers[0].webhook_configs[0].payload.text"
+        let fields = "receiver=team field=\(field) line=6 err=\"template \\\"nope\\\" is not defined\""
         #expect(warnings.count == 1 && warnings[0].contains(fields), "\(warnings)")
 
         let rejection = try Self.rejection(Self.undefined, ["--config.strict-templates"])
         #expect(
-            rejection == "failed to apply initial configuration: template check: line 6: \(words): "
+            rejection == "failed to apply initial configuration: template check: line 6: \(field): "
                 + "template \"nope\" is not defined")
     }
 

@@ -37,31 +37,33 @@ import Testing
 
     /// The state that a kill would leave in the storage directory.
     private static func killed(_ node: TestNode) throws -> JournalContents {
-        let copy = TestFolder()
-        for name in ["amserver.db", "amserver.db-wal"] { copy.write(name, node.folder.read("data/" + name)) }
+        let copy = TestDirectory()
+        for name in ["amserver.db", "amserver.db-wal"] {
+            copy.write(name, node.directory.read("data/" + name))
+        }
         let journal = try SQLiteJournal.start(directory: copy.path, at: SystemClock.now().wall)
         try #require(journal.failure == nil)
         defer { journal.close() }
         return try journal.load()
     }
 
-    @Test func `a start without a writable folder notifies from memory, and writes everything later`()
+    @Test func `a start without a writable directory notifies from memory, and writes everything later`()
         async throws
     {
         let receiver = try TestReceiver()
         let configuration = TestNode.configuration(receiver)
-        let folder = TestFolder()
-        let first = try TestNode(configuration, in: folder)
+        let directory = TestDirectory()
+        let first = try TestNode(configuration, in: directory)
         _ = try await first.silence("Old", comment: "Old")
         _ = try await first.post("Before")
         let before = await receiver.next()
         first.server.stop()
         // The lock file cannot be created, not even by root.
-        let lock = folder.path + "/data/amserver.lock"
+        let lock = directory.path + "/data/amserver.lock"
         unlink(lock)
-        symlink(folder.path + "/none/lock", lock)
+        symlink(directory.path + "/none/lock", lock)
 
-        let node = try TestNode(configuration, in: folder, change: Self.quick)
+        let node = try TestNode(configuration, in: directory, change: Self.quick)
         let posted = try await node.post("During")
         let isNotified = await Self.isNotified(of: "During", receiver)
         let refused = try await node.silence("New")
@@ -90,23 +92,23 @@ import Testing
         _ = try await source.post("Old")
         _ = try await source.post("Ended")
         source.server.stop()
-        let folder = TestFolder()
+        let directory = TestDirectory()
         // Like a disk that is not mounted yet.
-        symlink(folder.path + "/none", folder.path + "/data")
-        let node = try TestNode(plain, in: folder, change: Self.quick)
+        symlink(directory.path + "/none", directory.path + "/data")
+        let node = try TestNode(plain, in: directory, change: Self.quick)
         _ = try await node.post("New")
         _ = try await node.post("Ended", ",\"endsAt\":\"2020-01-01T00:00:00Z\"")
         let empty = try await Self.comments(node)
         // In one step, so that no directory can be created in between.
-        symlink(source.folder.path + "/data", folder.path + "/link")
-        rename(folder.path + "/link", folder.path + "/data")
+        symlink(source.directory.path + "/data", directory.path + "/link")
+        rename(directory.path + "/link", directory.path + "/data")
         try await Self.keptSilence(node, "New")
         let silences = try await Self.comments(node)
         let alerts = try await node.get("/api/v2/alerts").text
         let shown = ["Old", "New", "Ended"].filter { alerts.contains("\"alertname\":\"\($0)\"") }
         let left = try Self.killed(node)
         node.server.stop()
-        unlink(folder.path + "/data")
+        unlink(directory.path + "/data")
         #expect(
             empty == [] && silences == ["New", "Old"] && shown == ["Old", "New"], "\(silences) \(alerts)")
         #expect(left.silences.count == 2 && left.alerts.count >= 2)
@@ -120,52 +122,52 @@ import Testing
         _ = try await node.silence("First", comment: "First")
         _ = try await node.silence("Second", comment: "Second")
         node.server.stop()
-        let folder = node.folder
-        let whole = folder.read("data/silences")
-        folder.write("data/silences", whole + Array("garbage".utf8))
-        folder.write("data/nflog", Array("garbage\0\u{7F}".utf8))
-        let again = try TestNode(plain, in: folder)
+        let directory = node.directory
+        let whole = directory.read("data/silences")
+        directory.write("data/silences", whole + Array("garbage".utf8))
+        directory.write("data/nflog", Array("garbage\0\u{7F}".utf8))
+        let again = try TestNode(plain, in: directory)
         let silences = try await Self.comments(again)
         again.server.stop()
         let errors = again.log.messages.filter { $0.hasPrefix("ERROR \"Renamed a damaged state file") }
-        let names = ProcessReader.names(in: folder.path + "/data").filter { $0.contains(".damaged-") }
+        let names = ProcessReader.names(in: directory.path + "/data").filter { $0.contains(".damaged-") }
             .sorted()
         #expect(
             silences == ["First", "Second"] && errors.count == 2 && names.count == 2, "\(again.log.messages)")
         #expect(errors.contains { $0.contains("kept_records=2 lost=1") && $0.contains("file=silences") })
-        #expect(names.first?.hasPrefix("nflog.") == true && folder.read("data/silences") == whole)
+        #expect(names.first?.hasPrefix("nflog.") == true && directory.read("data/silences") == whole)
     }
 
     /// A directory with a silence in the file `silences`, and in a journal whose page of silences is lost.
-    private static func folderWithDamagedJournal() async throws -> TestFolder {
+    private static func directoryWithDamagedJournal() async throws -> TestDirectory {
         let node = try TestNode("route: {receiver: a}\nreceivers: [{name: a}]")
         _ = try await node.silence("Kept", comment: "Kept")
         node.server.stop()
-        var bytes = node.folder.read("data/amserver.db")
+        var bytes = node.directory.read("data/amserver.db")
         let start = try #require(bytes.firstRange(of: Array("Kept".utf8))).lowerBound / 4096 * 4096
         bytes.replaceSubrange(start..<start + 4096, with: repeatElement(0, count: 4096))
-        node.folder.write("data/amserver.db", bytes)
-        return node.folder
+        node.directory.write("data/amserver.db", bytes)
+        return node.directory
     }
 
     @Test func `what a damaged journal has lost is taken from the intact snapshot file`() async throws {
-        let folder = try await Self.folderWithDamagedJournal()
-        let node = try TestNode("route: {receiver: a}\nreceivers: [{name: a}]", in: folder)
+        let directory = try await Self.directoryWithDamagedJournal()
+        let node = try TestNode("route: {receiver: a}\nreceivers: [{name: a}]", in: directory)
         _ = try await node.post("Up")
         #expect(try await Self.comments(node) == ["Kept"])
         #expect(try await node.metric("amserver_journal_damaged_files") == 1)
         node.server.stop()
-        #expect(try ClusterCodec.decodeSilences(folder.read("data/silences")).map(\.comment) == ["Kept"])
+        #expect(try ClusterCodec.decodeSilences(directory.read("data/silences")).map(\.comment) == ["Kept"])
     }
 
     @Test func `an export from a damaged journal does not empty the intact snapshot file`() async throws {
-        let folder = try await Self.folderWithDamagedJournal()
-        let data = folder.path + "/data"
+        let directory = try await Self.directoryWithDamagedJournal()
+        let data = directory.path + "/data"
         let command = ExportStateCommand(
             options: .init(storagePath: data, target: data), isThere: { _ in true },
             now: SystemClock.now().wall)
         #expect(command.run().code == 0)
-        #expect(try ClusterCodec.decodeSilences(folder.read("data/silences")).map(\.comment) == ["Kept"])
+        #expect(try ClusterCodec.decodeSilences(directory.read("data/silences")).map(\.comment) == ["Kept"])
     }
 
     @Test func `a state that does not fit is not tried, and the status mentions the failure afterwards`()
@@ -191,13 +193,14 @@ import Testing
 
     private static func removeData(_ node: TestNode) {
         // In one step, so that the server cannot restore files while others are still being removed.
-        let data = node.folder.path + "/removed"
-        rename(node.folder.path + "/data", data)
+        let data = node.directory.path + "/removed"
+        rename(node.directory.path + "/data", data)
         for name in ProcessReader.names(in: data) { unlink(data + "/" + name) }
         rmdir(data)
     }
 
-    @Test func `a storage folder that is removed is created again before a request is answered`() async throws
+    @Test func `a storage directory that is removed is created again before a request is answered`()
+        async throws
     {
         let node = try TestNode("route: {receiver: a}\nreceivers: [{name: a}]", change: Self.quick)
         _ = try await node.silence("Before", comment: "Before")
@@ -215,7 +218,7 @@ import Testing
         #expect(node.log.messages.count { $0.hasPrefix("ERROR \"The journal file was missing") } == 2)
     }
 
-    @Test func `a storage folder that is removed before the stop exists after it`() async throws {
+    @Test func `a storage directory that is removed before the stop exists after it`() async throws {
         let node = try TestNode("route: {receiver: a}\nreceivers: [{name: a}]", change: Self.quick)
         _ = try await node.silence("Kept", comment: "Kept")
         _ = try await node.post("Kept")
@@ -230,9 +233,9 @@ import Testing
             $0.journalProbe = .hours(1)
         }
         _ = try await node.silence("Kept", comment: "Kept")
-        let data = node.folder.path + "/data"
+        let data = node.directory.path + "/data"
         rename(data, data + "-gone")
-        node.folder.write("data", "no folder")
+        node.directory.write("data", "no folder")
         _ = try await node.post("Late")
         // The commit, and the only probe before the hour is over.
         try await pollWhile { try await node.metric("amserver_journal_failures_total") ?? 0 < 2 }

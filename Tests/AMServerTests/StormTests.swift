@@ -34,9 +34,9 @@ import Testing
     @Test func `the start after three kills is a safe one, and the next stop in order ends that`()
         async throws
     {
-        var folder = TestFolder()
+        var directory = TestDirectory()
         for start in 1...5 {
-            let node = try TestNode(Self.plain, in: folder) { $0.overload.harmlessStateSize = 40 }
+            let node = try TestNode(Self.plain, in: directory) { $0.overload.harmlessStateSize = 40 }
             if start == 1 { _ = try await (Self.storm(node), node.silence("Kept")) }
             _ = try await node.post("Start\(start)")
             #expect(try await node.metric("amserver_safe_start") == (start == 4 ? 1 : 0))
@@ -45,10 +45,10 @@ import Testing
             #expect(try await node.get("/api/v2/status").text.contains("safe start") == (start == 4))
             if start < 4 {
                 // What a kill would leave.
-                folder = TestFolder()
-                folder.makeFolder("data")
+                directory = TestDirectory()
+                directory.makeDirectory("data")
                 for name in ["db", "db-wal", "starts"].map({ "data/amserver." + $0 }) {
-                    folder.write(name, node.folder.read(name))
+                    directory.write(name, node.directory.read(name))
                 }
             }
             node.server.stop()

@@ -31,16 +31,16 @@ import Testing
         async throws
     {
         let receiver = try TestReceiver()
-        let folder = TestFolder()
-        folder.makeFolder("t")
-        folder.write("t/a.tmpl", "{{ define \"mine\" }}{{ .GroupLabels.alertname }}{{ end }}")
-        let node = try TestNode(Self.configuration(receiver), in: folder)
+        let directory = TestDirectory()
+        directory.makeDirectory("t")
+        directory.write("t/a.tmpl", "{{ define \"mine\" }}{{ .GroupLabels.alertname }}{{ end }}")
+        let node = try TestNode(Self.configuration(receiver), in: directory)
         _ = try await node.post("Up")
         let notification = await receiver.next().map { String(decoding: $0.body, as: UTF8.self) } ?? ""
         let groups = try await node.get("/api/v2/alerts/groups").text
-        folder.write("t/b.tmpl", "{{ define \"x\" }}\n{{ if }}")
+        directory.write("t/b.tmpl", "{{ define \"x\" }}\n{{ if }}")
         let bad = try await node.send("POST", "/-/reload")
-        folder.write("t/b.tmpl", "{{ define \"mine\" }}new{{ end }}")
+        directory.write("t/b.tmpl", "{{ define \"mine\" }}new{{ end }}")
         let good = try await node.send("POST", "/-/reload").status
         let after = try await node.get("/api/v2/alerts/groups").text
         let metrics = try await node.get("/metrics").text
@@ -63,14 +63,14 @@ import Testing
 
     @Test func `a start with an invalid template file fails`() throws {
         let receiver = try TestReceiver()
-        let folder = TestFolder()
-        folder.makeFolder("t")
-        folder.write("t/a.tmpl", "{{ nope }}")
+        let directory = TestDirectory()
+        directory.makeDirectory("t")
+        directory.write("t/a.tmpl", "{{ nope }}")
         let text =
             "failed to apply initial configuration: failed to parse templates: "
             + "template: a.tmpl:1: function \"nope\" not defined"
         let failure = #expect(throws: StartFailure.self) {
-            try TestNode(Self.configuration(receiver), in: folder)
+            try TestNode(Self.configuration(receiver), in: directory)
         }
         #expect(failure?.text == text)
     }

@@ -11,7 +11,7 @@ import Synchronization
 @testable import AMStore
 
 /// A temporary directory for one test, removed with this object.
-final class TestFolder: Sendable {
+final class TestDirectory: Sendable {
     let path: String
 
     init() {
@@ -38,17 +38,17 @@ final class TestFolder: Sendable {
     }
 
     /// Creates a directory inside.
-    func makeFolder(_ name: String) { mkdir(path + "/" + name, 0o755) }
+    func makeDirectory(_ name: String) { mkdir(path + "/" + name, 0o755) }
 
     /// Writes a file under another name and renames it, so that no reader sees half of it.
     func write(_ name: String, _ text: String) { write(name, Array(text.utf8)) }
 
     func write(_ name: String, _ bytes: [UInt8]) {
-        let place = path + "/" + name
-        let file = open(place + ".new", O_WRONLY | O_CREAT | O_TRUNC, 0o644)
+        let target = path + "/" + name
+        let file = open(target + ".new", O_WRONLY | O_CREAT | O_TRUNC, 0o644)
         _ = Glibc.write(file, bytes, bytes.count)
         close(file)
-        rename(place + ".new", place)
+        rename(target + ".new", target)
     }
 }
 
@@ -100,28 +100,28 @@ final class TestLog: Sendable {
 
 /// A server in this process, on free ports of the loopback interface.
 final class TestNode: Sendable {
-    struct Answer: Equatable {
+    struct Response: Equatable {
         var status: Int
         var text: String
         /// The headers `Access-Control-…`, by name.
         var cors: [String: String] = [:]
     }
 
-    let folder: TestFolder
+    let directory: TestDirectory
     let log = TestLog()
     let server: Server
     private let client = HTTPClient()
 
     /// Starts with a configuration and flags; `change` sets options that have no flag.
     init(
-        _ configuration: String, _ flags: [String] = [], in folder: TestFolder = TestFolder(),
+        _ configuration: String, _ flags: [String] = [], in directory: TestDirectory = TestDirectory(),
         change: (inout ServerOptions) -> Void = { _ in }
     ) throws {
-        self.folder = folder
-        folder.write("alertmanager.yml", configuration)
+        self.directory = directory
+        directory.write("alertmanager.yml", configuration)
         let isInCluster = flags.contains { $0.hasPrefix("--cluster.listen-address") }
         var options = try Self.options(
-            ["--config.file=\(folder.path)/alertmanager.yml", "--storage.path=\(folder.path)/data"]
+            ["--config.file=\(directory.path)/alertmanager.yml", "--storage.path=\(directory.path)/data"]
                 + (isInCluster ? [] : ["--cluster.listen-address="]) + flags)
         if !flags.contains(where: { $0.hasPrefix("--web.listen-address") }) {
             options.listenAddresses = ["127.0.0.1:0"]
@@ -164,29 +164,29 @@ final class TestNode: Sendable {
 
     func send(
         _ method: String, _ target: String, _ body: String = "", _ headers: [HTTPFields.Field] = []
-    ) async throws -> Answer {
+    ) async throws -> Response {
         var fields = headers
         if !body.isEmpty { fields.append(.init("Content-Type", "application/json")) }
         let request = OutgoingRequest(
             method: method, url: "http://\(server.addresses[0])\(target)", headers: HTTPFields(fields),
             body: Array(body.utf8), timeoutMilliseconds: 120_000, keptBodyLimit: 1 << 24)
         let response = try await client.send(request)
-        var answer = Answer(status: response.status, text: String(decoding: response.body, as: UTF8.self))
+        var result = Response(status: response.status, text: String(decoding: response.body, as: UTF8.self))
         for name in ["Access-Control-Allow-Origin", "Access-Control-Allow-Credentials"] {
-            answer.cors[name] = response.headers[name]
+            result.cors[name] = response.headers[name]
         }
-        return answer
+        return result
     }
 
-    func get(_ target: String) async throws -> Answer { try await send("GET", target) }
+    func get(_ target: String) async throws -> Response { try await send("GET", target) }
 
     /// Posts one alert; `more` holds further JSON members.
-    func post(_ name: String, _ more: String = "") async throws -> Answer {
+    func post(_ name: String, _ more: String = "") async throws -> Response {
         try await send("POST", "/api/v2/alerts", "[{\"labels\":{\"alertname\":\"\(name)\"}\(more)}]")
     }
 
     /// Posts a silence of an hour.
-    func silence(_ name: String, comment: String = "c") async throws -> Answer {
+    func silence(_ name: String, comment: String = "c") async throws -> Response {
         func time(_ moment: Timestamp) -> String {
             var bytes: [UInt8] = []
             moment.appendRFC3339(to: &bytes, fractionDigits: 3)

@@ -44,8 +44,9 @@ import Testing
     ]
 
     /// The receiver: responds with the status at the end of the URL.
-    private static func answer(_ request: OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>
-    {
+    private static func response(_ request: OutgoingRequest) async -> Result<
+        IncomingResponse, TransportFailure
+    > {
         if request.url.contains("gettoken") || request.url.contains("message/send") {
             let body = #"{"access_token":"t","errcode":0,"invaliduser":"gone"}"#
             return .success(IncomingResponse(status: 200, body: Array(body.utf8)))
@@ -70,16 +71,16 @@ import Testing
             let context = IntegrationContext(
                 http: { request in
                     sent.withLock { $0.append(request) }
-                    return await answer(request)
+                    return await response(request)
                 }, readFile: { _ in .success([]) }, externalURL: "http://am", userAgent: "AM/1",
                 millisecondsLeft: { _ in 1_000 })
             // The command blocks its thread, so it must not run on one that the senders need.
-            SystemThread.detached { done.resume(returning: answerText(arguments, context)) }
+            SystemThread.detached { done.resume(returning: reportText(arguments, context)) }
         }
         return (text, sent.withLock { $0 })
     }
 
-    private static func answerText(_ arguments: [String], _ context: IntegrationContext) -> String {
+    private static func reportText(_ arguments: [String], _ context: IntegrationContext) -> String {
         let files = FileAccess(
             read: { (path) throws(FileAccess.Failure) in
                 guard let text = contents[path] else {
@@ -96,9 +97,9 @@ import Testing
                 let environment = TestReceiverCommand.Environment(
                     files: files, zones: ZoneDatabase { _ in nil }, now: { SystemClock.now() },
                     context: { _ in context })
-                let answer = TestReceiverCommand(options: options, environment: environment).run()
-                return String(decoding: answer.out, as: UTF8.self)
-                    + (answer.problem.isEmpty ? "" : "! \(answer.problem)\n") + "= \(answer.code)"
+                let report = TestReceiverCommand(options: options, environment: environment).run()
+                return String(decoding: report.out, as: UTF8.self)
+                    + (report.problem.isEmpty ? "" : "! \(report.problem)\n") + "= \(report.code)"
             }
         } catch {
             return "? \(error.text)"
@@ -196,12 +197,12 @@ import Testing
         ])
         let bodies = sent.map { String(decoding: $0.body, as: UTF8.self) }
         let hook = bodies.first { $0.contains("\"version\":\"4\"") } ?? ""
-        let words = [
+        let expected = [
             "\"alertname\":\"AMServerTest\"", "\"severity\":\"page\"", "\"x\":\"a=b\"",
             "\"summary\":\"mine\"",
             "\"amserver_test\":\"\(TestAlert.text)\"", "\"status\":\"firing\"", "\"receiver\":\"team\"",
         ]
-        #expect(words.filter { !hook.contains($0) } == [] && bodies.contains { $0.contains("own words") })
+        #expect(expected.filter { !hook.contains($0) } == [] && bodies.contains { $0.contains("own words") })
     }
 
     @Test func `a dry run sends nothing and shows no secret`() async {

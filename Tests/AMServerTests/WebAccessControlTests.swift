@@ -16,21 +16,21 @@ import Testing
             ("RequireAndVerifyClientCert", .requireAndVerifyClientCert),
         ] as [(String, ServerTLS.ClientAuth)])
     func `each client_auth_type selects its policy`(name: String, policy: ServerTLS.ClientAuth) throws {
-        let folder = TestFolder()
-        folder.write("web.yml", "tls_server_config: {cert: c, key: k, client_auth_type: \(name)}")
-        let accessControl = try WebAccessControl(path: folder.path + "/web.yml") { _ in }
+        let directory = TestDirectory()
+        directory.write("web.yml", "tls_server_config: {cert: c, key: k, client_auth_type: \(name)}")
+        let accessControl = try WebAccessControl(path: directory.path + "/web.yml") { _ in }
         #expect(try accessControl.tls().get().clientAuth == policy)
     }
 
     @Test func `each change of the TLS settings applies to the next connection`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         let names = "client_auth_type: RequireAnyClientCert, client_allowed_sans: "
         let changes = [
             "", "\(names)[a, b]", "\(names)[b, b]", "\(names)[]", "client_auth_type: RequestClientCert",
             "min_version: TLS13", "max_version: TLS12", "curve_preferences: [CurveP256]",
             "cipher_suites: [TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256]", "",
         ]
-        let path = folder.path + "/web.yml"
+        let path = directory.path + "/web.yml"
         func write(_ change: String) {
             let text = "tls_server_config: {cert: c, key: k, \(change)}"
             // The file is changed in place, as some editors and scripts do: within one tick of the file

@@ -8,14 +8,14 @@ import Testing
     private static let moments = [Timestamp(seconds: 1_768_000_000), Timestamp(seconds: 1_781_000_000)]
 
     /// A directory with these files of the system only.
-    private static func folder(with names: [String]) throws -> TestFolder {
-        let folder = TestFolder()
+    private static func directory(with names: [String]) throws -> TestDirectory {
+        let directory = TestDirectory()
         for name in names {
             let parts = name.split(separator: "/")
-            for depth in 1..<parts.count { folder.makeFolder(parts[..<depth].joined(separator: "/")) }
-            folder.write(name, try SystemFile.read(system + name, limit: 1 << 20))
+            for depth in 1..<parts.count { directory.makeDirectory(parts[..<depth].joined(separator: "/")) }
+            directory.write(name, try SystemFile.read(system + name, limit: 1 << 20))
         }
-        return folder
+        return directory
     }
 
     @Test func `every name of tzdata works where only the zones of regions have files`() throws {
@@ -24,8 +24,8 @@ import Testing
         let lines = text.split(separator: "\n").map { $0.split(separator: " ").map(String.init) }
         let zones = lines.filter { $0.first == "Z" && $0[1] != "Factory" }.map { $0[1] }
         let names = zones + lines.filter { $0.first == "L" }.map { $0[2] }
-        let folder = try Self.folder(with: zones.filter { $0.contains("/") } + ["tzdata.zi"])
-        let (sparse, whole) = (ZoneFiles.database(folders: [folder.path + "/"]), ZoneFiles.database())
+        let directory = try Self.directory(with: zones.filter { $0.contains("/") } + ["tzdata.zi"])
+        let (sparse, whole) = (ZoneFiles.database(directories: [directory.path + "/"]), ZoneFiles.database())
         let wrong = try names.filter { name in
             let (found, expected) = (try sparse.zone(named: name), try whole.zone(named: name))
             return found.name != name
@@ -33,17 +33,17 @@ import Testing
         }
         #expect(Set(names).isSuperset(of: ["Asia/Calcutta", "US/Eastern", "Europe/Kiev", "EST5EDT", "CET"]))
         #expect(wrong == [])
-        withExtendedLifetime(folder) {}
+        withExtendedLifetime(directory) {}
     }
 
     @Test func `links are followed through links, but not in a circle, and a file goes first`() throws {
-        let folder = try Self.folder(with: ["Asia/Tokyo", "Asia/Kolkata"])
-        folder.write(
+        let directory = try Self.directory(with: ["Asia/Tokyo", "Asia/Kolkata"])
+        directory.write(
             "tzdata.zi", "L Asia/Tokyo Old\nL Old Older\nL A B\nL B A\nL\nL Asia/Tokyo Asia/Kolkata\n")
-        let zones = ZoneFiles.database(folders: [folder.path + "/"])
+        let zones = ZoneFiles.database(directories: [directory.path + "/"])
         #expect(try zones.zone(named: "Older").offset(at: Self.moments[0]) == 9 * 3600)
         #expect(try zones.zone(named: "Asia/Kolkata").offset(at: Self.moments[0]) == 19_800)
         #expect(throws: TimeError.self) { try zones.zone(named: "A") }
-        withExtendedLifetime(folder) {}
+        withExtendedLifetime(directory) {}
     }
 }

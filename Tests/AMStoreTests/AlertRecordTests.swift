@@ -8,7 +8,7 @@ import Testing
 
 /// What changes of alerts cost, and what is left of them after damage.
 @Suite(.exclusive) struct AlertRecordTests {
-    private let folder = TestFolder()
+    private let directory = TestDirectory()
 
     /// The alerts of a Kubernetes cluster, and the changes that an engine writes for them.
     private struct Sender {
@@ -65,7 +65,7 @@ import Testing
     {
         var options = JournalOptions()
         options.recentPages = 6
-        let journal = try folder.open(options)
+        let journal = try directory.open(options)
         var sender = Sender()
         try journal.commit(sender.post(0..<256))
         let whole = sender.contents.alerts.values.reduce(0) { $0 + $1.body.bytes.count }
@@ -81,10 +81,10 @@ import Testing
         #expect(try journal.load() == sender.contents)
     }
 
-    @Test func `records of new alerts keep their place among the changes of their partition`() throws {
+    @Test func `records of new alerts keep their position among the changes of their partition`() throws {
         var options = JournalOptions()
         options.recentPages = 8
-        let journal = try folder.open(options)
+        let journal = try directory.open(options)
         var sender = Sender()
         // The last ones lie in two partitions.
         for start in stride(from: 24, to: 1100, by: 64) as StrideTo<UInt32> {
@@ -98,7 +98,7 @@ import Testing
     }
 
     @Test func `the end of a flush writes one page, and groups are returned by number`() throws {
-        let journal = try folder.open()
+        let journal = try directory.open()
         var random = RandomChanges(seed: 62)
         func group(_ number: UInt64) -> Change {
             .group(
@@ -123,7 +123,7 @@ import Testing
     @Test func `the records of a journal that is never quiet stay bounded`() throws {
         var options = JournalOptions()
         (options.recentPages, options.foldBytes) = (2, 1000)
-        let journal = try folder.open(options)
+        let journal = try directory.open(options)
         var sender = Sender()
         try journal.commit(sender.post(0..<40))
         var (largest, folds) = (0, 0)
@@ -141,14 +141,14 @@ import Testing
     }
 
     @Test func `a start finds the later of the times in the node's row and in the recent pages`() throws {
-        var journal = try folder.open()
+        var journal = try directory.open()
         // The clock may have been set back.
         for (second, hasAlerts) in [(9, true), (8, false), (7, true), (6, true), (5, false)]
             as [(Int64, Bool)]
         {
             try journal.commit((hasAlerts ? Change.alerts(0..<1) : []) + [.alive(Timestamp(seconds: second))])
             journal.close()
-            journal = try folder.open()
+            journal = try directory.open()
             try journal.probe()
             #expect(try journal.load().aliveAt == Timestamp(seconds: second))
         }
@@ -161,13 +161,13 @@ import Testing
         if !inRecentPages { options.recentPages = 0 }
         for batch in batches {
             // After a restart, the journal goes on with a new page.
-            let journal = try folder.open(options)
+            let journal = try directory.open(options)
             try journal.commit(batch)
             journal.close()
         }
         let change = inRecentPages ? "recent SET page" : "record SET entries"
-        OpeningTests.sql(folder, "UPDATE \(change) = x'00' WHERE id = 1")
-        return try folder.recovered()
+        OpeningTests.sql(directory, "UPDATE \(change) = x'00' WHERE id = 1")
+        return try directory.recovered()
     }
 
     @Test(arguments: [false, true])
@@ -208,23 +208,23 @@ import Testing
     @Test func `pages of an earlier round do not count when the first page is lost`() throws {
         var options = JournalOptions()
         options.recentPages = 8
-        let journal = try folder.open(options)
+        let journal = try directory.open(options)
         var sender = Sender()
         repeat { try journal.commit(sender.post(0..<40)) } while !journal.state.recent.isEmpty
         journal.close()
-        OpeningTests.sql(folder, "UPDATE recent SET page = x'00' WHERE id = 0")
-        #expect(try folder.recovered() == sender.contents)
+        OpeningTests.sql(directory, "UPDATE recent SET page = x'00' WHERE id = 0")
+        #expect(try directory.recovered() == sender.contents)
     }
 
     @Test func `the estimate of a state is close to the size of its file`() throws {
         var sender = Sender()
         let changes = sender.post(0..<2500)
-        let journal = try folder.open()
+        let journal = try directory.open()
         try journal.rewrite { put in put(changes) }
         var random = RandomChanges(seed: 1)
-        let empty = TestFolder()
+        let empty = TestDirectory()
         try empty.open().close()
-        let taken = folder.read("amserver.db").count - empty.read("amserver.db").count
+        let taken = directory.read("amserver.db").count - empty.read("amserver.db").count
         let estimate = StateSize.ofRecords(count: 2500) { take in
             for slot in 0..<2500 as Range<UInt32> {
                 take(slot) { sender.contents.alerts[AlertSlot(rawValue: slot)] ?? random.row() }

@@ -9,8 +9,8 @@ import Testing
 @testable import AMStore
 
 @Suite(.exclusive) struct BackupTests {
-    private let storage = TestFolder()
-    private let outside = TestFolder()
+    private let storage = TestDirectory()
+    private let outside = TestDirectory()
     private var target: String { outside.path + "/backup" }
 
     /// A journal with more than two pieces of a copy, and what it holds.
@@ -43,7 +43,7 @@ import Testing
     }
 
     private func rejection(_ backup: Backup, _ target: String) -> String {
-        do throws(FileFailure) { _ = try backup.write(toFolder: target) } catch { return error.text }
+        do throws(FileFailure) { _ = try backup.write(toDirectory: target) } catch { return error.text }
         return ""
     }
 
@@ -64,8 +64,8 @@ import Testing
             for change in changes { state.apply(change) }
             states.append(state)
         }
-        let report = try backup.write(toFolder: target)
-        #expect(TestFolder.names(target) == ["amserver.db", "amserver.db-wal", "nflog", "silences"])
+        let report = try backup.write(toDirectory: target)
+        #expect(TestDirectory.names(target) == ["amserver.db", "amserver.db-wal", "nflog", "silences"])
         let isLatest = try restored() == states.last
         #expect(isLatest)
         #expect(report.alerts == 30)
@@ -84,7 +84,7 @@ import Testing
             pieces += 1
             if pieces == 1 { #expect(throws: Never.self) { try journal.checkpoint() } }
         }
-        _ = try backup.write(toFolder: target)
+        _ = try backup.write(toDirectory: target)
         let isWhole = try restored() == state
         #expect(isWhole)
         journal.close()
@@ -125,7 +125,7 @@ import Testing
     }
 
     @Test func `the history starts no checkpoint during a hold, which ends by itself`() throws {
-        let file = try HistoryFile(folder: storage.path, node: "", HistoryOptions())
+        let file = try HistoryFile(directory: storage.path, node: "", HistoryOptions())
         let node = NodeEvent(hasJoined: true, name: .noise(600_000, seed: 1), address: "")
         let now = SystemClock.wall()
         try file.append([EventBatch([.node(node)], at: now)], at: now)
@@ -138,7 +138,7 @@ import Testing
         #expect(storage.read("history.db").count > 600_000)
     }
 
-    @Test func `a target that exists or lies in the storage folder is refused by name`() throws {
+    @Test func `a target that exists or lies in the storage directory is refused by name`() throws {
         try filled().0.close()
         let (backup, before) = (try Backup(of: storage.path), storage.names)
         symlink(storage.path, outside.path + "/link")
@@ -167,25 +167,30 @@ import Testing
     @Test func `a damaged history is backed up as far as it can be read`() throws {
         try filled().0.close()
         let now = SystemClock.wall()
-        let file = try HistoryFile(folder: storage.path, node: "", HistoryOptions())
+        let file = try HistoryFile(directory: storage.path, node: "", HistoryOptions())
         let node = NodeEvent(hasJoined: true, name: "soon damaged", address: "")
         try file.append([EventBatch([.node(node), .configuration(.loaded)], at: now)], at: now)
         try file.close()
         var bytes = storage.read("history.db")
         bytes[try #require(bytes.firstRange(of: Array("soon damaged".utf8))).lowerBound] ^= 1
         storage.write("history.db", bytes)
-        let report = try Backup(of: storage.path).write(toFolder: target)
+        let report = try Backup(of: storage.path).write(toDirectory: target)
         #expect(report.warnings.count == 1)
         #expect(
-            TestFolder.names(target).filter { $0.hasPrefix("history") } == ["history.db", "history.db-wal"])
-        let copy = try HistoryFile(folder: target, node: "", HistoryOptions())
+            TestDirectory.names(target).filter { $0.hasPrefix("history") } == [
+                "history.db", "history.db-wal",
+            ])
+        let copy = try HistoryFile(directory: target, node: "", HistoryOptions())
         let page = try copy.page(HistoryQuery(), at: now) { false }
         #expect(page.records.map(\.content) == [.config(.loaded)])
         #expect(page.missing != nil)
         #expect(copy.damaged.isEmpty)
     }
 
-    @Test func `an archive has the files of a folder, and is made in the first place that works`() throws {
+    @Test
+    func `an archive has the files of a directory, and is made in the first temporary directory that works`()
+        throws
+    {
         let (journal, state) = try filled()
         defer { journal.close() }
         storage.write("silences", [1, 2, 3])

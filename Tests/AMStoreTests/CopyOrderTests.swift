@@ -17,13 +17,13 @@ import Testing
 
     /// A writer that requests a copy after each commit, and records its reports.
     private static func writer(
-        _ layer: FaultLayer, _ folder: TestFolder, _ reported: ConditionLock<Reported>
+        _ layer: FaultLayer, _ directory: TestDirectory, _ reported: ConditionLock<Reported>
     ) throws -> JournalWriter {
         var options = JournalOptions()
         options.fileLayer = layer.name
         options.checkpointFrames = 1
         options.maxLogPages = 50
-        return try JournalWriter(folder.open(options)) { number, _ in
+        return try JournalWriter(directory.open(options)) { number, _ in
             reported.change { $0.number = number }
             _ = reported.wait { $0.isHeld ? nil : true }
         }
@@ -41,8 +41,8 @@ import Testing
     }
 
     @Test func `the writer's own copy waits for the end of a running one`() throws {
-        let (layer, folder, reported) = (FaultLayer("order"), TestFolder(), ConditionLock(Reported()))
-        let writer = try Self.writer(layer, folder, reported)
+        let (layer, directory, reported) = (FaultLayer("order"), TestDirectory(), ConditionLock(Reported()))
+        let writer = try Self.writer(layer, directory, reported)
         layer.setOpeningsBlocked(true)
         writer.submit([.alive(.epoch)], number: 1)
         let isBegun = layer.waitForOpening()
@@ -54,12 +54,14 @@ import Testing
         let after = writer.stats
         #expect(isBegun && isAwaited && before.checkpoints == 0 && before.checkpointFailures == 0)
         #expect(after.checkpoints == 2 && after.checkpointFailures == 0)
-        #expect(try folder.recovered() == JournalContents(Self.many() + [.alive(.epoch)]))
+        #expect(try directory.recovered() == JournalContents(Self.many() + [.alive(.epoch)]))
     }
 
     @Test func `no copy begins on a log without new pages`() throws {
-        let (layer, folder, reported) = (FaultLayer("nothing-new"), TestFolder(), ConditionLock(Reported()))
-        let writer = try Self.writer(layer, folder, reported)
+        let (layer, directory, reported) = (
+            FaultLayer("nothing-new"), TestDirectory(), ConditionLock(Reported())
+        )
+        let writer = try Self.writer(layer, directory, reported)
         layer.setOpeningsBlocked(true)
         writer.submit([.alive(.epoch)], number: 1)
         let isBegun = layer.waitForOpening()

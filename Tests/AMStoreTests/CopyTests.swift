@@ -9,8 +9,8 @@ import Testing
 
 /// Copies of a storage directory on top of earlier ones.
 @Suite(.exclusive) struct CopyTests {
-    private let source = TestFolder()
-    private let target = TestFolder()
+    private let source = TestDirectory()
+    private let target = TestDirectory()
 
     private static func silences(_ numbers: Range<Int>) -> [Change] { numbers.map { .silence(id: "s\($0)") } }
 
@@ -33,12 +33,12 @@ import Testing
     @Test(arguments: [true, false])
     func `it also wins over a replacement in the earlier copy`(isWritable: Bool) throws {
         let state = try copyWhileRunning()
-        let other = TestFolder()
+        let other = TestDirectory()
         try other.open().close()
         target.write(SQLiteJournal.newName, other.read(SQLiteJournal.fileName))
         source.copyAll(to: target)
         let backup = other.path + "/backup"
-        #expect(try Backup(of: target.path).write(toFolder: backup).silences == 400)
+        #expect(try Backup(of: target.path).write(toDirectory: backup).silences == 400)
         if !isWritable { target.blockWrites() }
         let journal = try target.start()
         defer { journal.close() }
@@ -61,13 +61,13 @@ import Testing
 
     @Test func `the copy of a closed history wins over an earlier copy`() throws {
         let now = SystemClock.wall()
-        let file = try HistoryFile(folder: source.path, node: "", HistoryOptions())
+        let file = try HistoryFile(directory: source.path, node: "", HistoryOptions())
         try file.append([EventBatch([.configuration(.loaded)], at: now)], at: now)
         source.copyAll(to: target)
         try file.append([EventBatch([.configuration(.failed)], at: now)], at: now)
         try file.close()
         source.copyAll(to: target)
-        let copy = try HistoryFile(folder: target.path, node: "", HistoryOptions())
+        let copy = try HistoryFile(directory: target.path, node: "", HistoryOptions())
         #expect(try copy.page(HistoryQuery(), at: now) { false }.records.count == 2)
     }
 }

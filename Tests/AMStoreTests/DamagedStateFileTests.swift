@@ -32,14 +32,14 @@ import Testing
 
     /// The damage and the silences that a restart finds in a file with these bytes.
     private static func found(_ bytes: [UInt8]) -> (damage: SnapshotFiles.Damage?, ids: [String]) {
-        let folder = TestFolder()
-        folder.write("silences", bytes)
-        let found = SnapshotFiles(directory: folder.path).read(known: SnapshotFileStamps(), at: now)
+        let directory = TestDirectory()
+        directory.write("silences", bytes)
+        let found = SnapshotFiles(directory: directory.path).read(known: SnapshotFileStamps(), at: now)
         let ids = found?.state.silences.map(\.id) ?? []
         guard let damage = found?.damages.first else { return (nil, ids) }
         // A damaged file exists unchanged under its new name, and is not read again.
-        let isKept = folder.read(damage.aside ?? "") == bytes && !folder.names.contains("silences")
-        let again = SnapshotFiles(directory: folder.path).read(known: SnapshotFileStamps(), at: now)
+        let isKept = directory.read(damage.aside ?? "") == bytes && !directory.names.contains("silences")
+        let again = SnapshotFiles(directory: directory.path).read(known: SnapshotFileStamps(), at: now)
         return isKept && again == nil && damage.kept == ids.count ? (damage, ids) : (nil, ["not set aside"])
     }
 
@@ -77,10 +77,10 @@ import Testing
         }
         var wrong: [String] = []
         for (number, bytes) in garbage.enumerated() {
-            let places = [bytes + head + tail, head + bytes + tail, head + tail + bytes]
-            for (place, file) in places.enumerated() {
+            let files = [bytes + head + tail, head + bytes + tail, head + tail + bytes]
+            for (index, file) in files.enumerated() {
                 let (damage, kept) = Self.found(file)
-                if damage == nil || kept != ids { wrong.append("\(number) at \(place): \(kept.count)") }
+                if damage == nil || kept != ids { wrong.append("\(number) at \(index): \(kept.count)") }
             }
             let over = head.dropLast(min(20, bytes.count)) + bytes.prefix(20) + tail
             let (damage, kept) = Self.found(Array(over))
@@ -111,31 +111,32 @@ import Testing
 
     @Test func `the notification log is recovered in the same way`() throws {
         let entries = Self.entries(12)
-        let folder = TestFolder()
+        let directory = TestDirectory()
         let bytes = Array("garbage".utf8) + ClusterCodec.encode(entries) + [0x80]
-        folder.write("nflog", bytes)
-        let found = SnapshotFiles(directory: folder.path).read(known: SnapshotFileStamps(), at: Self.now)
+        directory.write("nflog", bytes)
+        let found = SnapshotFiles(directory: directory.path).read(known: SnapshotFileStamps(), at: Self.now)
         let damage = found?.damages.first
         #expect(found?.state.entries == entries && found?.files.entries == nil && damage?.name == "nflog")
         #expect(damage?.aside == "nflog.damaged-20261121T120108Z" && damage?.kept == 12 && damage?.lost == 2)
     }
 
-    @Test func `folders, pipes, broken links and files that are too large are set aside as well`() throws {
-        let folder = TestFolder()
-        mkdir(folder.path + "/nflog", 0o755)
-        symlink("silences", folder.path + "/silences")
-        let odd = SnapshotFiles(directory: folder.path).read(known: SnapshotFileStamps(), at: Self.now)
-        let names = folder.names
+    @Test func `directories, pipes, broken links and files that are too large are set aside as well`() throws
+    {
+        let directory = TestDirectory()
+        mkdir(directory.path + "/nflog", 0o755)
+        symlink("silences", directory.path + "/silences")
+        let odd = SnapshotFiles(directory: directory.path).read(known: SnapshotFileStamps(), at: Self.now)
+        let names = directory.names
         let silences = try Self.silences(5)
         let bytes = ClusterCodec.encode(silences)
-        folder.write("silences", bytes)
-        let large = SnapshotFiles(directory: folder.path, limit: bytes.count - 1).read(
+        directory.write("silences", bytes)
+        let large = SnapshotFiles(directory: directory.path, limit: bytes.count - 1).read(
             known: SnapshotFileStamps(), at: Self.now)
-        mkfifo(folder.path + "/nflog", 0o644)
-        let pipe = SnapshotFiles(directory: folder.path).read(known: SnapshotFileStamps(), at: Self.now)
-        folder.write("nflog", [])
-        let empty = SnapshotFiles(directory: folder.path).read(known: SnapshotFileStamps(), at: Self.now)
-        let texts = odd?.damages.map { $0.text.replacing(folder.path, with: "DIR") }
+        mkfifo(directory.path + "/nflog", 0o644)
+        let pipe = SnapshotFiles(directory: directory.path).read(known: SnapshotFileStamps(), at: Self.now)
+        directory.write("nflog", [])
+        let empty = SnapshotFiles(directory: directory.path).read(known: SnapshotFileStamps(), at: Self.now)
+        let texts = odd?.damages.map { $0.text.replacing(directory.path, with: "DIR") }
         #expect(
             texts == [
                 "read DIR/nflog: is a directory", "open DIR/silences: too many levels of symbolic links",
@@ -143,20 +144,20 @@ import Testing
         #expect(names == ["nflog.damaged-20261121T120108Z", "silences.damaged-20261121T120108Z"])
         #expect(large?.state.silences.count == 4)
         #expect(large?.damages.first?.aside == names[1] + "-2")
-        #expect(pipe?.damages.first?.text == "read \(folder.path)/nflog: not a regular file")
+        #expect(pipe?.damages.first?.text == "read \(directory.path)/nflog: not a regular file")
         #expect(empty?.names == ["nflog"])
         #expect(empty?.damages == [])
     }
 
     @Test func `a file that was never read is kept when it is replaced`() throws {
-        let folder = TestFolder()
-        let files = SnapshotFiles(directory: folder.path)
+        let directory = TestDirectory()
+        let files = SnapshotFiles(directory: directory.path)
         let none = try files.setAsideUnknown("silences", known: nil, at: Self.now)
         let mark = try files.write(try Self.silences(2))
         let known = try files.setAsideUnknown("silences", known: mark, at: Self.now)
         let bytes = ClusterCodec.encode(try Self.silences(3))
-        folder.write("silences", bytes)
+        directory.write("silences", bytes)
         let unknown = try files.setAsideUnknown("silences", known: mark, at: Self.now)
-        #expect(none == nil && known == nil && folder.read(unknown ?? "") == bytes)
+        #expect(none == nil && known == nil && directory.read(unknown ?? "") == bytes)
     }
 }

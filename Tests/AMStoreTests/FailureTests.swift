@@ -21,7 +21,7 @@ import Testing
     /// fail.
     /// - Returns: What went wrong, and how many commits failed.
     private static func rounds(_ layer: FaultLayer, _ code: Int32) throws -> (wrong: [String], failed: Int) {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         var options = JournalOptions()
         options.fileLayer = layer.name
         // The commits are larger than the cache, so they take many writes.
@@ -30,7 +30,7 @@ import Testing
         var wrong: [String] = []
         var budget = 0
         while budget < 500 {
-            let journal = try folder.open(options)
+            let journal = try directory.open(options)
             let before = try journal.load()
             var large = random.row()
             large.body = AlertBody(
@@ -45,10 +45,10 @@ import Testing
             layer.allowWrites()
             guard let text else { break }
             if journal.isHealthy { wrong.append("\(budget): reported as healthy") }
-            if !text.hasPrefix(folder.path + "/amserver.db: ") { wrong.append("\(budget): \(text)") }
+            if !text.hasPrefix(directory.path + "/amserver.db: ") { wrong.append("\(budget): \(text)") }
             if try journal.load() != before { wrong.append("\(budget): not rolled back") }
-            let other = TestFolder()
-            folder.copy(to: other)
+            let other = TestDirectory()
+            directory.copy(to: other)
             // A commit whose synchronization failed may still have reached the disk, but only completely.
             let killed = try other.recovered()
             if killed != before, killed != after { wrong.append("\(budget): torn") }
@@ -70,21 +70,21 @@ import Testing
     }
 
     @Test func `a commit that finds the disk full gives back the room that it took`() throws {
-        let (layer, folder) = (FaultLayer("rolled-back"), TestFolder())
-        let journal = try folder.open(layer.options)
-        let before = folder.read("amserver.db-wal")
+        let (layer, directory) = (FaultLayer("rolled-back"), TestDirectory())
+        let journal = try directory.open(layer.options)
+        let before = directory.read("amserver.db-wal")
         layer.intercept { call, _ in
             if case .write(_, let offset) = call, offset > before.count + 50_000 { SQLITE_FULL } else { nil }
         }
         #expect(throws: JournalFailure.self) { try journal.commit(Change.alerts(0..<500)) }
-        #expect(folder.read("amserver.db-wal") == before)
+        #expect(directory.read("amserver.db-wal") == before)
     }
 
     @Test func `a full disk is reported, and a smaller state can replace the old one`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         var options = JournalOptions()
         options.pageLimit = 200
-        let journal = try folder.open(options)
+        let journal = try directory.open(options)
         var slot: UInt32 = 0
         var text: String?
         while text == nil, slot < 100_000 {
@@ -93,7 +93,7 @@ import Testing
             if text == nil { slot += 50 }
         }
         let remedy = "the volume is full: free space on it or enlarge it"
-        #expect(text == "\(folder.path)/amserver.db: database or disk is full; \(remedy)")
+        #expect(text == "\(directory.path)/amserver.db: database or disk is full; \(remedy)")
         #expect(!journal.isHealthy)
         #expect(try journal.load().alerts.count == Int(slot))
         let anew: [Change] = [.startOver] + Change.alerts(0..<10)
@@ -103,10 +103,10 @@ import Testing
 
     @Test func `a probe fails while the disk does`() throws {
         let layer = FaultLayer("probe")
-        let folder = TestFolder()
+        let directory = TestDirectory()
         var options = JournalOptions()
         options.fileLayer = layer.name
-        let journal = try folder.open(options)
+        let journal = try directory.open(options)
         layer.failWrites(after: 0)
         let texts = (0..<3).map { _ in Self.failure { () throws(JournalFailure) in try journal.probe() } }
         layer.allowWrites()
@@ -119,8 +119,8 @@ import Testing
         let batch = Change.alerts(0..<20)
         var failed = 0
         while true {
-            let folder = TestFolder()
-            let journal = try folder.open(layer.options)
+            let directory = TestDirectory()
+            let journal = try directory.open(layer.options)
             try journal.commit(batch)
             layer.failWrites(after: failed)
             let text = Self.failure { () throws(JournalFailure) in try journal.checkpoint() }
@@ -130,8 +130,8 @@ import Testing
             #expect(throws: JournalFailure.self) { try journal.commit([.alive(.epoch)]) }
             #expect(throws: JournalFailure.self) { try journal.checkpoint() }
             journal.close()
-            #expect(!folder.read("amserver.db-wal").isEmpty)
-            #expect(try folder.recovered() == JournalContents(batch))
+            #expect(!directory.read("amserver.db-wal").isEmpty)
+            #expect(try directory.recovered() == JournalContents(batch))
         }
         #expect(failed > 10)
     }
@@ -139,10 +139,10 @@ import Testing
     @Test func `a failed synchronization of the checkpointer is reported without waiting for a commit`()
         throws
     {
-        let (layer, folder) = (FaultLayer("checkpointer"), TestFolder())
+        let (layer, directory) = (FaultLayer("checkpointer"), TestDirectory())
         var options = layer.options
         options.checkpointFrames = 1
-        let journal = try folder.open(options)
+        let journal = try directory.open(options)
         layer.intercept { call, path in
             if case .synchronize = call, path.hasSuffix(".db") { SQLITE_IOERR | 4 << 8 } else { nil }
         }

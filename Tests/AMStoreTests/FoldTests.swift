@@ -17,11 +17,11 @@ import Testing
 
     @Test(arguments: 0..<12 as Range<UInt64>)
     func `a restart restores the result of random changes`(seed: UInt64) throws {
-        let folder = TestFolder()
-        let other = TestFolder()
+        let directory = TestDirectory()
+        let other = TestDirectory()
         var random = RandomChanges(seed: seed)
         var expected = JournalContents()
-        var journal = try folder.open(Self.frequentFolds)
+        var journal = try directory.open(Self.frequentFolds)
         var wrong: [String] = []
         for step in 0..<60 {
             let batch = random.batch()
@@ -32,23 +32,23 @@ import Testing
             case 3: try journal.checkpoint()
             case 4:
                 journal.close()
-                journal = try folder.open(Self.frequentFolds)
+                journal = try directory.open(Self.frequentFolds)
             case 5:
-                folder.copy(to: other)
+                directory.copy(to: other)
                 if try other.recovered() != expected { wrong.append("step \(step): killed") }
             case 6, 7: if try journal.load() != expected { wrong.append("step \(step): loaded again") }
             default: break
             }
         }
         journal.close()
-        if try folder.recovered() != expected { wrong.append("at the end") }
+        if try directory.recovered() != expected { wrong.append("at the end") }
         #expect(wrong == [])
     }
 
     @Test func `a truncated log leaves the state after one of the commits`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         var random = RandomChanges(seed: 99)
-        let journal = try folder.open()
+        let journal = try directory.open()
         var states = [JournalContents()]
         for _ in 0..<12 {
             let batch = random.batch(upTo: 4)
@@ -57,14 +57,14 @@ import Testing
             for change in batch { next.apply(change) }
             states.append(next)
         }
-        let length = folder.read("amserver.db-wal").count
+        let length = directory.read("amserver.db-wal").count
         // The tables are in the log, too: a cut before their end leaves a new journal.
         var cuts = (0..<90).map { _ in random.number(0...length) }.sorted()
         cuts.append(length)
         var reached = 0
         for cut in cuts {
-            let other = TestFolder()
-            folder.copy(to: other, cut: cut)
+            let other = TestDirectory()
+            directory.copy(to: other, cut: cut)
             // Two commits may leave the same state.
             reached = try #require(states[reached...].firstIndex(of: try other.recovered()), "cut at \(cut)")
         }
@@ -74,16 +74,16 @@ import Testing
 
     /// Power fails while a commit overwrites pages of an earlier round: any of its sectors may be on disk.
     @Test func `a torn commit in a log that has started again leaves the state before or after it`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         var random = RandomChanges(seed: 98)
-        let journal = try folder.open()
+        let journal = try directory.open()
         for _ in 0..<20 { try journal.commit(random.batch()) }
         try journal.checkpoint()
         try journal.commit([.alive(.zero)])
         for _ in 0..<4 {
-            let (before, old) = (try journal.load(), folder.read("amserver.db-wal"))
+            let (before, old) = (try journal.load(), directory.read("amserver.db-wal"))
             try journal.commit(random.batch(upTo: 4))
-            let (after, new) = (try journal.load(), folder.read("amserver.db-wal"))
+            let (after, new) = (try journal.load(), directory.read("amserver.db-wal"))
             try #require(new.count == old.count)
             for lostOneIn in [1, 2, 10, 100] {
                 var torn = new
@@ -91,8 +91,8 @@ import Testing
                     let sector = start..<min(start + 512, new.count)
                     torn[sector] = old[sector]
                 }
-                let other = TestFolder()
-                folder.copy(to: other)
+                let other = TestDirectory()
+                directory.copy(to: other)
                 other.write("amserver.db-wal", torn)
                 #expect(try other.recovered() == (torn == new ? after : before))
             }
@@ -100,8 +100,8 @@ import Testing
     }
 
     @Test func `alerts, patches and refreshes keep their order within a commit and across commits`() throws {
-        let folder = TestFolder()
-        let journal = try folder.open()
+        let directory = TestDirectory()
+        let journal = try directory.open()
         var random = RandomChanges(seed: 5)
         var all: [Change] = []
         for _ in 0..<30 {
@@ -129,8 +129,8 @@ import Testing
     }
 
     @Test func `many alerts, refreshes and drops in one commit each`() throws {
-        let folder = TestFolder()
-        let journal = try folder.open(Self.frequentFolds)
+        let directory = TestDirectory()
+        let journal = try directory.open(Self.frequentFolds)
         var random = RandomChanges(seed: 7)
         let row = AlertRow(
             body: AlertBody(labels: ["a": "b"], annotations: [:], generatorURL: ""), times: random.times(),
@@ -157,18 +157,18 @@ import Testing
         let loaded = try journal.load()
         #expect(loaded == expected)
         try journal.checkpoint()
-        let pages = folder.read("amserver.db").count
+        let pages = directory.read("amserver.db").count
         let anew: [Change] = [.startOver, .alive(Timestamp(seconds: 10)), .alert(slot: 5, row)]
         try journal.commit(anew)
         while journal.isUpkeepDue { try journal.upkeep() }
         try journal.checkpoint()
         let last = try journal.load()
-        #expect(last == JournalContents(anew) && folder.read("amserver.db").count < pages / 10)
+        #expect(last == JournalContents(anew) && directory.read("amserver.db").count < pages / 10)
     }
 
     @Test func `a state that is written in pieces replaces the old one`() throws {
-        let folder = TestFolder()
-        let journal = try folder.open()
+        let directory = TestDirectory()
+        let journal = try directory.open()
         var random = RandomChanges(seed: 8)
         try journal.commit(random.batch())
         let pieces = (0..<20).map { _ in random.batch() }

@@ -21,11 +21,11 @@ extension HistoryTests {
             try file.append([EventBatch([event], at: now - .hours(2 * Int64(n)))], at: now)
         }
         try file.close()
-        return folder.read("history.db")
+        return directory.read("history.db")
     }
 
     private func storage(_ options: HistoryOptions = HistoryOptions()) -> HistoryStorage {
-        HistoryStorage(folder: StorageFolder(folder.path), node: "", options: options) { _ in }
+        HistoryStorage(directory: StorageDirectory(directory.path), node: "", options: options) { _ in }
     }
 
     private func everything(_ storage: inout HistoryStorage) throws -> (whole: Int, page: HistoryPage) {
@@ -37,12 +37,12 @@ extension HistoryTests {
     }
 
     @Test(arguments: [("key of r4", 4), ("pad6-", 6)])
-    func `a changed bit costs its block or list, and each search of that time says so`(place: String, n: Int)
+    func `a changed bit costs its block or list, and each search of that time says so`(marker: String, n: Int)
         throws
     {
         var bytes = try fill()
-        bytes[try #require(bytes.firstRange(of: Array(place.utf8))).lowerBound] ^= 1
-        folder.write("history.db", bytes)
+        bytes[try #require(bytes.firstRange(of: Array(marker.utf8))).lowerBound] ^= 1
+        directory.write("history.db", bytes)
         var storage = storage()
         let time = now - .hours(2 * Int64(n))
         for _ in 0..<2 {
@@ -64,7 +64,7 @@ extension HistoryTests {
         for number in 1..<sound.count / 4096 where number != 2 && number != 4 {
             var bytes = sound
             bytes.replaceSubrange(number * 4096..<(number + 1) * 4096, with: repeatElement(0, count: 4096))
-            folder.write("history.db", bytes)
+            directory.write("history.db", bytes)
             for _ in 0..<2 {
                 var storage = storage()
                 let isWritten = storage.write([EventBatch([.configuration(.loaded)], at: now)])
@@ -78,13 +78,14 @@ extension HistoryTests {
             }
         }
         #expect(fewest < Self.blockCount)
-        #expect(folder.names.count { $0.hasPrefix("history.db.damaged-") && !$0.hasSuffix("-wal") } <= 1)
+        #expect(directory.names.count { $0.hasPrefix("history.db.damaged-") && !$0.hasSuffix("-wal") } <= 1)
     }
 
     @Test(arguments: [true, false])
     func `a file that is cut or is no database says what it lacks`(isCut: Bool) throws {
         let sound = try fill()
-        folder.write("history.db", isCut ? Array(sound.prefix(sound.count * 3 / 4)) : Array(sound.reversed()))
+        directory.write(
+            "history.db", isCut ? Array(sound.prefix(sound.count * 3 / 4)) : Array(sound.reversed()))
         var storage = storage()
         let (whole, page) = try everything(&storage)
         #expect(isCut ? whole >= Self.blockCount / 2 : whole == 0)
@@ -99,12 +100,12 @@ extension HistoryTests {
     @Test(arguments: [true, false])
     func `a repair that was interrupted leaves one whole file`(isOldGone: Bool) throws {
         let sound = try fill()
-        folder.write("history.db.part", isOldGone ? sound : Array(sound.prefix(5000)))
-        if isOldGone { unlink(folder.path + "/history.db") }
+        directory.write("history.db.part", isOldGone ? sound : Array(sound.prefix(5000)))
+        if isOldGone { unlink(directory.path + "/history.db") }
         var storage = storage()
         let found = try everything(&storage)
         #expect(found.whole == Self.blockCount)
-        #expect(!folder.names.contains("history.db.part"))
+        #expect(!directory.names.contains("history.db.part"))
     }
 
     @Test func `a failure in a commit or a checkpoint is reported, and loses no written record`() throws {
@@ -118,7 +119,7 @@ extension HistoryTests {
         var storage = storage(options)
         func write(failingAfter allowed: Int) -> (isWritten: Bool, calls: Int) {
             storage.close()
-            StorageFolder(folder.path).remove(folder.names)
+            StorageDirectory(directory.path).remove(directory.names)
             _ = storage.write([])
             layer.failWrites(after: allowed)
             defer { layer.allowWrites() }
@@ -149,8 +150,8 @@ extension HistoryTests {
         var options = HistoryOptions()
         options.fileLayer = layer.name
         for allowed in [0, 1, 2, 4, 8, 16] {
-            StorageFolder(folder.path).remove(folder.names)
-            folder.write("history.db", sound)
+            StorageDirectory(directory.path).remove(directory.names)
+            directory.write("history.db", sound)
             var storage = storage(options)
             let left = ConditionLock(allowed)
             layer.intercept { call, _ in
@@ -167,7 +168,7 @@ extension HistoryTests {
             storage.close()
             #expect(whole == Self.blockCount && page.missing == nil, "after \(allowed)")
             #expect(
-                storage.stats.damaged == 0 && folder.names == ["history.db", "history.db-wal"],
+                storage.stats.damaged == 0 && directory.names == ["history.db", "history.db-wal"],
                 "after \(allowed)")
         }
     }
@@ -182,7 +183,7 @@ extension HistoryTests {
             storage.close()
             #expect(isWritten)
             #expect(found.whole == count)
-            #expect(folder.names == ["history.db", "history.db-wal"])
+            #expect(directory.names == ["history.db", "history.db-wal"])
         }
     }
 }

@@ -8,14 +8,14 @@ import Testing
 @testable import AMStore
 
 @Suite(.exclusive) struct HistoryTests {
-    let folder = TestFolder()
+    let directory = TestDirectory()
     let now = Timestamp(seconds: SystemClock.wall().seconds)
 
     func file(_ options: HistoryOptions = HistoryOptions()) throws -> HistoryFile {
-        try HistoryFile(folder: folder.path, node: "node", options)
+        try HistoryFile(directory: directory.path, node: "node", options)
     }
 
-    func history() -> History { History(folder: folder.path, node: "", HistoryOptions()) { _ in } }
+    func history() -> History { History(directory: directory.path, node: "", HistoryOptions()) { _ in } }
 
     var times: AlertTimes { AlertTimes(startsAt: now, endsAt: now + .hours(1), updatedAt: now) }
 
@@ -216,7 +216,7 @@ import Testing
             #expect(try !names(file).contains("first"))
             try file.close()
         }
-        #expect((options.maxBytes / 2...options.maxBytes).contains(folder.read("history.db").count))
+        #expect((options.maxBytes / 2...options.maxBytes).contains(directory.read("history.db").count))
     }
 
     @Test func `a queue that is full of alerts still takes notifications`() {
@@ -283,15 +283,15 @@ import Testing
         ("storage/history-1", 1_798_241_400), ("storage/history-2", 1_798_254_175),
         ("storage/history-3", 1_798_266_876), ("storage/history-4", 1_798_300_140),
     ])
-    func `a folder of an earlier format opens whole and takes new records`(saved: String, writtenAt: Int64)
+    func `a directory of an earlier format opens whole and takes new records`(saved: String, writtenAt: Int64)
         throws
     {
         for name in ["amserver.db", "history.db"] {
-            folder.write(name, try VectorFile.read("\(saved)/\(name)"))
+            directory.write(name, try VectorFile.read("\(saved)/\(name)"))
         }
         let then = Timestamp(seconds: writtenAt)
         let old = ["expired by ops", "created by ops", "db failed", "db delivered", "db1", "loaded"]
-        func words(_ file: HistoryFile, _ query: HistoryQuery = HistoryQuery()) throws -> [String] {
+        func summaries(_ file: HistoryFile, _ query: HistoryQuery = HistoryQuery()) throws -> [String] {
             try file.page(query, at: then) { false }.records.map { record in
                 switch record.content {
                 case .notification(let sent):
@@ -307,7 +307,7 @@ import Testing
         }
         do {
             let file = try file()
-            #expect(try words(file) == old)
+            #expect(try summaries(file) == old)
             let failed = notification("new", [["instance": "db1"]], failure: "no")
             try file.append([EventBatch([failed, .shift(shift("one", at: then))], at: then)], at: then)
             try file.close()
@@ -315,22 +315,23 @@ import Testing
         var failures = HistoryQuery()
         failures.isDelivered = false
         failures.matchers = [try Matcher(name: "instance", op: .equal, value: "db1")]
-        #expect(try words(file()) == ["one", "new failed"] + old)
-        #expect(try words(file(), failures) == ["new failed", "db failed"])
-        #expect(try folder.recovered().silences.count == 1)
+        #expect(try summaries(file()) == ["one", "new failed"] + old)
+        #expect(try summaries(file(), failures) == ["new failed", "db failed"])
+        #expect(try directory.recovered().silences.count == 1)
     }
 
     @Test func `the file of a newer version is left as it is`() throws {
-        try Database(path: folder.path + "/history.db").run("PRAGMA user_version = 6")
-        let (bytes, history) = (folder.read("history.db"), history())
-        #expect(throws: HistoryFailure(folder.path + "/history.db: a newer version wrote it, in format 6")) {
+        try Database(path: directory.path + "/history.db").run("PRAGMA user_version = 6")
+        let (bytes, history) = (directory.read("history.db"), history())
+        #expect(throws: HistoryFailure(directory.path + "/history.db: a newer version wrote it, in format 6"))
+        {
             try history.page(HistoryQuery()).get()
         }
         history.close()
-        #expect(folder.read("history.db") == bytes)
+        #expect(directory.read("history.db") == bytes)
     }
 
-    @Test func `records are counted while the folder is gone, and written when it is back`() throws {
+    @Test func `records are counted while the directory is gone, and written when it is back`() throws {
         let history = history()
         defer { history.close() }
         func write() -> Int? {
@@ -338,9 +339,9 @@ import Testing
             return try? history.page(HistoryQuery()).get().records.count
         }
         #expect(write() == 1)
-        folder.removeAll()
+        directory.removeAll()
         #expect(write() == nil && !history.stats.isHealthy)
-        mkdir(folder.path, 0o700)
+        mkdir(directory.path, 0o700)
         #expect(write() == 1 && history.stats.isHealthy && history.stats.dropped == 1)
     }
 }

@@ -60,36 +60,36 @@ import Testing
     @Test(arguments: 0..<8 as Range<UInt64>)
     func `nothing acknowledged is lost by a kill at any write`(seed: UInt64) throws {
         let layer = FaultLayer("kill-\(seed)")
-        var folder = TestFolder()
+        var directory = TestDirectory()
         var random = RandomChanges(seed: 100 + seed)
         var possible = [JournalContents()]
         for life in 0..<25 {
-            let journal = try folder.open(Self.options(layer))
+            let journal = try directory.open(Self.options(layer))
             let found = try journal.load()
             #expect(possible.contains(found), "life \(life)")
             layer.failWrites(
                 after: random.number(0...120), with: random.pick([SQLITE_FULL, SQLITE_IOERR | 3 << 8]))
             possible = Self.work(journal, from: found, &random)
             // The files on disk now are those that a kill leaves.
-            let left = TestFolder()
-            folder.copyAll(to: left)
+            let left = TestDirectory()
+            directory.copyAll(to: left)
             journal.close()
             layer.allowWrites()
-            folder = left
+            directory = left
         }
     }
 
     /// A directory with a journal that has one unreadable record, and the state without it.
-    private static func damaged() throws -> (TestFolder, JournalContents) {
-        let folder = TestFolder()
+    private static func damaged() throws -> (TestDirectory, JournalContents) {
+        let directory = TestDirectory()
         var random = RandomChanges(seed: 71)
-        let journal = try folder.open()
+        let journal = try directory.open()
         try journal.commit(Change.alerts(0..<130) + [.silence(random.silence())])
         var state = try journal.load()
         journal.close()
-        OpeningTests.sql(folder, "UPDATE record SET entries = x'01' WHERE id = 1")
+        OpeningTests.sql(directory, "UPDATE record SET entries = x'01' WHERE id = 1")
         for slot in 64..<128 as Range<AlertSlot> { state.alerts[slot] = nil }
-        return (folder, state)
+        return (directory, state)
     }
 
     @Test func `a kill during the replacement of a damaged file loses nothing readable`() throws {
@@ -98,14 +98,14 @@ import Testing
         var wrong: [String] = []
         var budget = 0
         while budget < 300 {
-            let folder = TestFolder()
-            source.copyAll(to: folder)
-            let journal = try folder.open(Self.options(layer))
+            let directory = TestDirectory()
+            source.copyAll(to: directory)
+            let journal = try directory.open(Self.options(layer))
             layer.failWrites(after: budget)
             let isLoaded = Self.isDone { () throws(JournalFailure) in _ = try journal.load() }
             let isDone = isLoaded && journal.failure == nil
-            let left = TestFolder()
-            folder.copyAll(to: left)
+            let left = TestDirectory()
+            directory.copyAll(to: left)
             journal.close()
             layer.allowWrites()
             if try left.recovered() != state { wrong.append("\(budget)") }
@@ -116,9 +116,9 @@ import Testing
     }
 
     @Test func `a kill between two renames loses nothing`() throws {
-        let (new, old) = (TestFolder(), TestFolder())
-        for (folder, second) in [(new, 1), (old, 2)] as [(TestFolder, Int64)] {
-            let journal = try folder.open()
+        let (new, old) = (TestDirectory(), TestDirectory())
+        for (directory, second) in [(new, 1), (old, 2)] as [(TestDirectory, Int64)] {
+            let journal = try directory.open()
             try journal.commit([.alive(Timestamp(seconds: second))])
             journal.close()
         }
@@ -126,16 +126,16 @@ import Testing
         let steps = ["amserver.db-wal", "amserver.db", "amserver.db.new"]
         var wrong: [String] = []
         for done in 0...steps.count {
-            let folder = TestFolder()
-            folder.write("amserver.db", old.read("amserver.db"))
-            folder.write("amserver.db-wal", [1, 2, 3])
-            folder.write("amserver.db.new", new.read("amserver.db"))
+            let directory = TestDirectory()
+            directory.write("amserver.db", old.read("amserver.db"))
+            directory.write("amserver.db-wal", [1, 2, 3])
+            directory.write("amserver.db.new", new.read("amserver.db"))
             for step in steps.prefix(done) {
                 let target = step.hasSuffix("new") ? "amserver.db" : "aside-" + step
-                rename(folder.path + "/" + step, folder.path + "/" + target)
+                rename(directory.path + "/" + step, directory.path + "/" + target)
             }
-            if try folder.recovered().aliveAt != Timestamp(seconds: 1) { wrong.append("\(done)") }
-            if folder.names.contains("amserver.db.new") { wrong.append("\(done): \(folder.names)") }
+            if try directory.recovered().aliveAt != Timestamp(seconds: 1) { wrong.append("\(done)") }
+            if directory.names.contains("amserver.db.new") { wrong.append("\(done): \(directory.names)") }
         }
         #expect(wrong == [])
     }

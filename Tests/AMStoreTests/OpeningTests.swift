@@ -19,16 +19,16 @@ import Testing
     }
 
     /// Runs SQL on the file through another connection.
-    static func sql(_ folder: TestFolder, _ text: String) {
+    static func sql(_ directory: TestDirectory, _ text: String) {
         var handle: OpaquePointer?
-        sqlite3_open(folder.path + "/amserver.db", &handle)
+        sqlite3_open(directory.path + "/amserver.db", &handle)
         sqlite3_exec(handle, text, nil, nil, nil)
         sqlite3_close(handle)
     }
 
     /// A closed journal with random content.
-    private static func filled(_ count: Int = 400) throws -> (TestFolder, JournalContents) {
-        let folder = TestFolder()
+    private static func filled(_ count: Int = 400) throws -> (TestDirectory, JournalContents) {
+        let directory = TestDirectory()
         var random = RandomChanges(seed: 21)
         let made = JournalContents((0..<count).map { _ in random.change() }.filter { $0 != .startOver })
         var changes = made.changes
@@ -36,12 +36,12 @@ import Testing
         let stamp = SnapshotFileStamps.Mark(
             size: 1, modifiedAt: .epoch, digest: Array(repeating: 1, count: 32))
         changes.append(.stateFiles(SnapshotFileStamps(silences: stamp, entries: stamp)))
-        let journal = try folder.open()
+        let journal = try directory.open()
         try journal.commit(changes)
         let recent = Change.alerts(200_000..<200_008)
         try journal.commit(recent)
         journal.close()
-        return (folder, JournalContents(changes + recent))
+        return (directory, JournalContents(changes + recent))
     }
 
     /// Whether a state contains only what another one contains.
@@ -52,42 +52,42 @@ import Testing
             && part.logEntries.allSatisfy { whole.logEntries[$0.key] == $0.value }
     }
 
-    @Test func `folders are created with their parents, and errors name them`() throws {
-        let folder = TestFolder()
-        folder.write("file", [])
+    @Test func `directories are created with their parents, and errors name them`() throws {
+        let directory = TestDirectory()
+        directory.write("file", [])
         let texts = ["/a/b/c/", "/a/b/c", "/file", "/file/x/y", "/a//b"].map {
-            Self.rejection(of: folder.path + $0)
+            Self.rejection(of: directory.path + $0)
         }
         #expect(
             texts == [
-                nil, nil, "mkdir \(folder.path)/file: not a directory",
-                "mkdir \(folder.path)/file: not a directory", nil,
+                nil, nil, "mkdir \(directory.path)/file: not a directory",
+                "mkdir \(directory.path)/file: not a directory", nil,
             ])
         #expect(Self.rejection(of: "/proc/amserver/x") == "mkdir /proc/amserver: no such file or directory")
     }
 
     @Test func `a closed journal has an empty log, and a new one is empty`() throws {
-        let folder = TestFolder()
-        let journal = try folder.open()
+        let directory = TestDirectory()
+        let journal = try directory.open()
         let state = try journal.load()
         journal.close()
         #expect(
             state == JournalContents()
-                && folder.names == ["amserver.db", "amserver.db-shm", "amserver.db-wal", "amserver.lock"])
-        #expect(folder.read("amserver.db-wal").isEmpty)
+                && directory.names == ["amserver.db", "amserver.db-shm", "amserver.db-wal", "amserver.lock"])
+        #expect(directory.read("amserver.db-wal").isEmpty)
         #expect(journal.takeNotices() == [] && journal.damagedFiles == 0)
     }
 
-    @Test func `two journals never share a folder`() throws {
-        let folder = TestFolder()
-        let journal = try folder.open()
-        let text = Self.rejection(of: folder.path)
+    @Test func `two journals never share a directory`() throws {
+        let directory = TestDirectory()
+        let journal = try directory.open()
+        let text = Self.rejection(of: directory.path)
         journal.close()
         #expect(
             text
-                == "\(folder.path) is in use by another process (pid \(getpid()) on host \(HostName.current()))"
+                == "\(directory.path) is in use by another process (pid \(getpid()) on host \(HostName.current()))"
         )
-        #expect(Self.rejection(of: folder.path) == nil)
+        #expect(Self.rejection(of: directory.path) == nil)
     }
 
     @Test(arguments: [
@@ -96,22 +96,23 @@ import Testing
         ("772\n", " (pid 772)"), ("", ""), ("node-a\n", ""),
     ])
     func `the error names the holder as far as the lock file does`(content: String, holder: String) throws {
-        let folder = TestFolder()
-        let journal = try folder.open()
+        let directory = TestDirectory()
+        let journal = try directory.open()
         defer { journal.close() }
-        folder.write("amserver.lock", Array(content.utf8))
-        #expect(Self.rejection(of: folder.path) == "\(folder.path) is in use by another process\(holder)")
+        directory.write("amserver.lock", Array(content.utf8))
+        #expect(
+            Self.rejection(of: directory.path) == "\(directory.path) is in use by another process\(holder)")
     }
 
     @Test func `a file of a newer version is refused and left alone`() throws {
-        let (folder, _) = try Self.filled()
-        Self.sql(folder, "PRAGMA user_version = 8")
-        let (before, names) = (folder.read("amserver.db"), folder.names)
-        let text = Self.rejection(of: folder.path)
+        let (directory, _) = try Self.filled()
+        Self.sql(directory, "PRAGMA user_version = 8")
+        let (before, names) = (directory.read("amserver.db"), directory.names)
+        let text = Self.rejection(of: directory.path)
         #expect(
-            text == "\(folder.path)/amserver.db was written by a newer version of AMServer "
+            text == "\(directory.path)/amserver.db was written by a newer version of AMServer "
                 + "(format 8, this one knows 7)")
-        #expect(folder.read("amserver.db") == before && folder.names == names)
+        #expect(directory.read("amserver.db") == before && directory.names == names)
     }
 
     @Test func `a file that is no journal is set aside unchanged, with its log`() throws {
@@ -120,42 +121,42 @@ import Testing
                 + Array(repeating: 7, count: 9000),
             Array("short".utf8),
             { () -> [UInt8] in
-                let other = TestFolder()
+                let other = TestDirectory()
                 Self.sql(other, "CREATE TABLE t(x); PRAGMA user_version = 9;")
                 return other.read("amserver.db")
             }(),
         ]
         var wrong: [String] = []
         for bytes in foreign {
-            let folder = TestFolder()
-            folder.write("amserver.db", bytes)
-            folder.write("amserver.db-wal", [1, 2, 3])
-            let journal = try folder.open()
+            let directory = TestDirectory()
+            directory.write("amserver.db", bytes)
+            directory.write("amserver.db-wal", [1, 2, 3])
+            let journal = try directory.open()
             let notices = journal.takeNotices()
             if try journal.load() != JournalContents() { wrong.append("not empty") }
             try journal.commit([.alive(.epoch)])
             let damaged = journal.damagedFiles
             journal.close()
             let aside = "amserver.db.damaged-20261121T120108Z"
-            if !folder.names.contains(aside) || folder.read(aside) != bytes || damaged != 1 {
-                wrong.append("\(folder.names)")
+            if !directory.names.contains(aside) || directory.read(aside) != bytes || damaged != 1 {
+                wrong.append("\(directory.names)")
             }
-            if notices.first?.fields.first != LogField("file", folder.path + "/" + aside) {
+            if notices.first?.fields.first != LogField("file", directory.path + "/" + aside) {
                 wrong.append("\(notices)")
             }
-            if try folder.recovered().aliveAt != .epoch { wrong.append("does not last") }
+            if try directory.recovered().aliveAt != .epoch { wrong.append("does not last") }
         }
         #expect(wrong == [])
     }
 
     @Test func `a second damaged file gets a name of its own`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         for _ in 0..<3 {
-            folder.write("amserver.db", Array(repeating: 0x41, count: 5000))
-            try folder.open().close()
+            directory.write("amserver.db", Array(repeating: 0x41, count: 5000))
+            try directory.open().close()
         }
         let name = "amserver.db.damaged-20261121T120108Z"
-        let kept = folder.names.filter {
+        let kept = directory.names.filter {
             $0.contains("damaged") && !$0.hasSuffix("-wal") && !$0.hasSuffix("-shm")
         }
         #expect(kept == [name, name + "-2", name + "-3"])
@@ -171,9 +172,9 @@ import Testing
         "UPDATE log SET name = id", "UPDATE node SET alive = x'00'", "DROP TABLE log",
     ])
     func `an unreadable row costs only that row`(damage: String) throws {
-        let (folder, whole) = try Self.filled()
-        Self.sql(folder, damage)
-        let journal = try folder.start()
+        let (directory, whole) = try Self.filled()
+        Self.sql(directory, damage)
+        let journal = try directory.start()
         let state = try journal.load()
         try #require(journal.failure == nil)
         let notices = journal.takeNotices()
@@ -182,14 +183,14 @@ import Testing
         #expect(state.alerts.count >= whole.alerts.count - 64)
         // Without them the snapshot files are merged.
         #expect(state.stateFiles == SnapshotFileStamps())
-        #expect(journal.damagedFiles == 1 && folder.names.contains { $0.contains("damaged") })
+        #expect(journal.damagedFiles == 1 && directory.names.contains { $0.contains("damaged") })
         journal.close()
-        #expect(try folder.recovered() == state)
+        #expect(try directory.recovered() == state)
     }
 
     @Test func `overwritten pages never trap, and never yield invented state`() throws {
-        let (folder, whole) = try Self.filled()
-        let bytes = folder.read("amserver.db")
+        let (directory, whole) = try Self.filled()
+        let bytes = directory.read("amserver.db")
         let pages = bytes.count / 4096
         var random = SeededRandom(seed: 17)
         var wrong: [String] = []
@@ -200,7 +201,7 @@ import Testing
             for at in page * 4096..<(page + 1) * 4096 {
                 broken[at] = round % 2 == 0 ? 0 : UInt8.random(in: 0...255, using: &random)
             }
-            let other = TestFolder()
+            let other = TestDirectory()
             other.write("amserver.db", broken)
             let journal = try other.start()
             let state = try journal.load()
@@ -214,11 +215,11 @@ import Testing
     }
 
     @Test func `a truncated file is damaged, and its readable rest is kept`() throws {
-        let (folder, whole) = try Self.filled()
-        let bytes = folder.read("amserver.db")
+        let (directory, whole) = try Self.filled()
+        let bytes = directory.read("amserver.db")
         var wrong: [String] = []
         for part in 1..<20 {
-            let other = TestFolder()
+            let other = TestDirectory()
             other.write("amserver.db", bytes.prefix(bytes.count * part / 20))
             let journal = try other.start()
             let state = try journal.load()
@@ -235,10 +236,10 @@ import Testing
         "UPDATE record SET entries = x'0909'", "UPDATE recent SET page = x'0909'", "DELETE FROM recent",
     ])
     func `damage that is found later is repaired by writing the state anew`(damage: String) throws {
-        let (folder, _) = try Self.filled()
-        let journal = try folder.open()
+        let (directory, _) = try Self.filled()
+        let journal = try directory.open()
         _ = try journal.load()
-        Self.sql(folder, damage)
+        Self.sql(directory, damage)
         var random = RandomChanges(seed: 2)
         let moved = Change.refresh(Array(repeating: .init(slot: 1, times: random.times()), count: 1000))
         var text: String?
@@ -255,6 +256,6 @@ import Testing
         let state = try journal.load()
         #expect(state == JournalContents(anew) && journal.damagedFiles == 1)
         journal.close()
-        #expect(try folder.recovered() == state)
+        #expect(try directory.recovered() == state)
     }
 }

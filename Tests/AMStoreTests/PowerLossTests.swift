@@ -24,13 +24,13 @@ import Testing
         private let path: String
         private var number: UInt64 = 0
 
-        init(_ folder: TestFolder, _ disk: VolatileDisk, _ options: JournalOptions) throws {
-            let journal = try SQLiteJournal.start(directory: folder.path, options: options, at: .epoch)
+        init(_ directory: TestDirectory, _ disk: VolatileDisk, _ options: JournalOptions) throws {
+            let journal = try SQLiteJournal.start(directory: directory.path, options: options, at: .epoch)
             _ = try journal.load()
-            path = folder.path + "/amserver.db"
+            path = directory.path + "/amserver.db"
             self.disk = disk
             writer = JournalWriter(journal) { number, result in
-                if case .success = result { disk.recordAnswered(Int(number / 100)) }
+                if case .success = result { disk.recordConfirmed(Int(number / 100)) }
             }
         }
 
@@ -74,11 +74,11 @@ import Testing
 
     /// The state that a restart finds in an image.
     private static func recover(_ image: VolatileDisk.Image, _ layer: FaultLayer) throws -> JournalContents {
-        let folder = TestFolder()
-        for (name, bytes) in image.files { folder.write(name, bytes) }
+        let directory = TestDirectory()
+        for (name, bytes) in image.files { directory.write(name, bytes) }
         var options = layer.options
         options.calls.synchronize = { _ in 0 }
-        return try folder.recovered(options)
+        return try directory.recovered(options)
     }
 
     @Test(arguments: [(seed: 1, hasMappings: true), (seed: 2, hasMappings: false)] as [(UInt64, Bool)])
@@ -91,21 +91,21 @@ import Testing
         (options.checkpointFrames, options.maxLogPages, options.keptLog) = (7, 9, 4)
         var failedCalls: Set<String> = []
         for call in 0... {
-            let (folder, disk) = (
-                TestFolder(), VolatileDisk(failingCall: call, seed: seed << 32 + UInt64(call))
+            let (directory, disk) = (
+                TestDirectory(), VolatileDisk(failingCall: call, seed: seed << 32 + UInt64(call))
             )
             layer.intercept { call, path in
                 if case .map = call, !hasMappings { SQLITE_IOERR | 21 << 8 } else { disk.take(call, path) }
             }
             options.calls = disk.calls
-            try Life(folder, disk, options).run(withReader: hasMappings)
+            try Life(directory, disk, options).run(withReader: hasMappings)
             for image in disk.images {
-                let isKept = Self.states[image.answered...].contains(try Self.recover(image, quick))
+                let isKept = Self.states[image.confirmed...].contains(try Self.recover(image, quick))
                 try #require(
-                    isKept, "call \(call), \(disk.failedCall ?? "none"), after answer \(image.answered)")
+                    isKept, "call \(call), \(disk.failedCall ?? "none"), after answer \(image.confirmed)")
             }
-            withExtendedLifetime(folder) {}
-            #expect(disk.images.last?.answered == Self.batches.count, "call \(call)")
+            withExtendedLifetime(directory) {}
+            #expect(disk.images.last?.confirmed == Self.batches.count, "call \(call)")
             guard let failed = disk.failedCall else { break }
             failedCalls.insert(failed)
         }

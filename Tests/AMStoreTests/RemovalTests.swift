@@ -11,41 +11,47 @@ import Testing
 /// acknowledged, and the whole state is written again.
 @Suite(.exclusive) struct RemovalTests {
     /// A change of a directory by another process, which has an older copy of it.
-    private typealias FolderChange = @Sendable (_ folder: TestFolder, _ copy: TestFolder) -> Void
+    private typealias DirectoryChange = @Sendable (_ directory: TestDirectory, _ copy: TestDirectory) -> Void
 
-    private static let folderChanges: [(name: String, run: FolderChange)] = [
-        ("all files removed", { folder, _ in for name in folder.names { unlink(folder.path + "/" + name) } }),
-        ("folder removed", { folder, _ in folder.removeAll() }),
-        ("folder renamed", { folder, copy in rename(folder.path, copy.path + "/moved") }),
-        ("file renamed", { folder, _ in rename(folder.path + "/amserver.db", folder.path + "/mine") }),
-        ("log removed", { folder, _ in unlink(folder.path + "/amserver.db-wal") }),
-        ("index removed", { folder, _ in unlink(folder.path + "/amserver.db-shm") }),
+    private static let directoryChanges: [(name: String, run: DirectoryChange)] = [
+        (
+            "all files removed",
+            { directory, _ in for name in directory.names { unlink(directory.path + "/" + name) } }
+        ),
+        ("folder removed", { directory, _ in directory.removeAll() }),
+        ("folder renamed", { directory, copy in rename(directory.path, copy.path + "/moved") }),
+        (
+            "file renamed",
+            { directory, _ in rename(directory.path + "/amserver.db", directory.path + "/mine") }
+        ),
+        ("log removed", { directory, _ in unlink(directory.path + "/amserver.db-wal") }),
+        ("index removed", { directory, _ in unlink(directory.path + "/amserver.db-shm") }),
         (
             "file replaced",
-            { folder, copy in rename(copy.path + "/amserver.db", folder.path + "/amserver.db") }
+            { directory, copy in rename(copy.path + "/amserver.db", directory.path + "/amserver.db") }
         ),
-        ("file copied over", { folder, copy in folder.write("amserver.db", copy.read("amserver.db")) }),
-        ("file emptied", { folder, _ in folder.write("amserver.db", []) }),
-        ("log emptied", { folder, _ in folder.write("amserver.db-wal", []) }),
-        ("index emptied", { folder, _ in folder.write("amserver.db-shm", []) }),
+        ("file copied over", { directory, copy in directory.write("amserver.db", copy.read("amserver.db")) }),
+        ("file emptied", { directory, _ in directory.write("amserver.db", []) }),
+        ("log emptied", { directory, _ in directory.write("amserver.db-wal", []) }),
+        ("index emptied", { directory, _ in directory.write("amserver.db-shm", []) }),
         (
             "log copied over",
-            { folder, copy in folder.write("amserver.db-wal", copy.read("amserver.db-wal")) }
+            { directory, copy in directory.write("amserver.db-wal", copy.read("amserver.db-wal")) }
         ),
     ]
 
     /// A journal with content in the file and in its log, and an older copy of the directory.
-    private static func begun(_ folder: TestFolder, _ copy: TestFolder) throws -> (
+    private static func begun(_ directory: TestDirectory, _ copy: TestDirectory) throws -> (
         SQLiteJournal, JournalContents
     ) {
         var random = RandomChanges(seed: 61)
-        let journal = try folder.open()
+        let journal = try directory.open()
         var state = JournalContents()
         for round in 0..<3 {
             let batch = (0..<100).map { _ in random.change() }
             try journal.commit(batch)
             for change in batch { state.apply(change) }
-            if round == 0 { folder.copy(to: copy) }
+            if round == 0 { directory.copy(to: copy) }
             if round == 1 { try journal.checkpoint() }
         }
         return (journal, state)
@@ -54,14 +60,14 @@ import Testing
     @Test func `an older copy over a log that has started again is detected, although it has the same size`()
         throws
     {
-        let folder = TestFolder()
-        let (journal, _) = try Self.begun(folder, TestFolder())
+        let directory = TestDirectory()
+        let (journal, _) = try Self.begun(directory, TestDirectory())
         try journal.checkpoint()
         try journal.commit([.alive(.zero)])
-        let older = folder.read("amserver.db-wal")
+        let older = directory.read("amserver.db-wal")
         try journal.commit([.alive(.epoch)])
-        #expect(folder.read("amserver.db-wal").count == older.count)
-        folder.write("amserver.db-wal", older)
+        #expect(directory.read("amserver.db-wal").count == older.count)
+        directory.write("amserver.db-wal", older)
         let failure = #expect(throws: JournalFailure.self) { try journal.commit([.alive(.zero)]) }
         #expect(failure?.needsWholeState == true)
     }
@@ -69,24 +75,24 @@ import Testing
     @Test(arguments: [false, true])
     func `an older file of the same size is detected, and a new time alone is no change`(isOlder: Bool) throws
     {
-        let folder = TestFolder()
-        let (journal, _) = try Self.begun(folder, TestFolder())
+        let directory = TestDirectory()
+        let (journal, _) = try Self.begun(directory, TestDirectory())
         try journal.checkpoint()
-        let older = folder.read("amserver.db")
+        let older = directory.read("amserver.db")
         try journal.commit([.alive(.epoch)])
         try journal.checkpoint()
-        #expect(folder.read("amserver.db").count == older.count)
-        if isOlder { folder.write("amserver.db", older) }
+        #expect(directory.read("amserver.db").count == older.count)
+        if isOlder { directory.write("amserver.db", older) }
         utimes(journal.path, [timeval(), timeval()])
         try? journal.commit([.alive(.zero)])
         #expect((journal.failure?.needsWholeState == true) == isOlder)
     }
 
-    @Test(arguments: folderChanges.map(\.name))
+    @Test(arguments: directoryChanges.map(\.name))
     func `removed and replaced files are detected and written anew`(name: String) throws {
-        let (folder, copy) = (TestFolder(), TestFolder())
-        let (journal, state) = try Self.begun(folder, copy)
-        for change in Self.folderChanges where change.name == name { change.run(folder, copy) }
+        let (directory, copy) = (TestDirectory(), TestDirectory())
+        let (journal, state) = try Self.begun(directory, copy)
+        for change in Self.directoryChanges where change.name == name { change.run(directory, copy) }
         var failure = JournalFailure(text: "acknowledged")
         do throws(JournalFailure) { try journal.commit([.alive(.zero)]) } catch { failure = error }
         try journal.probe()
@@ -94,8 +100,8 @@ import Testing
         after.apply(.alive(.zero))
         try journal.rewrite { put in put(after.changes) }
         // A kill from here on loses nothing.
-        let killed = TestFolder()
-        folder.copyAll(to: killed)
+        let killed = TestDirectory()
+        directory.copyAll(to: killed)
         let isWhole = try killed.recovered() == after
         let notices = journal.takeNotices()
         try journal.commit([.alive(.epoch)])
@@ -103,7 +109,7 @@ import Testing
         after.apply(.alive(.epoch))
         let isNoticed = failure.text.hasSuffix(" while in use") && failure.needsWholeState
         #expect(isNoticed && isWhole && notices.count == 1, "\(failure) \(notices)")
-        #expect(try folder.recovered() == after)
+        #expect(try directory.recovered() == after)
     }
 
     @Test(arguments: [false, true])
@@ -111,11 +117,11 @@ import Testing
         let layer = FaultLayer("removal-\(whenOpen)")
         var options = JournalOptions()
         options.fileLayer = layer.name
-        let folder = TestFolder()
-        let journal = try folder.open(options)
+        let directory = TestDirectory()
+        let journal = try directory.open(options)
         let state: [Change] = [.alive(.epoch), .dropGroup(number: 1)]
         try journal.commit(state)
-        folder.removeAll()
+        directory.removeAll()
         let removals = ConditionLock(0)
         layer.control.watch.withLock {
             $0 = { [path = journal.path] name, isOpen in
@@ -135,18 +141,18 @@ import Testing
                 isKept = true
             } catch {}
         }
-        let left = TestFolder()
-        folder.copyAll(to: left)
+        let left = TestDirectory()
+        directory.copyAll(to: left)
         journal.close()
         #expect(isKept && attempts == 4, "\(attempts)")
         #expect(try left.recovered() == JournalContents(state + [.alive(.zero)]))
     }
 
-    @Test func `a folder that another server uses meanwhile is left alone`() throws {
-        let (folder, copy) = (TestFolder(), TestFolder())
-        let (journal, _) = try Self.begun(folder, copy)
-        folder.removeAll()
-        let other = try folder.open()
+    @Test func `a directory that another server uses meanwhile is left alone`() throws {
+        let (directory, copy) = (TestDirectory(), TestDirectory())
+        let (journal, _) = try Self.begun(directory, copy)
+        directory.removeAll()
+        let other = try directory.open()
         try other.commit([.alive(.epoch)])
         var texts: [String] = []
         for _ in 0..<2 {
@@ -161,19 +167,19 @@ import Testing
         other.close()
         let inUse = texts.filter {
             $0
-                == "\(folder.path) is in use by another process (pid \(getpid()) on host \(HostName.current()))"
+                == "\(directory.path) is in use by another process (pid \(getpid()) on host \(HostName.current()))"
         }
         #expect(
             texts.count == 6 && inUse.count == 4 && state == JournalContents([.alive(.epoch)]), "\(texts)")
     }
 
     @Test func `copies of the log into the file do not count as changes by others`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         var options = JournalOptions()
         options.checkpointFrames = 3
         options.maxLogPages = 12
         let failures = ConditionLock(0)
-        let writer = try JournalWriter(folder.open(options)) { _, result in
+        let writer = try JournalWriter(directory.open(options)) { _, result in
             if case .failure = result { failures.change { $0 += 1 } }
         }
         var random = RandomChanges(seed: 62)
@@ -185,7 +191,7 @@ import Testing
         }
         writer.stop()
         #expect(failures.withLock { $0 } == 0 && writer.stats.damagedFiles == 0)
-        #expect(try folder.recovered() == JournalContents(all))
+        #expect(try directory.recovered() == JournalContents(all))
     }
 }
 

@@ -12,10 +12,10 @@ import Testing
     private static let silences = (0..<1000).map { Change.silence(id: "s\($0)") }
 
     /// Options with which the files in a directory cannot grow beyond the capacity.
-    private static func options(_ layer: FaultLayer, _ folder: TestFolder) -> JournalOptions {
-        let path = folder.path
+    private static func options(_ layer: FaultLayer, _ directory: TestDirectory) -> JournalOptions {
+        let path = directory.path
         let free: @Sendable () -> Int = {
-            max(0, TestFolder.names(path).reduce(capacity) { $0 - (FileMark(path + "/" + $1)?.size ?? 0) })
+            max(0, TestDirectory.names(path).reduce(capacity) { $0 - (FileMark(path + "/" + $1)?.size ?? 0) })
         }
         layer.intercept { call, path in
             guard case .write(let bytes, let offset) = call else { return nil }
@@ -51,9 +51,9 @@ import Testing
     func `it is written anew once enough alerts are gone, and not tried before`(left: Int, restarts: Bool)
         throws
     {
-        let (layer, folder) = (FaultLayer("room-\(left)-\(restarts)"), TestFolder())
-        let options = Self.options(layer, folder)
-        var journal = try folder.start(options)
+        let (layer, directory) = (FaultLayer("room-\(left)-\(restarts)"), TestDirectory())
+        let options = Self.options(layer, directory)
+        var journal = try directory.start(options)
         let count = try Self.fill(journal)
         let failure = #expect(throws: JournalFailure.self) {
             try journal.probe(for: Self.size(alerts: count))
@@ -61,7 +61,7 @@ import Testing
         #expect(failure?.text.hasSuffix("the volume is full: free space on it or enlarge it") == true)
         if restarts {
             journal.close()
-            journal = try folder.start(options)
+            journal = try directory.start(options)
             #expect(try journal.load().silences.count == Self.silences.count)
             try? journal.commit(Change.alerts(10_000..<15_000))
         }
@@ -71,40 +71,40 @@ import Testing
         try journal.rewrite { put in put(state) }
         try journal.commit([.silence(id: "new")])
         journal.close()
-        #expect(try folder.recovered() == JournalContents(state + [.silence(id: "new")]))
-        #expect(!folder.names.contains { $0.contains("damaged") })
+        #expect(try directory.recovered() == JournalContents(state + [.silence(id: "new")]))
+        #expect(!directory.names.contains { $0.contains("damaged") })
     }
 
     @Test(arguments: [(1024, false), (256, true)])
     func `a small state of alerts is written only with room for the whole log`(pages: Int, fits: Bool) throws
     {
-        let (layer, folder) = (FaultLayer("room-log-\(pages)"), TestFolder())
-        var options = Self.options(layer, folder)
+        let (layer, directory) = (FaultLayer("room-log-\(pages)"), TestDirectory())
+        var options = Self.options(layer, directory)
         options.maxLogPages = pages
-        let journal = try folder.start(options)
+        let journal = try directory.start(options)
         var size = StateSize()
         (size.alerts, size.partitions) = (100_000, 1)
         #expect(((try? journal.findRoom(for: size)) != nil) == fits)
     }
 
     @Test func `the old file stays if others have taken the reserve`() throws {
-        let (layer, folder) = (FaultLayer("room-taken"), TestFolder())
-        let journal = try folder.start(Self.options(layer, folder))
+        let (layer, directory) = (FaultLayer("room-taken"), TestDirectory())
+        let journal = try directory.start(Self.options(layer, directory))
         _ = try Self.fill(journal)
-        folder.write("other", repeatElement(0, count: Self.capacity))
+        directory.write("other", repeatElement(0, count: Self.capacity))
         #expect(throws: JournalFailure.self) { try journal.rewrite { put in put(Self.silences) } }
         journal.close()
-        #expect(try folder.recovered().silences.count == Self.silences.count)
+        #expect(try directory.recovered().silences.count == Self.silences.count)
     }
 
     @Test func `copies that a foreign checkpoint has caused give way to the journal`() throws {
-        let (layer, folder) = (FaultLayer("room-copies"), TestFolder())
-        let journal = try folder.start(Self.options(layer, folder))
+        let (layer, directory) = (FaultLayer("room-copies"), TestDirectory())
+        let journal = try directory.start(Self.options(layer, directory))
         let state = Self.silences + Change.alerts(0..<1000)
         try journal.commit(state)
         for round in 0..<6 {
             try journal.commit([.alive(Timestamp(seconds: Int64(round)))])
-            OpeningTests.sql(folder, "SELECT 1 FROM node; PRAGMA wal_checkpoint(TRUNCATE)")
+            OpeningTests.sql(directory, "SELECT 1 FROM node; PRAGMA wal_checkpoint(TRUNCATE)")
             #expect(throws: JournalFailure.self) { try journal.commit([.alive(.epoch)]) }
             try journal.probe(for: Self.size(alerts: 1000))
             try journal.rewrite { put in put(state) }
@@ -113,22 +113,22 @@ import Testing
     }
 
     @Test func `deleted rows are not overwritten, whatever the build of SQLite does`() throws {
-        let folder = TestFolder()
-        let journal = try folder.open()
+        let directory = TestDirectory()
+        let journal = try directory.open()
         #expect(try journal.database.integer("PRAGMA secure_delete") == 0)
         try journal.rewrite { _ in }
         #expect(try journal.database.integer("PRAGMA secure_delete") == 0)
-        withExtendedLifetime(folder) {}
+        withExtendedLifetime(directory) {}
     }
 
     @Test func `the reserve shrinks with the journal`() throws {
-        let folder = TestFolder()
-        let journal = try folder.open()
+        let directory = TestDirectory()
+        let journal = try directory.open()
         try journal.commit(Change.alerts(0..<3000))
         journal.keepReserve()
         #expect(journal.reserve.size > 200_000)
         try journal.rewrite { _ in }
         journal.keepReserve()
-        #expect(!folder.names.contains(Reserve.name))
+        #expect(!directory.names.contains(Reserve.name))
     }
 }

@@ -12,27 +12,27 @@ import Testing
         ("hash", "s2-034-bravo"), ("legacy", "legacy"),
     ]
 
-    private static func folder(_ entries: String, _ silences: String) throws -> TestFolder {
-        let folder = TestFolder()
-        folder.write("nflog", try VectorFile.read("gossip/snapshot-\(entries)-nflog.bin"))
-        folder.write("silences", try VectorFile.read("gossip/snapshot-\(silences)-silences.bin"))
-        return folder
+    private static func directory(_ entries: String, _ silences: String) throws -> TestDirectory {
+        let directory = TestDirectory()
+        directory.write("nflog", try VectorFile.read("gossip/snapshot-\(entries)-nflog.bin"))
+        directory.write("silences", try VectorFile.read("gossip/snapshot-\(silences)-silences.bin"))
+        return directory
     }
 
     @Test func `files of Alertmanager are read, and written with the same content`() throws {
         var wrong: [String] = []
         for (entries, silences) in Self.snapshots {
-            let folder = try Self.folder(entries, silences)
-            let before = folder.read("nflog") + folder.read("silences")
+            let directory = try Self.directory(entries, silences)
+            let before = directory.read("nflog") + directory.read("silences")
             guard
-                let found = SnapshotFiles(directory: folder.path + "/").read(
+                let found = SnapshotFiles(directory: directory.path + "/").read(
                     known: SnapshotFileStamps(), at: .epoch)
             else {
                 wrong.append("nothing found of \(entries)")
                 continue
             }
-            if folder.read("nflog") + folder.read("silences") != before { wrong.append("touched") }
-            let other = TestFolder()
+            if directory.read("nflog") + directory.read("silences") != before { wrong.append("touched") }
+            let other = TestDirectory()
             let files = SnapshotFiles(directory: other.path)
             let marks = SnapshotFileStamps(
                 silences: try files.write(found.state.silences.map { $0.silence() }),
@@ -50,22 +50,22 @@ import Testing
     }
 
     @Test func `a file is new until it is known, and again after a change`() throws {
-        let folder = try Self.folder("033-alpha", "033-alpha")
-        let files = SnapshotFiles(directory: folder.path)
+        let directory = try Self.directory("033-alpha", "033-alpha")
+        let files = SnapshotFiles(directory: directory.path)
         let first = files.read(known: SnapshotFileStamps(), at: .epoch)
         let known = first?.files ?? SnapshotFileStamps()
         let second = files.read(known: known, at: .epoch)
         // A copy with another modification time is the same file.
-        let bytes = folder.read("silences")
-        unlink(folder.path + "/silences")
-        folder.write("silences", bytes)
+        let bytes = directory.read("silences")
+        unlink(directory.path + "/silences")
+        directory.write("silences", bytes)
         let copied = files.read(known: known, at: .epoch)
-        folder.write("silences", try VectorFile.read("gossip/snapshot-034-alpha-silences.bin"))
+        directory.write("silences", try VectorFile.read("gossip/snapshot-034-alpha-silences.bin"))
         let other = files.read(known: known, at: .epoch)
-        unlink(folder.path + "/silences")
-        unlink(folder.path + "/nflog")
+        unlink(directory.path + "/silences")
+        unlink(directory.path + "/nflog")
         let gone = files.read(known: known, at: .epoch)
-        let nowhere = SnapshotFiles(directory: folder.path + "/none").read(
+        let nowhere = SnapshotFiles(directory: directory.path + "/none").read(
             known: SnapshotFileStamps(), at: .epoch)
         #expect(first?.names == ["nflog", "silences"])
         #expect(second == nil)
@@ -79,31 +79,31 @@ import Testing
     }
 
     @Test func `a failed write names the file and keeps the old one`() throws {
-        let folder = try Self.folder("033-alpha", "033-alpha")
-        let before = folder.read("silences")
-        mkdir(folder.path + "/silences.amserver-new", 0o755)
+        let directory = try Self.directory("033-alpha", "033-alpha")
+        let before = directory.read("silences")
+        mkdir(directory.path + "/silences.amserver-new", 0o755)
         var text = ""
         do throws(SnapshotFiles.Failure) {
-            _ = try SnapshotFiles(directory: folder.path).write([Silence]())
+            _ = try SnapshotFiles(directory: directory.path).write([Silence]())
         } catch {
             text = error.text
         }
         #expect(
-            text == "open \(folder.path)/silences.amserver-new: is a directory"
-                && folder.read("silences") == before)
+            text == "open \(directory.path)/silences.amserver-new: is a directory"
+                && directory.read("silences") == before)
     }
 
     @Test func `a journal of the first format is upgraded`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         var random = RandomChanges(seed: 51)
-        OpeningTests.sql(folder, try VectorFile.text("storage/version-1.sql"))
+        OpeningTests.sql(directory, try VectorFile.text("storage/version-1.sql"))
         let marks = random.stateFiles()
-        let again = try folder.open()
+        let again = try directory.open()
         let recovered = try again.load()
         try again.commit([.stateFiles(marks)])
         again.close()
         #expect(recovered.alerts.count == 2)
-        #expect(try folder.recovered().stateFiles == marks)
+        #expect(try directory.recovered().stateFiles == marks)
         #expect(again.damagedFiles == 0)
     }
 }

@@ -7,13 +7,13 @@ import Testing
 
 /// The count of startups after which the process soon crashed.
 @Suite(.exclusive) struct StartCountTests {
-    private let folder = TestFolder()
+    private let directory = TestDirectory()
 
     /// A process that starts at a minute, writes for so many minutes, and is killed or stops.
     /// - Returns: The short starts before it.
     private func run(at minute: Int64, for minutes: Int64 = 1, stops: Bool = false) throws -> Int {
         let start = Timestamp(seconds: 1_800_000_000) + .minutes(minute)
-        let journal = try SQLiteJournal.start(directory: folder.path, at: start)
+        let journal = try SQLiteJournal.start(directory: directory.path, at: start)
         let count = journal.countStart(lasting: .minutes(10))
         if minutes > 0 { try journal.commit([.alive(start + .minutes(minutes))]) }
         if !stops { journal.hasCountedStart = false }
@@ -34,13 +34,13 @@ import Testing
 
     @Test func `a command that opens the journal leaves the count as it is`() throws {
         _ = try run(at: 0)
-        try folder.open().close()
+        try directory.open().close()
         #expect(try run(at: 2) == 1)
     }
 
     @Test(arguments: ["", "3", "x y", "1 2 3", "9223372036854775807 9223372036854775807", "\u{0}\u{7F}"])
     func `a damaged file counts no start, and is replaced`(text: String) throws {
-        folder.write("amserver.starts", text.utf8)
+        directory.write("amserver.starts", text.utf8)
         #expect(try [run(at: 0), run(at: 2)] == [0, 1])
     }
 }

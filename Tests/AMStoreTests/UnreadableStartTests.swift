@@ -65,8 +65,8 @@ import Testing
     }
 
     /// A directory with the state, either closed cleanly or as a kill leaves it.
-    private static func filled(killed: Bool) throws -> TestFolder {
-        let (source, copy) = (TestFolder(), TestFolder())
+    private static func filled(killed: Bool) throws -> TestDirectory {
+        let (source, copy) = (TestDirectory(), TestDirectory())
         let journal = try source.open()
         try journal.commit(Array(state.dropLast()))
         try journal.checkpoint()
@@ -77,8 +77,8 @@ import Testing
     }
 
     /// Starts as a server does, which goes on with what it has got.
-    private static func start(_ folder: TestFolder, _ disk: Disk) throws -> (SQLiteJournal, [Change]) {
-        let journal = try folder.start(disk.options)
+    private static func start(_ directory: TestDirectory, _ disk: Disk) throws -> (SQLiteJournal, [Change]) {
+        let journal = try directory.start(disk.options)
         var memory: [Change] = []
         try? journal.load { memory.append($0) }
         return (journal, memory)
@@ -99,16 +99,16 @@ import Testing
     ) throws {
         let (disk, source) = (Disk("\(kind)-\(badReads)"), try Self.filled(killed: kind.killed))
         for goodReads in 0... {
-            let folder = TestFolder()
-            source.copyAll(to: folder)
+            let directory = TestDirectory()
+            source.copyAll(to: directory)
             disk.set(Disk.Fault(error: kind.error, goodReads: goodReads, badReads: badReads))
-            let (journal, memory) = try Self.start(folder, disk)
+            let (journal, memory) = try Self.start(directory, disk)
             let hasFailed = disk.fault.withLock { $0?.hasOccurred == true }
             disk.set(nil)
             try Self.recover(journal, memory)
             try #require(journal.damagedFiles == 0, "read \(goodReads)")
             try #require(
-                try folder.recovered(disk.options) == JournalContents(Self.state), "read \(goodReads)")
+                try directory.recovered(disk.options) == JournalContents(Self.state), "read \(goodReads)")
             if !hasFailed { break }
         }
     }
@@ -117,9 +117,9 @@ import Testing
     func `an error that does not lie in the file is waited out, however long it lasts`(
         error: Int32, failsOpening: Bool
     ) throws {
-        let (disk, folder) = (Disk("\(error)-at-\(failsOpening)"), try Self.filled(killed: true))
+        let (disk, directory) = (Disk("\(error)-at-\(failsOpening)"), try Self.filled(killed: true))
         disk.set(Disk.Fault(error: error, failsOpening: failsOpening))
-        let (journal, memory) = try Self.start(folder, disk)
+        let (journal, memory) = try Self.start(directory, disk)
         for _ in 0...Outage.maxBadReads {
             let failure = #expect(throws: JournalFailure.self) { try journal.probe() }
             #expect(failure?.text.contains(SystemError.text(error)) == true)
@@ -127,33 +127,33 @@ import Testing
         #expect(journal.isUnread)
         disk.set(nil)
         try Self.recover(journal, memory)
-        #expect(try folder.recovered() == JournalContents(Self.state))
+        #expect(try directory.recovered() == JournalContents(Self.state))
     }
 
     @Test func `a disk that neither reads nor writes is waited for, however long it fails`() throws {
-        let (disk, folder) = (Disk("dead"), try Self.filled(killed: false))
+        let (disk, directory) = (Disk("dead"), try Self.filled(killed: false))
         disk.set(Disk.Fault(error: EIO, failsWrites: true))
-        let (journal, memory) = try Self.start(folder, disk)
+        let (journal, memory) = try Self.start(directory, disk)
         for _ in 0...Outage.maxBadReads { #expect(throws: JournalFailure.self) { try journal.probe() } }
         disk.set(Disk.Fault(error: EIO))
         #expect(throws: JournalFailure.self) { try journal.probe() }
         disk.set(nil)
         try Self.recover(journal, memory)
         #expect(journal.damagedFiles == 0)
-        #expect(try folder.recovered() == JournalContents(Self.state))
+        #expect(try directory.recovered() == JournalContents(Self.state))
     }
 
     @Test func `a file that stays unreadable on a disk that writes is set aside in the end`() throws {
-        let (disk, folder) = (Disk("sector"), try Self.filled(killed: false))
-        let before = folder.read("amserver.db")
+        let (disk, directory) = (Disk("sector"), try Self.filled(killed: false))
+        let before = directory.read("amserver.db")
         disk.set(Disk.Fault(error: EIO))
-        let (journal, _) = try Self.start(folder, disk)
+        let (journal, _) = try Self.start(directory, disk)
         for _ in 1..<Outage.maxBadReads { #expect(throws: JournalFailure.self) { try journal.probe() } }
         try journal.probe()
         disk.set(nil)
         try journal.rewrite { put in put([.alive(.epoch)]) }
         #expect(journal.damagedFiles == 1)
-        #expect(folder.read("amserver.db.damaged-20261121T120108Z") == before)
+        #expect(directory.read("amserver.db.damaged-20261121T120108Z") == before)
     }
 
     @Test(arguments: [
@@ -163,10 +163,10 @@ import Testing
     func `a damaged file that cannot be replaced is read, and set aside later`(
         damage: String, silences: Int
     ) throws {
-        let (disk, folder) = (Disk(damage), try Self.filled(killed: false))
-        OpeningTests.sql(folder, damage)
+        let (disk, directory) = (Disk(damage), try Self.filled(killed: false))
+        OpeningTests.sql(directory, damage)
         disk.set(Disk.Fault(error: EIO, failsWrites: true, badReads: 0))
-        let journal = try folder.start(disk.options)
+        let journal = try directory.start(disk.options)
         var memory: [Change] = []
         // An export needs both: no error, and nothing left to read.
         try journal.load { memory.append($0) }
@@ -175,6 +175,6 @@ import Testing
         disk.set(nil)
         try Self.recover(journal, memory)
         #expect(journal.damagedFiles == 1)
-        #expect(try folder.recovered().silences.count == silences)
+        #expect(try directory.recovered().silences.count == silences)
     }
 }

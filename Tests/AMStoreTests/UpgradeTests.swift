@@ -10,10 +10,10 @@ import Testing
 
 @Suite(.exclusive) struct UpgradeTests {
     @Test(arguments: 1..<Schema.version)
-    func `a folder of an earlier version opens whole and takes new rows`(version: Int64) throws {
-        let folder = TestFolder()
-        OpeningTests.sql(folder, try VectorFile.text("storage/version-\(version).sql"))
-        let journal = try folder.open()
+    func `a directory of an earlier version opens whole and takes new rows`(version: Int64) throws {
+        let directory = TestDirectory()
+        OpeningTests.sql(directory, try VectorFile.text("storage/version-\(version).sql"))
+        let journal = try directory.open()
         var contents = try journal.load()
         var group = try #require(contents.groups[1])
         var entry = try #require(contents.logEntries.values.first)
@@ -38,15 +38,16 @@ import Testing
         try journal.commit(changes)
         journal.close()
         for change in changes { contents.apply(change) }
-        #expect(try folder.recovered() == contents && journal.damagedFiles == 0)
+        #expect(try directory.recovered() == contents && journal.damagedFiles == 0)
     }
 
     /// A directory of format 4, and its contents.
-    private static func earlier() throws -> (TestFolder, JournalContents) {
-        let (folder, copy) = (TestFolder(), TestFolder())
-        OpeningTests.sql(folder, try VectorFile.text("storage/version-4.sql") + "PRAGMA journal_mode = WAL")
-        folder.copyAll(to: copy)
-        return (folder, try copy.recovered())
+    private static func earlier() throws -> (TestDirectory, JournalContents) {
+        let (directory, copy) = (TestDirectory(), TestDirectory())
+        OpeningTests.sql(
+            directory, try VectorFile.text("storage/version-4.sql") + "PRAGMA journal_mode = WAL")
+        directory.copyAll(to: copy)
+        return (directory, try copy.recovered())
     }
 
     @Test func `an upgrade that fails at any write loses nothing, and the server starts`() throws {
@@ -54,12 +55,12 @@ import Testing
         let layer = FaultLayer("upgrade")
         var failed = 0
         for budget in stride(from: 0, to: 100, by: 3) {
-            let (folder, killed) = (TestFolder(), TestFolder())
-            source.copyAll(to: folder)
+            let (directory, killed) = (TestDirectory(), TestDirectory())
+            source.copyAll(to: directory)
             layer.failWrites(after: budget)
-            let journal = try folder.start(layer.options)
+            let journal = try directory.start(layer.options)
             #expect(try journal.load() == whole)
-            folder.copyAll(to: killed)
+            directory.copyAll(to: killed)
             #expect(try killed.recovered() == whole)
             if journal.isHealthy { break }
             failed += 1
@@ -71,8 +72,8 @@ import Testing
         let (source, whole) = try Self.earlier()
         let layer = FaultLayer("upgrade-read")
         for failing in 1... {
-            let (folder, reads) = (TestFolder(), ConditionLock(0))
-            source.copyAll(to: folder)
+            let (directory, reads) = (TestDirectory(), ConditionLock(0))
+            source.copyAll(to: directory)
             layer.intercept { call, path in
                 guard case .read = call, path.hasSuffix("/amserver.db") else { return nil }
                 let isFailing = reads.withLock { count in
@@ -83,22 +84,22 @@ import Testing
                 errno = ETIMEDOUT
                 return SQLITE_IOERR | 1 << 8
             }
-            try folder.start(layer.options).close()
-            #expect(try folder.recovered() == whole, "read \(failing)")
+            try directory.start(layer.options).close()
+            #expect(try directory.recovered() == whole, "read \(failing)")
             if reads.withLock({ $0 }) < failing { break }
         }
     }
 
     @Test func `a damaged row of an earlier version costs only that row`() throws {
-        let (folder, whole) = try Self.earlier()
+        let (directory, whole) = try Self.earlier()
         var expected = whole
-        OpeningTests.sql(folder, "UPDATE alert SET body = x'01' WHERE slot = 1")
+        OpeningTests.sql(directory, "UPDATE alert SET body = x'01' WHERE slot = 1")
         (expected.alerts[1], expected.stateFiles) = (nil, SnapshotFileStamps())
-        let journal = try folder.start()
+        let journal = try directory.start()
         #expect(try journal.load() == expected)
         #expect(journal.failure == nil)
         #expect(journal.damagedFiles == 1)
         journal.close()
-        #expect(try folder.recovered() == expected)
+        #expect(try directory.recovered() == expected)
     }
 }

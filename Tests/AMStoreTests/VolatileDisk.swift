@@ -12,7 +12,7 @@ final class VolatileDisk: Sendable {
     /// The files after a power loss, and the last change that had been acknowledged before it.
     struct Image: Sendable {
         var files: [String: [UInt8]]
-        var answered: Int
+        var confirmed: Int
     }
 
     private enum Edit {
@@ -50,7 +50,7 @@ final class VolatileDisk: Sendable {
         /// The number of calls that succeed before one fails. Negative after that failure.
         var callsLeft: Int
         var failedCall: String?
-        var answered = 0
+        var confirmed = 0
         var images: [Image] = []
 
         mutating func change(_ naming: Naming) {
@@ -80,7 +80,7 @@ final class VolatileDisk: Sendable {
             for naming in waitingNames where keepsSome && random.next() % 2 == 0 {
                 for (name, file) in naming { names[name] = file }
             }
-            var image = Image(files: [:], answered: answered)
+            var image = Image(files: [:], confirmed: confirmed)
             for (name, file) in names.sorted(by: { $0.key < $1.key }) {
                 var bytes = files[file].durable
                 for edit in files[file].waiting where keepsSome && random.next() % 2 == 0 {
@@ -102,7 +102,7 @@ final class VolatileDisk: Sendable {
     var failedCall: String? { state.withLock { $0.failedCall } }
     var images: [Image] { state.withLock { $0.images } }
 
-    func recordAnswered(_ number: Int) { state.withLock { $0.answered = number } }
+    func recordConfirmed(_ number: Int) { state.withLock { $0.confirmed = number } }
     func takeImage() { state.withLock { $0.takeImage() } }
 
     private static func name(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
@@ -158,10 +158,10 @@ final class VolatileDisk: Sendable {
         }
         calls.synchronize = { [state] descriptor in
             var status = stat()
-            let isFolder = fstat(descriptor, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
+            let isDirectory = fstat(descriptor, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
             return state.withLock { state in
-                if state.fails(isFolder ? "sync of the folder" : "sync") { return EIO }
-                if isFolder { (state.durableNames, state.waitingNames) = (state.names, []) }
+                if state.fails(isDirectory ? "sync of the folder" : "sync") { return EIO }
+                if isDirectory { (state.durableNames, state.waitingNames) = (state.names, []) }
                 return 0
             }
         }

@@ -13,21 +13,21 @@ import Testing
     private static let state = Change.alerts(0..<200) + (0..<200).map { Change.silence(id: "s\($0)") }
 
     /// A directory as a kill leaves it, with rows in the file and in the log.
-    private static func killed() throws -> TestFolder {
-        let (source, folder) = (TestFolder(), TestFolder())
+    private static func killed() throws -> TestDirectory {
+        let (source, directory) = (TestDirectory(), TestDirectory())
         let journal = try source.open()
         try journal.commit(Array(state.dropLast()))
         try journal.checkpoint()
         try journal.commit(Array(state.suffix(1)))
-        source.copy(to: folder)
-        return folder
+        source.copy(to: directory)
+        return directory
     }
 
     @Test(arguments: [LockingMode.exclusive, .unlocked])
     func `a volume without shared mappings or locks keeps everything, in a short log`(mode: LockingMode)
         throws
     {
-        let (layer, folder) = (FaultLayer("lacking-\(mode)"), try Self.killed())
+        let (layer, directory) = (FaultLayer("lacking-\(mode)"), try Self.killed())
         layer.intercept { call, _ in
             switch call {
             case .map: SQLITE_IOERR | 21 << 8
@@ -37,7 +37,7 @@ import Testing
         }
         var options = layer.options
         (options.checkpointFrames, options.maxLogPages) = (10, 20)
-        let journal = try SQLiteJournal.start(directory: folder.path, options: options, at: .epoch)
+        let journal = try SQLiteJournal.start(directory: directory.path, options: options, at: .epoch)
         let (found, foundMode) = (try journal.load(), journal.lockingMode)
         #expect(found == JournalContents(Self.state))
         #expect(foundMode == mode)
@@ -50,12 +50,12 @@ import Testing
         }
         writer.stop()
         #expect(writer.stats.failures + writer.stats.checkpointFailures == 0)
-        #expect(try folder.recovered(options) == JournalContents(Self.state + Change.alerts(1001..<1031)))
+        #expect(try directory.recovered(options) == JournalContents(Self.state + Change.alerts(1001..<1031)))
     }
 
     @Test func `files about which the volume says nothing for a while have not been removed`() throws {
-        let place = TestFolder()
-        let (data, away) = (place.path + "/data", place.path + "/away")
+        let parent = TestDirectory()
+        let (data, away) = (parent.path + "/data", parent.path + "/away")
         let journal = try SQLiteJournal.start(directory: data, at: .epoch).working()
         // A link to itself gives an error that is not "no such file", as a stale handle does.
         rename(data, away)
@@ -66,15 +66,15 @@ import Testing
         rename(away, data)
         try journal.commit([.alive(.epoch)])
         #expect(journal.isHealthy)
-        withExtendedLifetime(place) {}
+        withExtendedLifetime(parent) {}
     }
 
     @Test(arguments: [SQLITE_IOERR | 1 << 8, SQLITE_IOERR | 33 << 8])
     func `one failed read of a start or a commit is no damage`(code: Int32) throws {
         let (layer, source) = (FaultLayer("read-\(code)"), try Self.killed())
         for failing in 0... {
-            let folder = TestFolder()
-            source.copyAll(to: folder)
+            let directory = TestDirectory()
+            source.copyAll(to: directory)
             let left = ConditionLock(failing)
             layer.intercept { call, _ in
                 if case .synchronize = call { return SQLITE_OK }
@@ -83,20 +83,20 @@ import Testing
             }
             var options = layer.options
             (options.cacheKiB, options.calls.synchronize) = (40, { _ in 0 })
-            let journal = try folder.start(options)
+            let journal = try directory.start(options)
             var found = JournalContents()
             try journal.load { found.apply($0) }
             if journal.isHealthy { try journal.commit(Change.alerts(0..<1)) }
             try #require(found == JournalContents(Self.state), "read \(failing)")
             try #require(journal.damagedFiles == 0, "read \(failing)")
             journal.close()
-            withExtendedLifetime(folder) {}
+            withExtendedLifetime(directory) {}
             if left.withLock({ $0 >= 0 }) { break }
         }
     }
 
     @Test func `a page that cannot be read costs only its own rows`() throws {
-        let source = TestFolder()
+        let source = TestDirectory()
         let journal = try source.open()
         try journal.commit((0..<500).map { .silence(id: "s\($0)") })
         journal.close()
@@ -105,34 +105,35 @@ import Testing
         let leaves = stride(from: 16 * 4096, to: bytes.count, by: 4096).filter { bytes[$0] == 13 }
         #expect(leaves.count > 10)
         for start in leaves.prefix(10) {
-            let folder = TestFolder()
-            folder.write(
+            let directory = TestDirectory()
+            directory.write(
                 "amserver.db", bytes[..<start] + repeatElement(0, count: 4096) + bytes[(start + 4096)...])
-            #expect(try folder.recovered().silences.count == 500 - Int(bytes[start + 4]))
+            #expect(try directory.recovered().silences.count == 500 - Int(bytes[start + 4]))
         }
     }
 
     @Test(arguments: ["VACUUM INTO", "PRAGMA journal_mode = DELETE; PRAGMA page_size = 8192; VACUUM INTO"])
     func `a copy that is not in the mode with a log opens as healthy`(command: String) throws {
-        let (source, folder) = (try Self.killed(), TestFolder())
-        OpeningTests.sql(source, "\(command) '\(folder.path)/amserver.db'")
-        let journal = try folder.start()
+        let (source, directory) = (try Self.killed(), TestDirectory())
+        OpeningTests.sql(source, "\(command) '\(directory.path)/amserver.db'")
+        let journal = try directory.start()
         #expect(try journal.load() == JournalContents(Self.state))
         try journal.commit([.alive(.epoch)])
         try journal.commit([.alive(.zero)])
         #expect(journal.takeNotices().isEmpty)
-        withExtendedLifetime(folder) {}
+        withExtendedLifetime(directory) {}
     }
 
     @Test func `of the copies that are set aside, the first and the last two stay`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         for second in 0..<6 as Range<Int64> {
-            folder.write("amserver.db", repeatElement(0x41, count: 5000))
-            folder.write("amserver.db-wal", [1])
-            try SQLiteJournal.start(directory: folder.path, at: Timestamp(seconds: second)).working().close()
+            directory.write("amserver.db", repeatElement(0x41, count: 5000))
+            directory.write("amserver.db-wal", [1])
+            try SQLiteJournal.start(directory: directory.path, at: Timestamp(seconds: second)).working()
+                .close()
         }
         let kept = [0, 4, 5].map { "amserver.db.damaged-19700101T00000\($0)Z" }
-        let names = folder.names.filter { $0.contains("damaged") && !$0.hasSuffix("-shm") }
+        let names = directory.names.filter { $0.contains("damaged") && !$0.hasSuffix("-shm") }
         #expect(names == kept.flatMap { [$0, $0 + "-wal"] })
     }
 
@@ -140,29 +141,29 @@ import Testing
         (ENOSPC, "the volume is full"), (EDQUOT, "the volume is full"), (EROFS, "the volume is read-only"),
         (EPERM, "fsGroup"), (EIO, "the disk is failing"), (ESTALE, "mount it again"),
     ])
-    func `a folder that cannot be synchronized takes no commits, and the failure names the remedy`(
+    func `a directory that cannot be synchronized takes no commits, and the failure names the remedy`(
         code: Int32, remedy: String
     ) throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         var options = JournalOptions()
         options.calls.synchronize = { _ in code }
-        let text = try #require(try folder.start(options).failure?.text)
-        #expect(text.hasPrefix("sync \(folder.path): \(SystemError.text(code)); "))
+        let text = try #require(try directory.start(options).failure?.text)
+        #expect(text.hasPrefix("sync \(directory.path): \(SystemError.text(code)); "))
         #expect(text.contains(remedy))
     }
 
     @Test(arguments: [0, 1]) func `a failed synchronization of a snapshot file or its name is reported`(
         failing: Int
     ) {
-        let folder = TestFolder()
-        folder.write("silences", [1])
-        var files = SnapshotFiles(directory: folder.path)
+        let directory = TestDirectory()
+        directory.write("silences", [1])
+        var files = SnapshotFiles(directory: directory.path)
         let left = ConditionLock(failing)
         files.calls.synchronize = { _ in left.withLock { $0.countDown() } ? EIO : 0 }
         let failure = #expect(throws: SnapshotFiles.Failure.self) { try files.write([Silence]()) }
         #expect(failure?.isOfSync == true)
         #expect(failure?.written?.size == (failing == 0 ? nil : 0))
-        #expect(folder.read("silences") == (failing == 0 ? [1] : []))
+        #expect(directory.read("silences") == (failing == 0 ? [1] : []))
     }
 }
 

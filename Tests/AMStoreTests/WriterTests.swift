@@ -40,9 +40,9 @@ import Testing
     }
 
     @Test func `all submitted changes are reported in order and are on disk afterwards`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         let reported = Reported()
-        let writer = try JournalWriter(folder.open()) { reported.note($0, $1) }
+        let writer = try JournalWriter(directory.open()) { reported.note($0, $1) }
         var random = RandomChanges(seed: 41)
         var all: [Change] = []
         for number in 1...200 as ClosedRange<UInt64> {
@@ -54,15 +54,15 @@ import Testing
         #expect(
             reported.numbers == reported.numbers.sorted() && reported.durable == 200 && reported.refused == []
         )
-        #expect(try folder.recovered() == JournalContents(all))
+        #expect(try directory.recovered() == JournalContents(all))
         writer.submit([.alive(.epoch)], number: 201)
         #expect(reported.refused == [201])
     }
 
     @Test func `waiting batches are committed together`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         let reported = Reported(isBlocked: true)
-        let writer = try JournalWriter(folder.open()) { reported.note($0, $1) }
+        let writer = try JournalWriter(directory.open()) { reported.note($0, $1) }
         writer.submit([.alive(.epoch)], number: 1)
         reported.settle(1)
         for number in 2...50 as ClosedRange<UInt64> { writer.submit([.alive(.epoch)], number: number) }
@@ -74,11 +74,11 @@ import Testing
     }
 
     @Test func `changes that nobody waits for are written when somebody does, at a stop, or soon`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         let reported = Reported()
         var options = JournalOptions()
         options.unawaitedMilliseconds = 3_600_000
-        let writer = try JournalWriter(folder.open(options)) { reported.note($0, $1) }
+        let writer = try JournalWriter(directory.open(options)) { reported.note($0, $1) }
         for number in 1...3 as ClosedRange<UInt64> {
             writer.submit([.alive(.epoch)], number: number, waiters: 0)
         }
@@ -89,18 +89,18 @@ import Testing
         reported.settle(2)
         writer.submit([.alive(.epoch)], number: 6, waiters: 0)
         writer.stop()
-        let usual = try JournalWriter(folder.open()) { reported.note($0, $1) }
+        let usual = try JournalWriter(directory.open()) { reported.note($0, $1) }
         usual.submit([.alive(.epoch)], number: 7, waiters: 0)
         reported.settle(4)
         #expect(reported.numbers == [3, 5, 6, 7] && reported.refused == [])
     }
 
     @Test func `a caller waits only at the limit`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         let reported = Reported()
         var options = JournalOptions()
         options.waitingChanges = 10
-        let writer = try JournalWriter(folder.open(options)) { reported.note($0, $1) }
+        let writer = try JournalWriter(directory.open(options)) { reported.note($0, $1) }
         let many = (0..<100).map { Change.dropGroup(number: $0) }
         for number in 1...300 as ClosedRange<UInt64> {
             writer.submit(number % 10 == 0 ? many : [.dropGroup(number: 1)], number: number)
@@ -111,12 +111,12 @@ import Testing
 
     @Test func `after a failure all changes are refused until the state is written anew`() throws {
         let layer = FaultLayer("writer")
-        let folder = TestFolder()
+        let directory = TestDirectory()
         let reported = Reported()
         let probes = Mutex<[Bool]>([])
         var options = JournalOptions()
         options.fileLayer = layer.name
-        let writer = try JournalWriter(folder.open(options)) { reported.note($0, $1) }
+        let writer = try JournalWriter(directory.open(options)) { reported.note($0, $1) }
         let note: @Sendable (Result<Void, JournalFailure>) -> Void = { result in
             probes.withLock { $0.append((try? result.get()) != nil) }
         }
@@ -144,17 +144,17 @@ import Testing
             reported.refused == [2, 3, 4, 5] && reported.durable == 7
                 && probes.withLock { $0 } == [false, true])
         #expect(!isHealthy && writer.stats.isHealthy && writer.stats.failures == 3)
-        #expect(try folder.recovered() == JournalContents([.alive(Timestamp(seconds: 6))]))
+        #expect(try directory.recovered() == JournalContents([.alive(Timestamp(seconds: 6))]))
     }
 
     @Test func `the log is copied beside the commits and stays bounded`() throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         var options = JournalOptions()
         options.checkpointFrames = 20
         options.maxLogPages = 100
         options.foldBytes = 500
         let reported = Reported()
-        let writer = try JournalWriter(folder.open(options)) { reported.note($0, $1) }
+        let writer = try JournalWriter(directory.open(options)) { reported.note($0, $1) }
         var random = RandomChanges(seed: 42)
         let row = random.row()
         var all: [Change] = []
@@ -173,6 +173,6 @@ import Testing
         writer.stop()
         #expect(
             stats.checkpoints > 10 && stats.checkpointFailures == 0 && longest < 1000, "\(stats) \(longest)")
-        #expect(try folder.recovered() == JournalContents(all))
+        #expect(try directory.recovered() == JournalContents(all))
     }
 }

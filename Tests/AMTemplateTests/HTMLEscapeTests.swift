@@ -72,11 +72,11 @@ import Testing
     @Test func `invalid UTF-8 is kept except in values without quotes`() throws {
         let set = TemplateSet(functions: Self.functions)
         let value = TemplateValue.text(TemplateText([0x61, 0xFF, 0x3C, 0xE2, 0x80]))
-        let places = [
+        let contexts = [
             "<p>{{.}}", "<p title={{.}}>", "<a href=\"?{{.}}\">", "<script>'{{.}}'</script>",
             "<style>a{b:\"{{.}}\"}</style>",
         ]
-        let pages = try places.map {
+        let pages = try contexts.map {
             try set.compile($0, as: .html).render(value, at: Timestamp(seconds: 0)).bytes
         }
         let expected: [[UInt8]] = [

@@ -4,12 +4,12 @@ import Glibc
 import Testing
 
 @Suite struct ZoneTests {
-    private static let folder = "/usr/share/zoneinfo/"
+    private static let directory = "/usr/share/zoneinfo/"
 
     private static let database = ZoneDatabase { bytes(of: $0) }
 
     private static func bytes(of name: String) -> [UInt8]? {
-        guard let file = fopen(folder + name, "rb") else { return nil }
+        guard let file = fopen(directory + name, "rb") else { return nil }
         defer { fclose(file) }
         var chunk = [UInt8](repeating: 0, count: 65_536)
         let n = fread(&chunk, 1, chunk.count, file)

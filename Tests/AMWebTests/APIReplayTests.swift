@@ -27,14 +27,14 @@ struct APIReplay {
         for (i, step) in (scenario["steps"]?.array ?? []).enumerated() {
             if let text = step["write_config_before"]?.string { live.file = text }
             if let wait = step["wait_before_ms"]?.integer { live.pass(.milliseconds(Int64(wait))) }
-            let answer = live.answer(request(step, pattern))
+            let response = live.respond(request(step, pattern))
             if let clean = Self.cleanTarget(step) ?? Self.pageOfHead(step) {
                 // Alertmanager redirects or rejects, which fails for probes and clients that do not follow.
-                let wanted = live.answer(HTTPRequest("GET", clean))
-                if answer.status != 200 || answer.headers != wanted.headers {
+                let wanted = live.respond(HTTPRequest("GET", clean))
+                if response.status != 200 || response.headers != wanted.headers {
                     found.append("\(name) step \(i)")
                 }
-            } else if let difference = compare(answer, step, &pattern) {
+            } else if let difference = compare(response, step, &pattern) {
                 let target = step["request"]?["target"]?.string ?? ""
                 found.append("\(name) step \(i) \(target): \(difference)")
             }
@@ -50,9 +50,9 @@ struct APIReplay {
     /// Where Alertmanager redirects a GET because of an extra slash, or nil if it does not.
     private static func cleanTarget(_ step: JSONValue) -> String? {
         guard let target = step["request"]?["target"]?.string,
-            let place = step["response"]?["headers"]?["location"]?.string
+            let location = step["response"]?["headers"]?["location"]?.string
         else { return nil }
-        return target == "/" + place ? place : nil
+        return target == "/" + location ? location : nil
     }
 
     private func request(_ step: JSONValue, _ pattern: CapturedPattern) -> HTTPRequest {

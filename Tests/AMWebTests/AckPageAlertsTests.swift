@@ -19,7 +19,7 @@ struct AckPageAlertsTests {
     /// The page of the notification of some alerts, after one more has begun.
     private static func page(_ alerts: [String], isConfirmed: Bool = true) throws -> String {
         var (server, link) = try notified(alerts, isConfirmed: isConfirmed)
-        return text(server.answer(HTTPRequest("GET", link)))
+        return text(server.respond(HTTPRequest("GET", link)))
     }
 
     private static func notified(_ alerts: [String], isConfirmed: Bool = true) throws -> (
@@ -30,7 +30,7 @@ struct AckPageAlertsTests {
         let keys = try AckKeys(file: Array(String(repeating: "k", count: 32).utf8))
         settings.ackKeys = keys
         server.take(.reload(settings, generation: 0))
-        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: "[\(alerts.joined(separator: ","))]"))
+        _ = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: "[\(alerts.joined(separator: ","))]"))
         server.pass(.seconds(1))
         var link = ""
         for case .deliver(let sent) in server.effects {
@@ -38,7 +38,7 @@ struct AckPageAlertsTests {
             guard isConfirmed else { continue }
             server.take(.delivered(DeliveryOutcome(id: sent.id, result: .delivered(keep: nil), seconds: 0)))
         }
-        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: "[\(alert("later"))]"))
+        _ = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: "[\(alert("later"))]"))
         return (server, link)
     }
 
@@ -97,9 +97,9 @@ struct AckPageAlertsTests {
             server.pass(.seconds(1))
             var request = HTTPRequest("POST", link)
             request.body = Array(form.utf8)
-            _ = server.answer(request)
+            _ = server.respond(request)
             let silences = try JSONValue(
-                parsing: Array(text(server.answer(HTTPRequest("GET", "/api/v2/silences"))).utf8))
+                parsing: Array(text(server.respond(HTTPRequest("GET", "/api/v2/silences"))).utf8))
             return silences.array?.compactMap { $0["comment"]?.string } ?? []
         }
         #expect(try comments(after: "comment=" + String(repeating: "a", count: 201)) == [])

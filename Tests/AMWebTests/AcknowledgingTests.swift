@@ -12,7 +12,7 @@ struct AcknowledgingTests {
     /// A server that has notified of one alert.
     init() throws {
         server = try Self.emptyServer()
-        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: #"[{"labels":{"alertname":"A"}}]"#))
+        _ = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: #"[{"labels":{"alertname":"A"}}]"#))
         server.pass(.seconds(2))
         let keys = try #require(server.value.settings.ackKeys)
         for case .deliver(let sent) in server.effects {
@@ -40,23 +40,23 @@ struct AcknowledgingTests {
             {"matchers":[{"name":"alertname","value":"A","isRegex":false}],"comment":"c",\
             "createdBy":"on-call","startsAt":"2026-11-21T08:00:02Z","endsAt":"2026-11-21T09:00:00Z"\(more)}
             """
-        return server.answer(HTTPRequest("POST", "/api/v2/silences", json: body))
+        return server.respond(HTTPRequest("POST", "/api/v2/silences", json: body))
     }
 
     private mutating func acknowledge() -> HTTPResponse { post(#","annotations":{"amserver_ack":"true"}"#) }
 
     @Test mutating func `the holder of a link cannot act as a user of the proxy`() {
-        #expect(!text(server.answer(HTTPRequest("GET", link, [("X-User", "lead")]))).contains("lead<"))
+        #expect(!text(server.respond(HTTPRequest("GET", link, [("X-User", "lead")]))).contains("lead<"))
         var request = HTTPRequest("POST", link, [("X-User", "lead")])
         request.body = Array("createdBy=other".utf8)
-        _ = server.answer(request)
+        _ = server.respond(request)
         #expect(silences.map(\.createdBy) == ["other"])
     }
 
     @Test mutating func `a node that does not know the alerts says so, and its button fails`() throws {
         server = try Self.emptyServer()
         let (opened, pressed) = (
-            server.answer(HTTPRequest("GET", link)), server.answer(HTTPRequest("POST", link))
+            server.respond(HTTPRequest("GET", link)), server.respond(HTTPRequest("POST", link))
         )
         #expect(text(opened).contains("does not know these alerts"))
         #expect(!text(opened).contains("Resolved"))
@@ -80,11 +80,11 @@ struct AcknowledgingTests {
         let posted = acknowledge()
         let id = try #require(silences.first).id
         #expect(text(posted).contains(id))
-        let pressed = server.answer(HTTPRequest("POST", link))
+        let pressed = server.respond(HTTPRequest("POST", link))
         #expect(text(pressed).contains("would not survive a restart"))
-        for answer in [posted, pressed, server.answer(HTTPRequest("DELETE", "/api/v2/silence/" + id))] {
-            #expect(answer.status == 200)
-            #expect(answer.headers["Warning"]?.contains("would not survive a restart") == true)
+        for response in [posted, pressed, server.respond(HTTPRequest("DELETE", "/api/v2/silence/" + id))] {
+            #expect(response.status == 200)
+            #expect(response.headers["Warning"]?.contains("would not survive a restart") == true)
         }
     }
 }

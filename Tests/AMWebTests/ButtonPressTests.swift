@@ -26,7 +26,7 @@ struct ButtonPressTests {
         var settings = server.value.settings
         settings.ackKeys = .simulated
         server.take(.reload(settings, generation: 0))
-        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: #"[{"labels":{"alertname":"A"}}]"#))
+        _ = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: #"[{"labels":{"alertname":"A"}}]"#))
         server.pass(.seconds(2))
         for case .deliver(let sent) in server.effects {
             token = AckKeys.simulated.token(for: try #require(AckLink(sent, sentAt: server.now.wall)))
@@ -41,7 +41,7 @@ struct ButtonPressTests {
 
     private mutating func press(_ press: ButtonPress, after wait: GoDuration = .zero) -> String {
         switch press.decide(in: server.value.view(), at: server.now.wall + wait) {
-        case .answer(let result): return "\(result.kind): \(result.notice.title)"
+        case .respond(let result): return "\(result.kind): \(result.notice.title)"
         case .submit(let draft):
             let request = RequestID(number: 1_000)
             server.take(.setSilence(draft, request))
@@ -54,7 +54,7 @@ struct ButtonPressTests {
         #expect(press(ButtonPress(token: token, via: .telegram)) == "Acknowledged by team. " + advice)
         #expect(silences == ["team telegram"])
         server.pass(.seconds(1))
-        #expect(server.answer(HTTPRequest("POST", "/ack/" + token)).status == 200)
+        #expect(server.respond(HTTPRequest("POST", "/ack/" + token)).status == 200)
         #expect(silences == ["team link"])
         server.pass(.seconds(1))
         #expect(

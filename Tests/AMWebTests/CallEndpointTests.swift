@@ -25,7 +25,7 @@ struct CallEndpointTests {
         var settings = server.value.settings
         settings.ackKeys = .simulated
         server.take(.reload(settings, generation: 0))
-        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: #"[{"labels":{"alertname":"A"}}]"#))
+        _ = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: #"[{"labels":{"alertname":"A"}}]"#))
         server.pass(.seconds(2))
         for case .deliver(let sent) in server.effects {
             let token = AckKeys.simulated.token(for: try #require(AckLink(sent, sentAt: server.now.wall)))
@@ -39,7 +39,7 @@ struct CallEndpointTests {
     private mutating func press(_ form: String = "Digits=1", at other: String? = nil) -> String {
         var request = HTTPRequest("POST", other ?? path)
         request.body = Array(form.utf8)
-        let response = server.answer(request)
+        let response = server.respond(request)
         #expect(response.headers["Content-Type"] == "application/xml; charset=utf-8")
         return "\(response.status) "
             + text(response).replacing(#"<?xml version="1.0" encoding="UTF-8"?>"#, with: "")
@@ -67,17 +67,17 @@ struct CallEndpointTests {
 
     @Test mutating func `a wrong signature gets 403, and another method 405`() {
         for token in ["x", "a/b"] { #expect(press(at: "/ack/\(token)/call").hasPrefix("403 ")) }
-        let response = server.answer(HTTPRequest("GET", path))
+        let response = server.respond(HTTPRequest("GET", path))
         #expect(response.status == 405)
         #expect(response.headers["Allow"] == "POST")
-        #expect(server.answer(HTTPRequest("POST", path + "/")).status == 403)
+        #expect(server.respond(HTTPRequest("POST", path + "/")).status == 403)
         #expect(silences.isEmpty)
     }
 
-    @Test mutating func `every other answer is said with status 200`() throws {
+    @Test mutating func `every other response is said with status 200`() throws {
         #expect(press(at: "/ack/test/call").hasPrefix("200 <Response><Say>This was a test."))
         let end = #"[{"labels":{"alertname":"A"},"endsAt":"\#(server.now.wall.rfc3339Nano())"}]"#
-        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: end))
+        _ = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: end))
         #expect(press().hasPrefix("200 <Response><Say>Nothing fires any more."))
         server.pass(.hours(24))
         #expect(press().hasPrefix("200 <Response><Say>This call has expired."))

@@ -40,7 +40,7 @@ import Testing
     }
 
     private static func status(_ server: inout TestServer) -> String {
-        let text = text(server.answer(HTTPRequest("GET", "/api/v2/status")))
+        let text = text(server.respond(HTTPRequest("GET", "/api/v2/status")))
         // The configuration is between the parts to compare.
         let head = text.firstRange(of: ",\"config\"").map { text[..<$0.lowerBound] } ?? ""
         let tail = text.firstRange(of: "\"versionInfo\"").map { text[$0.lowerBound...] } ?? ""
@@ -65,7 +65,7 @@ import Testing
         var server = try Self.server([("alpha", 9095), ("alpha", 9097)])
         let status = Self.status(&server)
         let warning = "another node at 127.0.0.1:9097 has the name alpha of the one at 127.0.0.1:9095"
-        let page = text(server.answer(HTTPRequest("GET", "/metrics"))).split(separator: "\n")
+        let page = text(server.respond(HTTPRequest("GET", "/metrics"))).split(separator: "\n")
         #expect(
             status.hasSuffix("},\"warnings\":[\"\(warning)\"]}\n")
                 && page.contains("amserver_cluster_warnings 1"), "\(status)")
@@ -73,7 +73,8 @@ import Testing
 
     @Test func `the metrics show the cluster under Alertmanager's names`() throws {
         var server = try Self.server([("alpha", 9095)])
-        let page = text(server.answer(HTTPRequest("GET", "/metrics"))).split(separator: "\n").map(String.init)
+        let page = text(server.respond(HTTPRequest("GET", "/metrics"))).split(separator: "\n").map(
+            String.init)
         let wanted = [
             "alertmanager_cluster_enabled 1", "alertmanager_cluster_members 2",
             "amserver_cluster_lost_peers 0",
@@ -107,7 +108,7 @@ import Testing
 
     @Test func `a single node shows only that clustering is off`() throws {
         var server = try TestServer(file: Self.file)
-        let page = text(server.answer(HTTPRequest("GET", "/metrics"))).split(separator: "\n")
+        let page = text(server.respond(HTTPRequest("GET", "/metrics"))).split(separator: "\n")
         let shown = page.filter { $0.contains("cluster") || $0.contains("peer") || $0.contains("oversize") }
         #expect(shown.filter { !$0.hasPrefix("#") } == ["alertmanager_cluster_enabled 0"])
     }

@@ -67,7 +67,7 @@ struct EndpointTableTests {
     @Test func `a read-only server refuses all that changes silences or pages, and nothing else`() throws {
         var server = try TestServer("--web.read-only", "--web.ack-key-file")
         let refused = Endpoint.all.filter { endpoint in
-            let response = server.answer(Self.request(to: endpoint))
+            let response = server.respond(Self.request(to: endpoint))
             return response.status == 403 && text(response).contains("read-only")
         }
         #expect(
@@ -110,7 +110,7 @@ struct EndpointTableTests {
 
     @Test func `a link with another method gets a page that names the allowed ones`() throws {
         var server = try TestServer("--web.ack-key-file")
-        let response = server.answer(HTTPRequest("PUT", "/ack/x"))
+        let response = server.respond(HTTPRequest("PUT", "/ack/x"))
         #expect(response.status == 405)
         #expect(response.headers["Allow"] == "GET, HEAD, POST")
     }
@@ -119,7 +119,7 @@ struct EndpointTableTests {
         var server = try TestServer()
         let request = HTTPRequest("POST", "/ack/x")
         #expect(server.app.match(request).access == .user(.read))
-        #expect(server.answer(request).status == 404)
+        #expect(server.respond(request).status == 404)
     }
 }
 

@@ -25,7 +25,7 @@ struct EscalateEndpointTests {
         let alerts =
             (0..<60).map { #"{"labels":{"alertname":"Pod","severity":"warning","n":"\#($0)"}}"# }
             + [#"{"labels":{"alertname":"Rare","severity":"critical"}}"#]
-        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: "[\(alerts.joined(separator: ","))]"))
+        _ = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: "[\(alerts.joined(separator: ","))]"))
         server.pass(.seconds(2))
         for case .deliver(let sent) in server.effects {
             link =
@@ -37,11 +37,11 @@ struct EscalateEndpointTests {
     private mutating func post(form: String, to path: String) -> String {
         var request = HTTPRequest("POST", path)
         request.body = Array(form.utf8)
-        return text(server.answer(request))
+        return text(server.respond(request))
     }
 
     @Test mutating func `the page counts each name above its buttons`() throws {
-        let page = text(server.answer(HTTPRequest("GET", link)))
+        let page = text(server.respond(HTTPRequest("GET", link)))
         let top = try #require(page.split(separator: "<form").first)
         #expect(top.contains("<h1>Rare</h1>") && top.contains("<b>60</b> Pod (warning)"))
         #expect(page.contains("Escalating notifies two."))
@@ -73,11 +73,11 @@ struct EscalateEndpointTests {
 
     @Test mutating func `the API says whom it would wake, and keeps to that`() throws {
         let path = "/api/amserver/v1/alerts/escalate?filter=alertname=Rare"
-        let shown = text(server.answer(HTTPRequest("GET", path)))
+        let shown = text(server.respond(HTTPRequest("GET", path)))
         #expect(shown.contains(#"["two"],"escalatedBy":"","alreadyNotified":false"#))
         let shownAt = try #require(try JSONValue(parsing: Array(shown.utf8))["shownAt"]?.string)
         server.pass(.seconds(3_601))
-        let done = server.answer(
+        let done = server.respond(
             HTTPRequest("POST", path, json: #"{"createdBy":"me","shownAt":"\#(shownAt)"}"#))
         #expect(text(done).contains(#"["two"],"escalatedBy":"","alreadyNotified":true"#))
     }
@@ -88,11 +88,11 @@ struct EscalateEndpointTests {
         ("?fingerprint=1", "me", 409, "no firing alert matches"), ("", "me", 400, "filter or fingerprint"),
         ("?filter=alertname=Rare", " ", 400, "createdBy must be"),
     ])
-    mutating func `the API says what it did`(query: String, author: String, status: Int, words: String) {
-        let response = server.answer(
+    mutating func `the API says what it did`(query: String, author: String, status: Int, expected: String) {
+        let response = server.respond(
             HTTPRequest(
                 "POST", "/api/amserver/v1/alerts/escalate" + query, json: #"{"createdBy":"\#(author)"}"#))
-        #expect(response.status == status && text(response).contains(words), "\(text(response))")
+        #expect(response.status == status && text(response).contains(expected), "\(text(response))")
     }
 
     @Test func `a confined right covers only the team's alerts`() throws {

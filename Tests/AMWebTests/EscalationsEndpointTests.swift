@@ -26,11 +26,11 @@ import Testing
                 - name: phone
                   twilio_configs: [{to: '+12125550101'}, {to: '+12125550101', call: true, after: 5m}]
                 """)
-        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: #"[{"labels":{"alertname":"A"}}]"#))
+        _ = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: #"[{"labels":{"alertname":"A"}}]"#))
         server.pass(.seconds(2))
-        let chains = text(server.answer(HTTPRequest("GET", "/api/amserver/v1/escalations")))
+        let chains = text(server.respond(HTTPRequest("GET", "/api/amserver/v1/escalations")))
         #expect(chains.contains(#""index":0,"medium":"text message""#))
-        let explained = text(server.answer(HTTPRequest("GET", "/api/amserver/v1/explain")))
+        let explained = text(server.respond(HTTPRequest("GET", "/api/amserver/v1/explain")))
         #expect(explained.contains(#""integration":"twilio[1]","medium":"call""#))
     }
 
@@ -42,16 +42,16 @@ import Testing
     ])
     func `it lists the routes that page, with the receivers that they reach`(part: String) throws {
         var server = try TestServer(file: Self.file)
-        let body = text(server.answer(HTTPRequest("GET", "/api/amserver/v1/escalations")))
+        let body = text(server.respond(HTTPRequest("GET", "/api/amserver/v1/escalations")))
         #expect(body.contains(part), "\(body)")
     }
 
     @Test func `the explanation says when an integration with after is due`() throws {
         var server = try TestServer(file: Self.file)
         let alert = #"[{"labels":{"team":"db","severity":"page"},"endsAt":"2099-01-01T00:00:00Z"}]"#
-        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: alert))
+        _ = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: alert))
         server.pass(.seconds(15))
-        let body = text(server.answer(HTTPRequest("GET", "/api/amserver/v1/explain")))
+        let body = text(server.respond(HTTPRequest("GET", "/api/amserver/v1/explain")))
         let next =
             #""next":[{"receiver":"duty","member":"phone","integration":"webhook[1]","at":"2026-11-21T08:05:10"#
         #expect(body.contains(next), "\(body)")

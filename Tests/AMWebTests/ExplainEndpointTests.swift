@@ -18,16 +18,16 @@ import Testing
             {"labels":{"alertname":"B"}}]
             """
         let post = HTTPRequest("POST", "/am/api/v2/alerts", json: body)
-        let posted = server.answer(post).status
+        let posted = server.respond(post).status
         let target = "/am/api/amserver/v1/explain?filter=alertname%3D"
-        let answer = server.answer(HTTPRequest("GET", target + "A"))
-        let alert = text(server.answer(HTTPRequest("GET", "/am/api/v2/alerts?filter=alertname%3DA")))
+        let response = server.respond(HTTPRequest("GET", target + "A"))
+        let alert = text(server.respond(HTTPRequest("GET", "/am/api/v2/alerts?filter=alertname%3DA")))
         let head =
             "{\"alerts\":1,\"dueAt\":\"2026-11-21T08:00:10.500Z\",\"key\":\"{}/{team=\\\"db\\\"}:{alertname=\\\"A\\\"}\","
         let rest = "\"labels\":{\"alertname\":\"A\"},\"mutedBy\":"
-        #expect(posted == 200 && answer.headers["Content-Type"] == "application/json")
+        #expect(posted == 200 && response.headers["Content-Type"] == "application/json")
         #expect(
-            text(answer)
+            text(response)
                 == "[{\"alert\":" + alert.dropFirst().dropLast(2) + ",\"resolvable\":true,\"groups\":[" + head
                 + rest
                 + "[\"always\"],\"receiver\":\"db\",\"state\":\"unprocessed\",\"integrations\":["
@@ -47,10 +47,10 @@ import Testing
             options: EngineOptions(dispatchAt: server.now.steady), settings: server.value.settings,
             recovered: disk, randomSource: SeededRandom(seed: 1), now: server.now)
         let explain = HTTPRequest("GET", "/api/amserver/v1/explain")
-        #expect(text(server.answer(explain)).contains("\"unconfirmed\":true"))
-        #expect(text(server.answer(HTTPRequest("GET", "/api/amserver/v1/alerts"))).contains("unconfirmed"))
-        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: #"[{"labels":{"alertname":"A"}}]"#))
-        #expect(!text(server.answer(explain)).contains("unconfirmed"))
+        #expect(text(server.respond(explain)).contains("\"unconfirmed\":true"))
+        #expect(text(server.respond(HTTPRequest("GET", "/api/amserver/v1/alerts"))).contains("unconfirmed"))
+        _ = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: #"[{"labels":{"alertname":"A"}}]"#))
+        #expect(!text(server.respond(explain)).contains("unconfirmed"))
     }
 
     @Test func `invalid queries are rejected, and no alerts give an empty list`() throws {
@@ -62,9 +62,9 @@ import Testing
         ]
         var wrong: [String] = []
         for (method, query, status, start) in table {
-            let answer = server.answer(HTTPRequest(method, "/api/amserver/v1/explain" + query))
-            if answer.status != status || !text(answer).hasPrefix(start) {
-                wrong.append("\(query): \(answer.status) \(text(answer))")
+            let response = server.respond(HTTPRequest(method, "/api/amserver/v1/explain" + query))
+            if response.status != status || !text(response).hasPrefix(start) {
+                wrong.append("\(query): \(response.status) \(text(response))")
             }
         }
         #expect(wrong == [])

@@ -20,8 +20,8 @@ private let file = """
             {"name":"severity","value":"c.*","isRegex":true}],"startsAt":"2020-01-01T00:00:00Z",
             "endsAt":"2099-01-01T00:00:00Z","createdBy":"on-call","comment":"y"}
             """
-        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: alerts))
-        _ = server.answer(HTTPRequest("POST", "/api/v2/silences", json: silence))
+        _ = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: alerts))
+        _ = server.respond(HTTPRequest("POST", "/api/v2/silences", json: silence))
         server.pass(.seconds(1))
         return server
     }
@@ -33,9 +33,9 @@ private let file = """
     /// The response of each list to a query: the number of its elements, or the status.
     private static func counts(_ server: inout TestServer, _ query: String) throws -> [Int] {
         try lists.map { path in
-            let answer = server.answer(HTTPRequest("GET", "\(path)?\(query)"))
-            return answer.status == 200
-                ? try JSONValue(parsing: bytes(answer)).array?.count ?? -1 : answer.status
+            let response = server.respond(HTTPRequest("GET", "\(path)?\(query)"))
+            return response.status == 200
+                ? try JSONValue(parsing: bytes(response)).array?.count ?? -1 : response.status
         }
     }
 
@@ -60,7 +60,7 @@ private let file = """
             }
         }
         #expect(wrong.isEmpty, "\(wrong)")
-        let named = server.answer(HTTPRequest("GET", #"/api/v2/receivers?receiver_matchers={team="db"}"#))
+        let named = server.respond(HTTPRequest("GET", #"/api/v2/receivers?receiver_matchers={team="db"}"#))
         #expect(try JSONValue(parsing: bytes(named)).array?.count == 1)
     }
 
@@ -83,8 +83,8 @@ private let file = """
             }
         }
         #expect(wrong.isEmpty, "\(wrong)")
-        let receivers = server.answer(HTTPRequest("GET", "/api/v2/receivers?" + many))
-        let status = server.answer(HTTPRequest("GET", "/api/v2/status?%zz"))
+        let receivers = server.respond(HTTPRequest("GET", "/api/v2/receivers?" + many))
+        let status = server.respond(HTTPRequest("GET", "/api/v2/status?%zz"))
         #expect(
             receivers.status == 400 && status.status == 200
                 && text(receivers)

@@ -39,8 +39,8 @@ struct HeartbeatEndpointTests {
 
     @Test func `a job that can only fetch a URL beats too`() throws {
         var scene = try AccessScene(policy: Self.heartbeats)
-        let answer = scene.ask(Self.sender, "GET", Self.path + "/cron")
-        #expect(answer.status == 204 && answer.headers["Cache-Control"] == "no-store")
+        let response = scene.ask(Self.sender, "GET", Self.path + "/cron")
+        #expect(response.status == 204 && response.headers["Cache-Control"] == "no-store")
         #expect(Self.text(scene.ask(Self.reader, "GET", Self.path)).contains(#""cron","lastSeen":"2026"#))
     }
 

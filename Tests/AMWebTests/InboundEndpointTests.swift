@@ -22,7 +22,7 @@ struct InboundEndpointTests {
         let zones = ZoneDatabase { _ in nil }
         let loaded = try ConfigurationLoader<any Integration>(
             catalogue: .known, environment: DecodingEnvironment(dialect: .fallback, zones: zones)
-        ).load(Array(scene.server.file.utf8), folder: ".")
+        ).load(Array(scene.server.file.utf8), directory: ".")
         scene.server.configuration.inboundWebhooks = try InboundWebhook.all(of: loaded, zones: zones)
         var settings = loaded.settings
         settings.ackKeys = try AckKeys(file: Array(String(repeating: key, count: 32).utf8))
@@ -35,8 +35,8 @@ struct InboundEndpointTests {
     }
 
     private static func signedURL(_ scene: inout AccessScene) throws -> String {
-        let answer = scene.ask(sender, "GET", "/api/amserver/v1/inbound-url?name=up")
-        return try #require(try JSONValue(parsing: bytes(answer))["url"]?.string)
+        let response = scene.ask(sender, "GET", "/api/amserver/v1/inbound-url?name=up")
+        return try #require(try JSONValue(parsing: bytes(response))["url"]?.string)
     }
 
     private static func rejections(_ scene: inout AccessScene) -> [Substring] {
@@ -62,8 +62,8 @@ struct InboundEndpointTests {
     @Test func `nothing of a refused body is taken, and it is logged, counted and shown`() throws {
         var scene = try Self.scene()
         let body = #"[{"name": "A"}, {"note": \#(String(repeating: "[", count: 3_000))"#
-        let answer = scene.ask(Self.sender, "POST", Self.path + "up", body)
-        #expect(answer.status == 400 && text(answer).contains("cannot be read as JSON"))
+        let response = scene.ask(Self.sender, "POST", Self.path + "up", body)
+        #expect(response.status == 400 && text(response).contains("cannot be read as JSON"))
         #expect(scene.ask(Self.sender, "POST", Self.path + "other", Self.down).status == 404)
         #expect(try Self.alerts(&scene) == [])
         #expect(

@@ -11,7 +11,7 @@ private let file = """
 
 @Suite struct MetricsTests {
     private static func lines(_ server: inout TestServer) -> [String] {
-        text(server.answer(HTTPRequest("GET", "/metrics"))).split(separator: "\n").map(String.init)
+        text(server.respond(HTTPRequest("GET", "/metrics"))).split(separator: "\n").map(String.init)
     }
 
     @Test func `the page shows what happened under Alertmanager's names`() throws {
@@ -20,11 +20,11 @@ private let file = """
             [{"labels":{"a":"1","alertname":"X"}},{"labels":{"a":"2","alertname":"X"}},{"labels":{}},
             {"labels":{"b":"1"},"endsAt":"2020-01-01T00:00:00Z"}]
             """
-        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: body))
+        _ = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: body))
         server.pass(.seconds(2))
-        _ = server.answer(HTTPRequest("GET", "/nope"))
-        _ = server.answer(HTTPRequest("GET", "/api/v2/silence/x"))
-        _ = server.answer(HTTPRequest("GET", "/-/healthy"))
+        _ = server.respond(HTTPRequest("GET", "/nope"))
+        _ = server.respond(HTTPRequest("GET", "/api/v2/silence/x"))
+        _ = server.respond(HTTPRequest("GET", "/-/healthy"))
         let lines = Self.lines(&server)
         let wanted = [
             "alertmanager_alerts{state=\"active\"} 1", "alertmanager_alerts{state=\"suppressed\"} 0",
@@ -57,7 +57,7 @@ private let file = """
 
     @Test func `families are sorted and each appears once`() throws {
         var server = try TestServer(file: file)
-        _ = server.answer(HTTPRequest("GET", "/metrics"))
+        _ = server.respond(HTTPRequest("GET", "/metrics"))
         let lines = Self.lines(&server)
         let types = lines.filter { $0.hasPrefix("# TYPE") }.map { $0.split(separator: " ")[2] }
         let helps = lines.filter { $0.hasPrefix("# HELP") }.map { $0.split(separator: " ")[2] }
@@ -68,7 +68,7 @@ private let file = """
     @Test func `groups and receivers are named if the features are on`() throws {
         var server = try TestServer(
             file: file, flags: ["--enable-feature=group-key-in-metrics,receiver-name-in-metrics"])
-        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: "[{\"labels\":{\"a\":\"1\"}}]"))
+        _ = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: "[{\"labels\":{\"a\":\"1\"}}]"))
         let lines = Self.lines(&server)
         let wanted = [
             "alertmanager_alerts{group_key=\"{}:{a=\\\"1\\\"}\",state=\"unprocessed\"} 1",

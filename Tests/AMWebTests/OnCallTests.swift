@@ -40,13 +40,13 @@ struct OnCallTests {
 
     private mutating func fire(_ name: String) {
         let body = #"[{"labels":{"alertname":"\#(name)","team":"<db>"}}]"#
-        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: body))
+        _ = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: body))
     }
 
-    private mutating func get(_ target: String) -> HTTPResponse { server.answer(HTTPRequest("GET", target)) }
+    private mutating func get(_ target: String) -> HTTPResponse { server.respond(HTTPRequest("GET", target)) }
 
     private mutating func post(_ form: String = "") -> HTTPResponse {
-        server.answer(HTTPRequest(method: "POST", target: link, body: Array(form.utf8)))
+        server.respond(HTTPRequest(method: "POST", target: link, body: Array(form.utf8)))
     }
 
     private var silences: [Silence] {
@@ -92,9 +92,9 @@ struct OnCallTests {
 
     @Test mutating func `a link works only unchanged and while its key is in the file`() throws {
         var statuses = [get(String(link.dropLast())).status]
-        for place in 5..<link.count {
+        for index in 5..<link.count {
             var letters = Array(link)
-            letters[place] = letters[place] == "A" ? "B" : "A"
+            letters[index] = letters[index] == "A" ? "B" : "A"
             statuses.append(get(String(letters)).status)
         }
         #expect(Set(statuses) == [403])

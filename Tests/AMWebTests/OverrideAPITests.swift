@@ -40,7 +40,7 @@ struct OverrideAPITests {
         server.take(.reload(settings, generation: 0))
     }
 
-    private mutating func get(_ target: String) -> HTTPResponse { server.answer(HTTPRequest("GET", target)) }
+    private mutating func get(_ target: String) -> HTTPResponse { server.respond(HTTPRequest("GET", target)) }
 
     /// - Parameter shifts: `on_call=NAME` or `member=NAME`.
     @discardableResult
@@ -54,7 +54,7 @@ struct OverrideAPITests {
             "endsAt":"2026-11-22T08:00:00Z","createdBy":"me","comment":"ill",\
             "annotations":{"amserver_override":"\(standIn)"}}
             """
-        return server.answer(HTTPRequest("POST", "/api/v2/silences", json: body))
+        return server.respond(HTTPRequest("POST", "/api/v2/silences", json: body))
     }
 
     private mutating func calendarPath(_ query: String) throws -> String {
@@ -164,14 +164,14 @@ struct OverrideAPITests {
         names: String, part: String
     ) {
         let body = #"{\#(names),"startsAt":"2026-11-21T07:00:00Z","endsAt":"2026-11-22T08:00:00Z"}"#
-        #expect(text(server.answer(HTTPRequest("POST", Self.root + "/preview", json: body))).contains(part))
+        #expect(text(server.respond(HTTPRequest("POST", Self.root + "/preview", json: body))).contains(part))
         #expect(text(get("/api/v2/silences")) == "[]\n")
     }
 
     @Test mutating func `the status names an override whose stand-in is gone`() {
         post("web-1", "on_call=db")
         server.file = Self.file.replacing("web-1", with: "web-2")
-        _ = server.answer(HTTPRequest("POST", "/-/reload"))
+        _ = server.respond(HTTPRequest("POST", "/-/reload"))
         #expect(
             text(get("/api/v2/status")).contains(
                 #"the file decides who is on call: \"web-1\" is not a receiver."#))

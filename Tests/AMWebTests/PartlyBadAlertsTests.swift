@@ -10,7 +10,7 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
 /// Small mistakes of clients: they lose the part that has the mistake, and nothing else.
 @Suite struct PartlyBadAlertsTests {
     private static func labels(_ server: inout TestServer) throws -> [JSONValue] {
-        let list = try JSONValue(parsing: bytes(server.answer(HTTPRequest("GET", "/api/v2/alerts"))))
+        let list = try JSONValue(parsing: bytes(server.respond(HTTPRequest("GET", "/api/v2/alerts"))))
         return (list.array ?? []).compactMap { $0["labels"] }
     }
 
@@ -18,9 +18,9 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
     private static func outcome(of bad: String) throws -> (status: Int, text: String, stored: Int) {
         var server = try TestServer(file: file)
         let body = "[{\"labels\":{\"a\":\"1\"}},\(bad),{\"labels\":{\"a\":\"2\"}}]"
-        let answer = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: body))
-        let json = try? JSONValue(parsing: bytes(answer))
-        return (answer.status, json?["message"]?.string ?? json?.string ?? "", try labels(&server).count)
+        let response = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: body))
+        let json = try? JSONValue(parsing: bytes(response))
+        return (response.status, json?["message"]?.string ?? json?.string ?? "", try labels(&server).count)
     }
 
     @Test func `an invalid alert does not affect the others`() throws {
@@ -67,7 +67,7 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
         var server = try TestServer(file: file)
         func warning(_ alerts: [String]) -> String? {
             let body = "[\(alerts.joined(separator: ","))]"
-            return server.answer(HTTPRequest("POST", "/api/v2/alerts", json: body)).headers["Warning"]
+            return server.respond(HTTPRequest("POST", "/api/v2/alerts", json: body)).headers["Warning"]
         }
         let (good, bad, empty) = ("{\"labels\":{\"a\":\"b\"}}", "{\"labels\":{\"a\":5}}", "{\"labels\":{}}")
         #expect(
@@ -93,7 +93,7 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
             [{"labels":{"alertname":"Disk","":"x","empty":"","none":null}},
             {"labels":{"":"y","alertname":"Net"},"annotations":{"summary":"s","":"z"}}]
             """
-        let status = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: body)).status
+        let status = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: body)).status
         let names = try Self.labels(&server)
         #expect(status == 200 && names.map { $0.object?.map(\.0) } == [["alertname"], ["alertname"]])
         let lines = server.log.filter { $0.message == "Dropped labels with an empty name" }
@@ -109,7 +109,7 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
         var states: [Int] = []
         for (i, time) in times.enumerated() {
             let body = "[{\"labels\":{\"n\":\"\(i)\"},\"startsAt\":\"2020-01-01\",\"endsAt\":\"\(time)\"}]"
-            states.append(server.answer(HTTPRequest("POST", "/api/v2/alerts", json: body)).status)
+            states.append(server.respond(HTTPRequest("POST", "/api/v2/alerts", json: body)).status)
         }
         #expect(try states == [200, 200, 200, 200] && Self.labels(&server).count == 4)
     }
@@ -120,10 +120,10 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
             ("{\"matchers\":5,\"comment\":", "unexpected EOF"),
             ("{\"id\":[],\"x\":-}", "invalid character '}' in numeric literal"),
         ]
-        for (body, words) in cases {
-            let answer = server.answer(HTTPRequest("POST", "/api/v2/silences", json: body))
-            let text = try JSONValue(parsing: bytes(answer))["message"]?.string
-            #expect(text == "parsing silence body from \"\" failed, because \(words)")
+        for (body, cause) in cases {
+            let response = server.respond(HTTPRequest("POST", "/api/v2/silences", json: body))
+            let text = try JSONValue(parsing: bytes(response))["message"]?.string
+            #expect(text == "parsing silence body from \"\" failed, because \(cause)")
         }
     }
 
@@ -136,12 +136,12 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
                 guard let wanted = step["response"]?["json"]?["message"]?.string else { continue }
                 let request = step["request"]
                 let headers = (request?["headers"]?.object ?? []).map { ($0.0, $0.1.string ?? "") }
-                let answer = server.answer(
+                let response = server.respond(
                     HTTPRequest(
                         request?["method"]?.string ?? "", request?["target"]?.string ?? "", headers,
                         json: request?["body"]?.string ?? ""))
                 compared += 1
-                #expect(try JSONValue(parsing: bytes(answer))["message"]?.string == wanted)
+                #expect(try JSONValue(parsing: bytes(response))["message"]?.string == wanted)
             }
         }
         #expect(compared > 30)

@@ -10,9 +10,9 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
     /// The status, and the code of a framework error.
     private static func outcome(_ body: String) throws -> String {
         var server = try TestServer(file: file)
-        let answer = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: body))
-        let code = (try? JSONValue(parsing: bytes(answer)))?["code"]?.integer
-        return code.map { "\(answer.status)/\($0)" } ?? "\(answer.status)"
+        let response = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: body))
+        let code = (try? JSONValue(parsing: bytes(response)))?["code"]?.integer
+        return code.map { "\(response.status)/\($0)" } ?? "\(response.status)"
     }
 
     /// Strings with only common escapes have their own reader, whose buffer holds 8 KiB.
@@ -29,8 +29,8 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
         let annotations = "{" + members.joined(separator: ",") + "}"
         var server = try TestServer(file: file)
         let body = "[{\"labels\":{\"a\":\"b\"},\"annotations\":\(annotations)}]"
-        #expect(server.answer(HTTPRequest("POST", "/api/v2/alerts", json: body)).status == 200)
-        let listed = try JSONValue(parsing: bytes(server.answer(HTTPRequest("GET", "/api/v2/alerts"))))
+        #expect(server.respond(HTTPRequest("POST", "/api/v2/alerts", json: body)).status == 200)
+        let listed = try JSONValue(parsing: bytes(server.respond(HTTPRequest("GET", "/api/v2/alerts"))))
         #expect(try listed.array?.first?["annotations"] == JSONValue(parsing: Array(annotations.utf8)))
     }
 
@@ -43,8 +43,8 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
         var request = HTTPRequest("POST", "/api/v2/alerts", json: "")
         request.body = Array(#"[{"labels":{"a":"b"},"annotations":"#.utf8) + annotations + Array("}]".utf8)
         var server = try TestServer(file: file)
-        #expect(server.answer(request).status == 200)
-        let listed = bytes(server.answer(HTTPRequest("GET", "/api/v2/alerts")))
+        #expect(server.respond(request).status == 200)
+        let listed = bytes(server.respond(HTTPRequest("GET", "/api/v2/alerts")))
         #expect(String(validating: listed, as: UTF8.self) != nil)
         #expect(
             try JSONValue(parsing: listed).array?.first?["annotations"] == JSONValue(parsing: annotations))
@@ -58,8 +58,8 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
                 "{\"labels\":{\"a\":\"\($0)\"},\"startsAt\":\($1)}"
             }
             let body = "[" + alerts.joined(separator: ",") + "]"
-            _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: body))
-            let listed = server.answer(HTTPRequest("GET", "/api/v2/alerts?filter=a%3Dlast"))
+            _ = server.respond(HTTPRequest("POST", "/api/v2/alerts", json: body))
+            let listed = server.respond(HTTPRequest("GET", "/api/v2/alerts?filter=a%3Dlast"))
             return try JSONValue(parsing: bytes(listed)).array?.first?["startsAt"]?.string
         }
         let times =
@@ -142,8 +142,8 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
             let request = HTTPRequest(
                 method: "POST", target: "/api/v2/alerts",
                 headers: HTTPFields([.init("Content-Type", "application/json")]), body: body)
-            let posted = server.answer(request).status
-            let list = try JSONValue(parsing: bytes(server.answer(HTTPRequest("GET", "/api/v2/alerts"))))
+            let posted = server.respond(request).status
+            let list = try JSONValue(parsing: bytes(server.respond(HTTPRequest("GET", "/api/v2/alerts"))))
             let label = list[0]?["labels"]?["a"]?.string
             let annotation = list[0]?["annotations"]?["k"]?.string
             if posted != 200 || label != wanted || annotation != wanted {
@@ -164,13 +164,14 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
         var server = try TestServer(file: file)
         func post(_ body: [UInt8]) -> Int {
             let fields = HTTPFields([.init("Content-Type", "application/json")])
-            return server.answer(
+            return server.respond(
                 HTTPRequest(method: "POST", target: "/api/v2/alerts", headers: fields, body: body)
             ).status
         }
         var odd: [Int] = []
         for end in 1..<whole.count where post(Array(whole[..<end])) != 400 { odd.append(end) }
-        let stored = try JSONValue(parsing: bytes(server.answer(HTTPRequest("GET", "/api/v2/alerts")))).array?
+        let stored = try JSONValue(parsing: bytes(server.respond(HTTPRequest("GET", "/api/v2/alerts"))))
+            .array?
             .count
         var random = TestRandom(seed: 5)
         for _ in 0..<500 {

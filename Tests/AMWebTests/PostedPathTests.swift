@@ -18,8 +18,9 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
         var wrong: [String] = []
         for (prefix, path) in cases {
             var server = try TestServer(file: file, flags: ["--web.route-prefix=\(prefix)"])
-            let status = server.answer(HTTPRequest("POST", path, json: "[{\"labels\":{\"a\":\"b\"}}]")).status
-            let list = server.answer(HTTPRequest("GET", prefix + "/api/v2/alerts"))
+            let status = server.respond(HTTPRequest("POST", path, json: "[{\"labels\":{\"a\":\"b\"}}]"))
+                .status
+            let list = server.respond(HTTPRequest("GET", prefix + "/api/v2/alerts"))
             let count = try JSONValue(parsing: bytes(list)).array?.count
             if status != 200 || count != 1 { wrong.append("\(path): \(status) \(count ?? -1)") }
         }
@@ -32,11 +33,11 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
             {"matchers":[{"name":"a","value":"b","isRegex":false}],"startsAt":"2020-01-01T00:00:00Z",
             "endsAt":"2099-01-01T00:00:00Z","createdBy":"on-call","comment":"y"}
             """
-        let made = server.answer(HTTPRequest("POST", "//api/v2/silences", json: silence))
+        let made = server.respond(HTTPRequest("POST", "//api/v2/silences", json: silence))
         let id = try JSONValue(parsing: bytes(made))["silenceID"]?.string ?? ""
-        let ended = server.answer(HTTPRequest("DELETE", "/api/v2//silence/\(id)")).status
-        let health = server.answer(HTTPRequest("HEAD", "//-/healthy/")).status
-        let preflight = server.answer(
+        let ended = server.respond(HTTPRequest("DELETE", "/api/v2//silence/\(id)")).status
+        let health = server.respond(HTTPRequest("HEAD", "//-/healthy/")).status
+        let preflight = server.respond(
             HTTPRequest("OPTIONS", "//api/v2/alerts", [("Access-Control-Request-Method", "POST")])
         ).status
         #expect([made.status, ended, health, preflight] == [200, 200, 200, 204])
@@ -45,7 +46,7 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
             "//metrics",
             "/-//healthy", "//", "///favicon.ico",
         ]
-        let statuses = targets.map { server.answer(HTTPRequest("GET", $0)).status }
+        let statuses = targets.map { server.respond(HTTPRequest("GET", $0)).status }
         #expect(statuses == targets.map { _ in 200 })
     }
 }

@@ -70,8 +70,8 @@ private struct DecodedPage {
         if labels.contains(where: { !$0.0 }) { faults.append("\(name): a label without name or value") }
         func line(_ suffix: String, _ value: Double, _ more: [(Bool, String, String)] = []) {
             let all = (labels + more).map { "\($0.1)=\"\($0.2.replacing("\"", with: "\\\""))\"" }
-            let words = all.isEmpty ? "" : "{\(all.joined(separator: ","))}"
-            lines.append("\(name)\(suffix)\(words) \(GoNumber.format(value))")
+            let labelText = all.isEmpty ? "" : "{\(all.joined(separator: ","))}"
+            lines.append("\(name)\(suffix)\(labelText) \(GoNumber.format(value))")
         }
         for gauge in try metric.messages(2) { line("", gauge.double(1) ?? .nan) }
         for counter in try metric.messages(3) {
@@ -128,12 +128,12 @@ private struct DecodedPage {
     @Test func `the page in protobuf equals the page in text, and has native histograms`() throws {
         var server = try TestServer(file: file)
         for path in ["/nope", "/api/v2/alerts", "/-/healthy", "/api/v2/alerts"] {
-            _ = server.answer(HTTPRequest("GET", path))
+            _ = server.respond(HTTPRequest("GET", path))
         }
         // Both scrapes see the same numbers: a scrape is counted after its response.
         var other = server
-        let packed = server.answer(HTTPRequest("GET", "/metrics", [("Accept", Self.accept)]))
-        let plain = other.answer(HTTPRequest("GET", "/metrics"))
+        let packed = server.respond(HTTPRequest("GET", "/metrics", [("Accept", Self.accept)]))
+        let plain = other.respond(HTTPRequest("GET", "/metrics"))
         let page = try DecodedPage(bytes(packed))
         let wanted = text(plain).split(separator: "\n").map(String.init)
         #expect(page.lines == wanted && page.faults.isEmpty, "\(page.faults)")
@@ -172,8 +172,8 @@ private struct DecodedPage {
         var server = try TestServer(file: file)
         var wrong: [String] = []
         for (accept, wanted) in cases {
-            let answer = server.answer(HTTPRequest("GET", "/metrics", [("Accept", accept)]))
-            let type = answer.headers["Content-Type"] ?? ""
+            let response = server.respond(HTTPRequest("GET", "/metrics", [("Accept", accept)]))
+            let type = response.headers["Content-Type"] ?? ""
             if !(wanted.hasPrefix("text") ? type == wanted : type.contains(wanted)) {
                 wrong.append("\(accept): \(type)")
             }
@@ -184,8 +184,8 @@ private struct DecodedPage {
     @Test func `a scraper that accepts gzip gets compressed protobuf`() throws {
         var server = try TestServer(file: file)
         let headers = [("Accept", Self.accept), ("Accept-Encoding", "gzip")]
-        let answer = server.answer(HTTPRequest("GET", "/metrics", headers))
-        let page = try DecodedPage(try #require(Gzip.decompress(bytes(answer), limit: 1 << 24)))
-        #expect(answer.headers["Content-Encoding"] == "gzip" && page.lines.count > 300)
+        let response = server.respond(HTTPRequest("GET", "/metrics", headers))
+        let page = try DecodedPage(try #require(Gzip.decompress(bytes(response), limit: 1 << 24)))
+        #expect(response.headers["Content-Encoding"] == "gzip" && page.lines.count > 300)
     }
 }

@@ -31,8 +31,9 @@ struct ResolveEndpointTests {
 
     @Test func `it ends what nobody will repeat, in the name of the caller`() throws {
         var scene = try Self.scene()
-        let answer = scene.ask(.proxied("dba", "db"), "POST", Self.path, Self.body("db", "cache", "unknown"))
-        #expect(text(answer) == #"{"resolved":[\#(Self.id("db"))],"repeated":[\#(Self.id("cache"))]}\#n"#)
+        let response = scene.ask(
+            .proxied("dba", "db"), "POST", Self.path, Self.body("db", "cache", "unknown"))
+        #expect(text(response) == #"{"resolved":[\#(Self.id("db"))],"repeated":[\#(Self.id("cache"))]}\#n"#)
         #expect(scene.ask(.bearer("karma"), "POST", Self.path, Self.body("db", "web")).status == 200)
         #expect(Self.authors(scene) == ["dba", "posted (token:karma)"])
     }
@@ -42,9 +43,9 @@ struct ResolveEndpointTests {
         let explained = scene.ask(.bearer("karma"), "GET", "/api/amserver/v1/explain?filter=team%3Dbatch")
         #expect(text(explained).contains("batch"))
         #expect(!text(explained).contains("resolvable"))
-        let answer = scene.ask(.bearer("karma"), "POST", Self.path, Self.body("batch"))
+        let response = scene.ask(.bearer("karma"), "POST", Self.path, Self.body("batch"))
         let id = Self.id("batch")
-        #expect(text(answer) == #"{"resolved":[\#(id)],"repeated":[],"mayRepeat":[\#(id)]}\#n"#)
+        #expect(text(response) == #"{"resolved":[\#(id)],"repeated":[],"mayRepeat":[\#(id)]}\#n"#)
         #expect(Self.authors(scene) == ["posted (token:karma)"])
     }
 
@@ -63,7 +64,7 @@ struct ResolveEndpointTests {
     ])
     func `a wrong body names its fault`(list: String, cause: String) throws {
         var scene = try Self.scene()
-        let answer = scene.ask(.bearer("karma"), "POST", Self.path, #"{"fingerprints": [\#(list)]}"#)
-        #expect(answer.status == 400 && text(answer).contains(cause))
+        let response = scene.ask(.bearer("karma"), "POST", Self.path, #"{"fingerprints": [\#(list)]}"#)
+        #expect(response.status == 400 && text(response).contains(cause))
     }
 }

@@ -42,12 +42,12 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
             ("", "GET", "/api/v2/status//", 200, ""), ("", "POST", "/-/reload/", 200, ""),
         ]
         var wrong: [String] = []
-        for (prefix, method, target, status, place) in cases {
+        for (prefix, method, target, status, expected) in cases {
             var server = try TestServer(file: file, flags: ["--web.route-prefix=\(prefix)"])
-            let answer = server.answer(HTTPRequest(method, target))
-            let got = answer.headers["Location"] ?? answer.headers["Allow"] ?? ""
-            if answer.status != status || got != place {
-                wrong.append("\(prefix) \(method) \(target): \(answer.status) \(got)")
+            let response = server.respond(HTTPRequest(method, target))
+            let got = response.headers["Location"] ?? response.headers["Allow"] ?? ""
+            if response.status != status || got != expected {
+                wrong.append("\(prefix) \(method) \(target): \(response.status) \(got)")
             }
         }
         #expect(wrong.isEmpty)
@@ -68,11 +68,11 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
         var wrong: [String] = []
         for (type, status, part) in cases {
             var server = try TestServer(file: file)
-            let answer = server.answer(
+            let response = server.respond(
                 HTTPRequest("POST", "/api/v2/alerts", [("Content-Type", type)], json: "[]"))
-            let message = (try? JSONValue(parsing: bytes(answer)))?["message"]?.string ?? ""
-            if answer.status != status || !message.contains(part) {
-                wrong.append("\(type): \(answer.status) \(message)")
+            let message = (try? JSONValue(parsing: bytes(response)))?["message"]?.string ?? ""
+            if response.status != status || !message.contains(part) {
+                wrong.append("\(type): \(response.status) \(message)")
             }
         }
         #expect(wrong.isEmpty)
@@ -80,8 +80,8 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
 
     @Test func `warnings of the fallback parser are logged`() throws {
         var server = try TestServer(file: file)
-        _ = server.answer(HTTPRequest("GET", "/api/v2/alerts?filter=a%3Db%2Cc%3Dd"))
-        _ = server.answer(HTTPRequest("GET", "/api/v1/alerts"))
+        _ = server.respond(HTTPRequest("GET", "/api/v2/alerts?filter=a%3Db%2Cc%3Dd"))
+        _ = server.respond(HTTPRequest("GET", "/api/v1/alerts"))
         let messages = server.log.map { String($0.message.prefix(30)) }
         #expect(messages == ["Alertmanager is moving to a ne", "v1 API received a request on a"])
     }
@@ -93,9 +93,11 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
             {"matchers":[{"name":"a","value":"b","isRegex":false}],"startsAt":"2020-01-01T00:00:00Z",
             "endsAt":"2099-01-01T00:00:00Z","createdBy":"x","comment":"y"}
             """
-        let refused = server.answer(HTTPRequest("POST", "/api/v2/silences", json: silence)).status
-        let taken = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: "[{\"labels\":{\"a\":\"b\"}}]"))
-            .status
+        let refused = server.respond(HTTPRequest("POST", "/api/v2/silences", json: silence)).status
+        let taken = server.respond(
+            HTTPRequest("POST", "/api/v2/alerts", json: "[{\"labels\":{\"a\":\"b\"}}]")
+        )
+        .status
         #expect([refused, taken, ServerResponses.overloaded.status] == [503, 200, 503])
     }
 }

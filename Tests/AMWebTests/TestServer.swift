@@ -115,13 +115,13 @@ struct TestServer {
     }
 
     /// Answers a request and lets its duration pass.
-    mutating func answer(_ request: HTTPRequest) -> HTTPResponse {
+    mutating func respond(_ request: HTTPRequest) -> HTTPResponse {
         defer { pass(pace) }
         let match = app.match(request)
         let caller: Caller
         switch decide(request, needing: match.access) {
         case .allowed(let found): caller = found
-        case .denied(let answer): return answer
+        case .denied(let response): return response
         case .needsBcrypt: return HTTPResponse(status: 599)
         }
         if let timeout, timeout.deadline(from: now.steady) <= now.steady + pace { return timeout.response }
@@ -130,18 +130,18 @@ struct TestServer {
         if let rejection = concurrencyLimit.enter(method: request.method) {
             return security.marked(rejection)
         }
-        let answer = perform(route.action, request)
-        if let rejection = app.rejection(of: request, with: answer, { context }),
+        let response = perform(route.action, request)
+        if let rejection = app.rejection(of: request, with: response, { context }),
             let line = http.rejectedBodies.note(rejection, of: request, at: now.steady)
         {
             log.append(line)
         }
         concurrencyLimit.leave(method: request.method)
         var size = 0
-        if case .bytes(let body) = answer.body { size = body.count }
+        if case .bytes(let body) = response.body { size = body.count }
         http.record(
-            route, .init(method: request.method, status: answer.status, seconds: 0.002, bytes: size))
-        return security.marked(answer)
+            route, .init(method: request.method, status: response.status, seconds: 0.002, bytes: size))
+        return security.marked(response)
     }
 
     /// Lets time pass; the engine is woken when it asks for it.
@@ -166,19 +166,19 @@ struct TestServer {
 
     private mutating func perform(_ action: WebAction, _ request: HTTPRequest) -> HTTPResponse {
         switch action {
-        case .answer(let answer): return answer
+        case .respond(let response): return response
         case .read(let make): return make(context)
         case .decode(let next), .convert(let next), .inspect(let next): return perform(next(context), request)
-        case .input(let make, let answer):
+        case .input(let make, let makeResponse):
             let id = RequestID(number: nextRequest)
             nextRequest += 1
             let turn = value.turn([make(id)], at: now)
             wakeAt = turn.wakeAt
             for case .log(let line) in turn.effects { log.append(line) }
             for case .deliver(let sent) in turn.effects { effects.append(.deliver(sent)) }
-            for case .reply(id, let reply) in turn.effects { return answer(reply) }
+            for case .reply(id, let reply) in turn.effects { return makeResponse(reply) }
             return HTTPResponse(status: 599)
-        case .reload(_, let answer): return answer(reload())
+        case .reload(_, let makeResponse): return makeResponse(reload())
         case .scrape(let make):
             var process = ProcessSnapshot()
             process.cpuSeconds = 1.5
@@ -210,7 +210,7 @@ struct TestServer {
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         do throws(ConfigError) {
             let loader = ConfigurationLoader(catalogue: .known, environment: environment)
-            let loaded = try loader.load(Array(text.utf8), folder: ".")
+            let loaded = try loader.load(Array(text.utf8), directory: ".")
             return .success((loaded.settings, loaded.original))
         } catch {
             return .failure(error)
@@ -238,8 +238,8 @@ struct TestServer {
 }
 
 /// The whole body of a response.
-func bytes(_ answer: HTTPResponse) -> [UInt8] {
-    switch answer.body {
+func bytes(_ response: HTTPResponse) -> [UInt8] {
+    switch response.body {
     case .bytes(let bytes): return bytes
     case .stream(let next):
         var all: [UInt8] = []
@@ -253,7 +253,7 @@ func bytes(_ answer: HTTPResponse) -> [UInt8] {
 }
 
 /// The whole body of a response as text.
-func text(_ answer: HTTPResponse) -> String { String(decoding: bytes(answer), as: UTF8.self) }
+func text(_ response: HTTPResponse) -> String { String(decoding: bytes(response), as: UTF8.self) }
 
 extension HTTPRequest {
     /// A request for tests; with a body it is JSON.

@@ -20,14 +20,15 @@ struct UnsetSilenceTimeTests {
     func `a silence with an unset start begins now`(start: String) throws {
         var server = try TestServer(file: Self.file)
         let now = server.now.wall
-        #expect(server.answer(Self.request(start: start, end: "2099-01-01T00:00:00Z")).status == 200)
-        let listed = try JSONValue(parsing: bytes(server.answer(HTTPRequest("GET", "/api/v2/silences"))))
+        #expect(server.respond(Self.request(start: start, end: "2099-01-01T00:00:00Z")).status == 200)
+        let listed = try JSONValue(parsing: bytes(server.respond(HTTPRequest("GET", "/api/v2/silences"))))
         #expect(listed[0]?["startsAt"]?.string == now.apiText())
     }
 
     @Test func `a silence with an unset end is rejected as one that ends before it starts`() throws {
         var server = try TestServer(file: Self.file)
-        let response = server.answer(Self.request(start: "2020-01-01T00:00:00Z", end: "0001-01-01T00:00:00Z"))
+        let response = server.respond(
+            Self.request(start: "2020-01-01T00:00:00Z", end: "0001-01-01T00:00:00Z"))
         #expect(response.status == 400)
         #expect(text(response).contains("start time must be before end time"))
     }

@@ -48,13 +48,13 @@ import Testing
     }
 
     @Test func `a rejection has the configured headers, and its own take precedence`() {
-        guard case .denied(let answer) = Self.decide(nil, BasicAuthCache()) else {
+        guard case .denied(let response) = Self.decide(nil, BasicAuthCache()) else {
             Issue.record("nobody passes without a password")
             return
         }
         let shown = [
-            "\(answer.status)", answer.headers["WWW-Authenticate"], answer.headers["X-Frame-Options"],
-            answer.headers["X-Content-Type-Options"], text(answer),
+            "\(response.status)", response.headers["WWW-Authenticate"], response.headers["X-Frame-Options"],
+            response.headers["X-Content-Type-Options"], text(response),
         ]
         #expect(shown == ["401", "Basic", "deny", "nosniff", "Unauthorized\n"])
     }

@@ -33,10 +33,10 @@ import Testing
     /// Every prefix of a string, and the string with each byte replaced.
     private static func damaged(_ text: [UInt8]) -> [[UInt8]] {
         var all = text.indices.map { Array(text[..<$0]) }
-        for place in text.indices {
+        for index in text.indices {
             for byte in [0, 0x0A, 0x22, 0x2A, 0x7B] as [UInt8] {
                 all.append(text)
-                all[all.count - 1][place] = byte
+                all[all.count - 1][index] = byte
             }
         }
         return all

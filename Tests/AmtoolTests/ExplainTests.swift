@@ -120,7 +120,7 @@ import Testing
         let sent = Self.group.replacing("suppressed", with: "active")
         let failure = #""failed":{"at":"2026-01-01T11:30:00.000Z","error":"refused"},"told""#
         let queue = #""place":{"position":1,"since":"2026-01-01T11:30:00.000Z"},"told""#
-        let table: [(group: String, words: String)] = [
+        let table: [(group: String, expected: String)] = [
             (sent, "notified 2026"),
             (
                 sent.replacing("2026-01-01T11:00:00", with: "2001-01-01T00:00:00"),
@@ -131,9 +131,9 @@ import Testing
             (sent.replacing(#""told""#, with: queue), "last message"),
             (sent.replacing(#""dueAt":"2026-01-01T12:05:00.000Z","#, with: ""), "last message"),
         ]
-        for (group, words) in table {
+        for (group, expected) in table {
             let run = await Self.machine(isAMServer: true, group: group).run("alert", "explain", "Slow")
-            #expect(run.out.contains("webhook[0]: \(words)"), "\(run.out)")
+            #expect(run.out.contains("webhook[0]: \(expected)"), "\(run.out)")
         }
     }
 

@@ -102,7 +102,7 @@ final class FakeMachine: Sendable {
                 files[path].map { .success($0) }
                     ?? .failure(ToolError("open \(path): no such file or directory"))
             },
-            isFolder: { path in path == "." ? true : files[path].map { _ in false } },
+            isDirectory: { path in path == "." ? true : files[path].map { _ in false } },
             writeFile: { [self] path, bytes in
                 if path.hasPrefix("/nowhere/") {
                     return .failure(ToolError("open \(path): no such file or directory"))

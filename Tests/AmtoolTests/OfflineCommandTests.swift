@@ -69,7 +69,7 @@ import Testing
         let none = await machine.run("config", "routes", "test", file)
         let other = await machine.run("config", "routes", "test", file, "a=b", "--verify.receivers=x")
         let same = await machine.run("config", "routes", "test", file, "a=b", "--verify.receivers", "default")
-        let words = await machine.run("config", "routes", "test", file, "severity")
+        let bare = await machine.run("config", "routes", "test", file, "severity")
         let unequal = await machine.run("config", "routes", "test", file, "severity!=x")
         #expect(
             tree.out == """
@@ -86,7 +86,7 @@ import Testing
                 """)
         let warning = "WARNING: Expected receivers did not match resolved receivers.\n"
         #expect(
-            [none, other, same, words, unequal] == [
+            [none, other, same, bare, unequal] == [
                 .init(out: "default\n"), .init(out: "default\n" + warning, code: 1), .init(out: "default\n"),
                 .init(
                     out: "",

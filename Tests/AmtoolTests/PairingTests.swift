@@ -10,9 +10,9 @@ struct PairingTests {
     /// The size of a maximum matching. Source: Kuhn's algorithm for augmenting paths.
     private static func maximum(_ fits: [[Int]], among right: Int) -> Int {
         var holders = [Int?](repeating: nil, count: right)
-        func place(_ one: Int, _ tried: inout Set<Int>) -> Bool {
+        func assign(_ one: Int, _ tried: inout Set<Int>) -> Bool {
             for other in fits[one] where tried.insert(other).inserted {
-                guard let holder = holders[other], !place(holder, &tried) else {
+                guard let holder = holders[other], !assign(holder, &tried) else {
                     holders[other] = one
                     return true
                 }
@@ -21,7 +21,7 @@ struct PairingTests {
         }
         return fits.indices.count { one in
             var tried: Set<Int> = []
-            return place(one, &tried)
+            return assign(one, &tried)
         }
     }
 

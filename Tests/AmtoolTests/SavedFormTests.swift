@@ -56,12 +56,12 @@ struct SavedFormTests {
 
     /// Runs a command with all files in one encoding.
     private static func run(
-        _ words: [String], _ files: [String: String], _ save: (String) -> [UInt8]
+        _ arguments: [String], _ files: [String: String], _ save: (String) -> [UInt8]
     ) async -> FakeMachine.Outcome {
-        await FakeMachine(bytes: files.mapValues(save)).run(words)
+        await FakeMachine(bytes: files.mapValues(save)).run(arguments)
     }
 
-    private static let commands: [(words: [String], code: Int32)] = [
+    private static let commands: [(arguments: [String], code: Int32)] = [
         (["config", "test", "suite.yml"], 0), (["config", "test", "whole.yml"], 0),
         (["check-config", "am.yml"], 0), (["config", "diff", "am.yml", "other.yml"], 1),
         (["config", "routes", "show", "--config.file=am.yml"], 0),
@@ -81,12 +81,12 @@ struct SavedFormTests {
             "other.yml": Self.configuration.replacing("http://hook/", with: "http://new/"),
         ]
         var faults: [String] = []
-        for (words, code) in Self.commands {
-            let expected = await Self.run(words, files) { Array($0.utf8) }
-            if expected.code != code { faults.append("\(words): \(expected)") }
+        for (arguments, code) in Self.commands {
+            let expected = await Self.run(arguments, files) { Array($0.utf8) }
+            if expected.code != code { faults.append("\(arguments): \(expected)") }
             for (name, save) in Self.encodings {
-                let found = await Self.run(words, files, save)
-                if found != expected { faults.append("\(words) \(name): \(found)") }
+                let found = await Self.run(arguments, files, save)
+                if found != expected { faults.append("\(arguments) \(name): \(found)") }
             }
         }
         #expect(faults == [], "\(faults.joined(separator: "\n"))")
@@ -101,7 +101,7 @@ struct SavedFormTests {
             "am.yml": Self.configuration, "words.tmpl": Self.template, "suite.yml": Self.suite,
         ]
         var faults: [String] = []
-        for (foreign, words, place) in [
+        for (foreign, arguments, location) in [
             ("suite.yml", ["config", "test", "suite.yml"], "suite.yml:2"),
             ("words.tmpl", ["config", "test", "suite.yml"], "words.tmpl:1"),
             ("words.tmpl", ["check-config", "am.yml"], "words.tmpl:1"),
@@ -112,10 +112,10 @@ struct SavedFormTests {
         ] {
             var bytes = files.mapValues { Array($0.utf8) }
             bytes[foreign] = Self.western(files[foreign] ?? "")
-            let run = await FakeMachine(bytes: bytes).run(words)
+            let run = await FakeMachine(bytes: bytes).run(arguments)
             let output = run.out + run.errors
-            if run.code == 0 || !output.contains(place) || !output.contains("Windows-1252") {
-                faults.append("\(words): \(run)")
+            if run.code == 0 || !output.contains(location) || !output.contains("Windows-1252") {
+                faults.append("\(arguments): \(run)")
             }
         }
         #expect(faults == [], "\(faults.joined(separator: "\n"))")

@@ -127,8 +127,8 @@ import Testing
         ]
         var got: [String] = []
         for row in table {
-            let words = row.line.split(separator: " ").map(String.init)
-            got.append(await machine.run(["silence", "add"] + words).errors)
+            let arguments = row.line.split(separator: " ").map(String.init)
+            got.append(await machine.run(["silence", "add"] + arguments).errors)
         }
         #expect(got == table.map { "amtool: error: \($0.text)\n\n" })
         #expect(machine.requests.isEmpty)

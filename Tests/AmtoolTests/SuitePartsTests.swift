@@ -34,7 +34,7 @@ import Testing
     @Test func `periods and repeated times are parsed`() {
         let clock = SuiteClock(start: SuiteClock.defaultStart, zone: .utc)
         func shown(_ windows: [SuiteClock.Window]?) -> String {
-            windows.map { $0.map { SuiteReport.words($0, clock) }.joined(separator: ",") } ?? "-"
+            windows.map { $0.map { SuiteReport.text($0, clock) }.joined(separator: ",") } ?? "-"
         }
         let table = [
             ("1m", "1m"), ("1m to 2m", "1m to 2m"), ("from 1m to 2m", "1m to 2m"),

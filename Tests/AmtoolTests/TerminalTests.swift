@@ -72,8 +72,10 @@ import Testing
     @Test func `a label or annotation cannot look like another row`() async {
         let row = "foo\\nNet  2001-01-02 00:00:00 UTC  \\t all is well"
         let server: FakeMachine.Server = { method, target, body in
-            let answer = Self.alerts(row)(method, target, body)
-            return (answer.0, answer.1.replacing("\"alertname\":\"foo\"", with: "\"alertname\":\"\(row)\""))
+            let response = Self.alerts(row)(method, target, body)
+            return (
+                response.0, response.1.replacing("\"alertname\":\"foo\"", with: "\"alertname\":\"\(row)\"")
+            )
         }
         for form in ["simple", "extended"] {
             let piped = await FakeMachine(server: server).run("alert", "-o", form)
@@ -187,10 +189,10 @@ import Testing
             (false, ["NO_COLOR": "1"], ["--color", "always"], true),
         ]
         var got: [Bool] = []
-        for (isTerminal, variables, words, _) in table {
+        for (isTerminal, variables, arguments, _) in table {
             let machine = FakeMachine(
                 environment: variables, terminals: isTerminal ? [1] : [], server: Self.alerts("s"))
-            let out = await machine.run(words + ["alert"]).out
+            let out = await machine.run(arguments + ["alert"]).out
             got.append(
                 out.contains("\u{1B}[1mAlertname\u{1B}[0m  ") && out.contains("\u{1B}[31mfoo\u{1B}[0m  ")
                     && out.contains("\u{1B}[31mactive\u{1B}[0m\n"))

@@ -16,8 +16,8 @@ extension [UInt8] {
 
     /// Appends the low digits of a number in hexadecimal.
     mutating func addHex(_ number: UInt64, digits: Int) {
-        for place in stride(from: digits - 1, through: 0, by: -1) {
-            let digit = UInt8(truncatingIfNeeded: number >> UInt64(place * 4) & 15)
+        for shift in stride(from: digits - 1, through: 0, by: -1) {
+            let digit = UInt8(truncatingIfNeeded: number >> UInt64(shift * 4) & 15)
             append(digit < 10 ? 48 + digit : 87 + digit)
         }
     }

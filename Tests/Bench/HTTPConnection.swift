@@ -29,7 +29,7 @@ final class HTTPConnection: Watcher {
     private var filled = 0
     private var used = 0
     private var keepsBody = false
-    private var answer = Response()
+    private var response = Response()
     private var began: UInt64 = 0
     private var finished: ((Response) throws(BenchError) -> Void)?
     /// If set, gets each chunk of a kept body, which is then not stored in the response.
@@ -64,7 +64,7 @@ final class HTTPConnection: Watcher {
         self.keepsBody = keepsBody
         outgoing = request
         sent = 0
-        answer = Response()
+        response = Response()
         state = .head
         began = Clock.now()
         try write()
@@ -138,7 +138,7 @@ final class HTTPConnection: Watcher {
         case .chunk(let rest): state = .chunk(rest - count)
         default: break
         }
-        answer.length += count
+        response.length += count
         return count
     }
 
@@ -166,7 +166,7 @@ final class HTTPConnection: Watcher {
             case .chunk(let rest):
                 let count = take(rest, ofBody: max(rest - 2, 0))
                 state = rest == count ? .chunkSize : .chunk(rest - count)
-                if rest == count { try onChunk?(exchange(&answer.body, with: [])) }
+                if rest == count { try onChunk?(exchange(&response.body, with: [])) }
                 if used == filled { return }
             case .trailer:
                 guard let line = takeLine() else { return }
@@ -180,11 +180,11 @@ final class HTTPConnection: Watcher {
 
     private func finish() throws(BenchError) {
         state = .idle
-        answer.duration = Clock.now() - began
+        response.duration = Clock.now() - began
         let then = finished
         finished = nil
-        let result = answer
-        answer = Response()
+        let result = response
+        response = Response()
         try then?(result)
     }
 
@@ -193,7 +193,7 @@ final class HTTPConnection: Watcher {
         var isChunked = false
         for (number, line) in head.split(separator: "\r\n").enumerated() {
             if number == 0 {
-                answer.status = Int(line.dropFirst(9).prefix(3)) ?? 0
+                response.status = Int(line.dropFirst(9).prefix(3)) ?? 0
                 continue
             }
             guard let colon = line.firstIndex(of: ":") else { continue }
@@ -217,8 +217,8 @@ final class HTTPConnection: Watcher {
     private func take(_ rest: Int, ofBody: Int) -> Int {
         let count = min(rest, filled - used)
         let body = min(count, ofBody)
-        if keepsBody { answer.body += buffer[used..<(used + body)] }
-        answer.length += body
+        if keepsBody { response.body += buffer[used..<(used + body)] }
+        response.length += body
         used += count
         return count
     }

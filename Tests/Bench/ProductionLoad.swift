@@ -15,7 +15,7 @@ struct ProductionLoad {
     private let start: UInt64
     /// The alerts' slots, in the order of replacement. A new alert inherits the slot of the one that it
     /// replaces.
-    private let places: [Int]
+    private let order: [Int]
     /// For each slot, the evaluation that replaces its alert.
     private let replacedIn: [Int]
 
@@ -24,9 +24,9 @@ struct ProductionLoad {
         count = max(20_000 * scale / 100 / Self.groups, 1) * Self.groups
         self.interval = interval
         self.start = start
-        places = (0..<count).sorted { AlertWriter.mix(UInt64($0)) < AlertWriter.mix(UInt64($1)) }
-        var replacedIn = places
-        for (position, place) in places.enumerated() { replacedIn[place] = position / (count / 50) }
+        order = (0..<count).sorted { AlertWriter.mix(UInt64($0)) < AlertWriter.mix(UInt64($1)) }
+        var replacedIn = order
+        for (position, slot) in order.enumerated() { replacedIn[slot] = position / (count / 50) }
         self.replacedIn = replacedIn
     }
 
@@ -41,11 +41,11 @@ struct ProductionLoad {
 
     /// The alerts that are no longer posted from this evaluation on. It works for up to 50 evaluations.
     func replaced(in evaluation: Int) -> ArraySlice<Int> {
-        places[evaluation * count / 50..<(evaluation + 1) * count / 50]
+        order[evaluation * count / 50..<(evaluation + 1) * count / 50]
     }
 
-    private func alert(at place: Int, in evaluation: Int) -> Int {
-        replacedIn[place] <= evaluation ? place + count : place
+    private func alert(at slot: Int, in evaluation: Int) -> Int {
+        replacedIn[slot] <= evaluation ? slot + count : slot
     }
 
     /// The value in the description, different for each evaluation and sender, in hundredths.

@@ -39,10 +39,10 @@ enum Machine {
         let memory = TextFile.number(of: "MemTotal:", in: TextFile.read("/proc/meminfo")) / 1_048_576
         var lines = [
             "- Machine: \(processors), \(memory) GiB",
-            "- `fdatasync` of 4 KiB: \(synchronisation(below: settings.folder).short) ms",
+            "- `fdatasync` of 4 KiB: \(synchronisation(below: settings.directory).short) ms",
         ]
         for server in settings.servers {
-            lines.append("- \(server.name): \(version(of: server.command, below: settings.folder))")
+            lines.append("- \(server.name): \(version(of: server.command, below: settings.directory))")
         }
         lines.append("- Runs of each program for each row: \(settings.repetitions)")
         return lines.joined(separator: "\n") + "\n"
@@ -56,8 +56,8 @@ enum Machine {
     }
 
     /// The median time of `fdatasync` for 4 KiB in the data directory, in milliseconds.
-    private static func synchronisation(below folder: String) -> Double {
-        let path = folder + "/ambench-\(getpid()).sync"
+    private static func synchronisation(below directory: String) -> Double {
+        let path = directory + "/ambench-\(getpid()).sync"
         let file = open(path, O_RDWR | O_CREAT, 0o600)
         guard file >= 0 else { return 0 }
         defer {
@@ -75,8 +75,8 @@ enum Machine {
         return times.milliseconds(atShare: 0.5)
     }
 
-    private static func version(of command: String, below folder: String) -> String {
-        let path = folder + "/ambench-\(getpid()).version"
+    private static func version(of command: String, below directory: String) -> String {
+        let path = directory + "/ambench-\(getpid()).version"
         defer { unlink(path) }
         let program = command.split(separator: " ").first.map(String.init) ?? command
         guard let id = try? ServerProcess.spawn([program, "--version"], log: path) else { return program }

@@ -22,7 +22,7 @@ struct RequestSender {
         let began = Clock.now()
         for connection in clients { try queue.send(on: connection) }
         try session.loop.turn(seconds: 600, for: "the answers to \(requests.count) requests") {
-            queue.isAnswered
+            queue.isComplete
         }
         return Result(seconds: Double(Clock.now() - began) / 1e9, latencies: queue.latencies)
     }
@@ -40,16 +40,18 @@ final class RequestQueue {
         latencies.reserveCapacity(requests.count)
     }
 
-    var isAnswered: Bool { latencies.count == requests.count }
+    var isComplete: Bool { latencies.count == requests.count }
 
     /// Sends the next request, and another one after each response. A status other than 200 ends the event
     /// loop with an error.
     func send(on connection: HTTPConnection) throws(BenchError) {
         guard sent < requests.count else { return }
         sent += 1
-        try connection.send(requests[sent - 1]) { (answer: Response) throws(BenchError) in
-            guard answer.status == 200 else { throw BenchError("a POST was answered with \(answer.status)") }
-            self.latencies.append(answer.duration)
+        try connection.send(requests[sent - 1]) { (response: Response) throws(BenchError) in
+            guard response.status == 200 else {
+                throw BenchError("a POST was answered with \(response.status)")
+            }
+            self.latencies.append(response.duration)
             try self.send(on: connection)
         }
     }

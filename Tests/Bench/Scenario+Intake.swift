@@ -5,7 +5,7 @@ extension Scenario {
         var times: [Double] = []
         for _ in 0..<11 {
             let server = try ServerProcess(
-                command: command, configuration: ConfigurationText.quiet, below: settings.folder,
+                command: command, configuration: ConfigurationText.quiet, below: settings.directory,
                 isGuarded: false)
             times.append(Double(server.startTime) / 1e6)
             server.stop()

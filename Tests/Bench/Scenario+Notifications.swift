@@ -42,19 +42,19 @@ extension Scenario {
             let writer = AlertWriter()
             let posts = Request.posts(of: 0..<320, batch: 1, by: writer)
             var notified: [UInt64] = []
-            var answered: [UInt64] = []
+            var responseTimes: [UInt64] = []
             for (number, post) in posts.enumerated() {
                 let began = Clock.now()
-                let answer = try session.exchange(post)
+                let response = try session.exchange(post)
                 try loop.turn(seconds: 20, for: "a notification") { receiver.count > number }
                 if number >= 20 {
                     notified.append(receiver.lastAt - began)
-                    answered.append(answer.duration)
+                    responseTimes.append(response.duration)
                 }
             }
             figures["notified_p50_ms"] = notified.milliseconds(atShare: 0.5)
             figures["notified_p99_ms"] = notified.milliseconds(atShare: 0.99)
-            figures["answered_p50_ms"] = answered.milliseconds(atShare: 0.5)
+            figures["answered_p50_ms"] = responseTimes.milliseconds(atShare: 0.5)
         }
         return figures
     }

@@ -78,8 +78,8 @@ private final class OpenPage {
             try fetch()
         }
         try stream.send(Request.get("/api/amserver/v1/stream"), keepsBody: true) {
-            (answer) throws(BenchError) in
-            throw BenchError("a stream ended with the status \(answer.status)")
+            (response) throws(BenchError) in
+            throw BenchError("a stream ended with the status \(response.status)")
         }
     }
 
@@ -93,8 +93,10 @@ private final class OpenPage {
         let target = "/api/amserver/v1/alerts?since=\(revision)&until=\(announced)"
         (isFetching, revision) = (true, announced)
         let request = "GET \(target) HTTP/1.1\r\nHost: 127.0.0.1\r\nAccept-Encoding: gzip\r\n\r\n"
-        try requests.send(Array(request.utf8)) { [unowned self] (answer) throws(BenchError) in
-            guard answer.status == 200 else { throw BenchError("a page was answered with \(answer.status)") }
+        try requests.send(Array(request.utf8)) { [unowned self] (response) throws(BenchError) in
+            guard response.status == 200 else {
+                throw BenchError("a page was answered with \(response.status)")
+            }
             isFetching = false
             updates += 1
             try fetch()

@@ -88,7 +88,7 @@ private final class PrometheusPair {
             }
         }
         try loop.turn(seconds: Double(load.interval), for: "the answers of an evaluation") {
-            queues.allSatisfy(\.isAnswered)
+            queues.allSatisfy(\.isComplete)
         }
         next = next.indices.map { load.requests(in: evaluation + 1, from: $0) }
         try loop.run(until: began + UInt64(evaluation + 1) * load.interval * 1_000_000_000)

@@ -5,9 +5,9 @@ extension Scenario {
 
     /// The 500 groups of the production load are due at the same time, for Slack's default template.
     static func storm(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
-        let folder = try ServerProcess.makeFolder(below: settings.folder)
-        defer { ServerProcess.remove(folder) }
-        let slack = try SlackReceiver(in: folder)
+        let directory = try ServerProcess.makeDirectory(below: settings.directory)
+        defer { ServerProcess.remove(directory) }
+        let slack = try SlackReceiver(in: directory)
         defer { slack.end() }
         let load = ProductionLoad(scale: settings.scale)
         let requests = load.requests(in: 0, from: 0)

@@ -11,8 +11,8 @@ extension Scenario {
             figures["cpu_s"] = session.cpuTime - before
             let reading = try session.reading("/api/v2/alerts", times: 3, count: 25_000)
             figures["read_s"] = reading.seconds
-            let answer = try session.get("/api/v2/alerts", keepsBody: true)
-            figures["suppressed"] = Double(answer.body.occurrences(of: "\"state\":\"suppressed\""))
+            let response = try session.get("/api/v2/alerts", keepsBody: true)
+            figures["suppressed"] = Double(response.body.occurrences(of: "\"state\":\"suppressed\""))
         }
         return figures
     }

@@ -10,7 +10,7 @@ final class ServerProcess {
     private(set) var startedAt: UInt64 = 0
     private(set) var id: pid_t = 0
     private let arguments: [String]
-    private let folder: String
+    private let directory: String
     private var isRunning = false
     private var isStopped = false
 
@@ -22,15 +22,15 @@ final class ServerProcess {
         command: String, configuration: String, flags: [String] = [], below parent: String,
         isGuarded: Bool = true
     ) throws(BenchError) {
-        folder = try Self.makeFolder(below: parent)
+        directory = try Self.makeDirectory(below: parent)
         port = try Loopback.freePort()
-        let file = folder + "/alertmanager.yml"
+        let file = directory + "/alertmanager.yml"
         try Self.write(configuration, to: file)
-        let words = command.split(separator: " ").map(String.init)
-        let defaults = [("--storage.path=", folder + "/data"), ("--cluster.listen-address=", "")]
+        let launcher = command.split(separator: " ").map(String.init)
+        let defaults = [("--storage.path=", directory + "/data"), ("--cluster.listen-address=", "")]
             .filter { name, _ in !flags.contains { $0.hasPrefix(name) } }.map { $0 + $1 }
         let fixed = ["--config.file=\(file)", "--web.listen-address=127.0.0.1:\(port)"]
-        arguments = (isGuarded ? Self.killWithParent : []) + words + fixed + defaults + flags
+        arguments = (isGuarded ? Self.killWithParent : []) + launcher + fixed + defaults + flags
         try start()
     }
 
@@ -42,12 +42,12 @@ final class ServerProcess {
 
     /// Replaces the configuration file, which the server reads at its next reload.
     func replaceConfiguration(with text: String) throws(BenchError) {
-        try Self.write(text, to: folder + "/alertmanager.yml")
+        try Self.write(text, to: directory + "/alertmanager.yml")
     }
 
     private func start() throws(BenchError) {
         startedAt = Clock.now()
-        id = try Self.spawn(arguments, log: folder + "/log")
+        id = try Self.spawn(arguments, log: directory + "/log")
         isRunning = true
         do throws(BenchError) {
             try waitUntilReady(began: startedAt)
@@ -63,7 +63,7 @@ final class ServerProcess {
         guard isRunning, waitpid(id, &status, WNOHANG) == id else { return "" }
         isRunning = false
         let cause = status & 0x7F == 0 ? "status \(status >> 8 & 0xFF)" : "signal \(status & 0x7F)"
-        return "; it ended with \(cause): " + TextFile.read(folder + "/log").suffix(600)
+        return "; it ended with \(cause): " + TextFile.read(directory + "/log").suffix(600)
     }
 
     /// Stops the process and removes its directory.
@@ -71,12 +71,12 @@ final class ServerProcess {
         guard !isStopped else { return }
         isStopped = true
         terminate()
-        Self.remove(folder)
+        Self.remove(directory)
     }
 
-    /// Removes a directory of `makeFolder`.
-    static func remove(_ folder: String) {
-        if let remover = try? spawn(["/bin/rm", "-rf", folder], log: "/dev/null") {
+    /// Removes a directory of `makeDirectory`.
+    static func remove(_ directory: String) {
+        if let remover = try? spawn(["/bin/rm", "-rf", directory], log: "/dev/null") {
             // The directory is a temporary one, so a failure does no harm.
             waitpid(remover, nil, 0)
         }
@@ -108,7 +108,7 @@ final class ServerProcess {
             if waitpid(id, &status, WNOHANG) == id {
                 isRunning = false
                 throw BenchError(
-                    "the server ended at its start: " + TextFile.read(folder + "/log").suffix(1500))
+                    "the server ended at its start: " + TextFile.read(directory + "/log").suffix(1500))
             }
             if let socket = try Loopback.connect(port: port) {
                 let isReady = Self.isReady(socket, request)
@@ -125,10 +125,10 @@ final class ServerProcess {
 
     private static func isReady(_ socket: Int32, _ request: [UInt8]) -> Bool {
         _ = request.withUnsafeBytes { send(socket, $0.baseAddress, $0.count, 0) }
-        var answer = [UInt8](repeating: 0, count: 256)
+        var response = [UInt8](repeating: 0, count: 256)
         for _ in 0..<20_000 {
-            let count = recv(socket, &answer, answer.count, 0)
-            if count > 0 { return answer.starts(with: "HTTP/1.1 200".utf8) }
+            let count = recv(socket, &response, response.count, 0)
+            if count > 0 { return response.starts(with: "HTTP/1.1 200".utf8) }
             if count == 0 || errno != EAGAIN { return false }
             usleep(50)
         }
@@ -137,7 +137,7 @@ final class ServerProcess {
 
     /// Creates a temporary directory. Returns an absolute path, so that a configuration elsewhere can refer
     /// to it.
-    static func makeFolder(below parent: String) throws(BenchError) -> String {
+    static func makeDirectory(below parent: String) throws(BenchError) -> String {
         guard let absolute = realpath(parent, nil) else { throw BenchError("\(parent): \(LastError.text())") }
         defer { free(absolute) }
         var name = Array((String(cString: absolute) + "/ambench-XXXXXX").utf8CString)
@@ -178,14 +178,14 @@ final class ServerProcess {
         if let path = getenv("LD_LIBRARY_PATH") {
             environment.append("LD_LIBRARY_PATH=" + String(cString: path))
         }
-        var words = arguments.map { strdup($0) } + [nil]
+        var argv = arguments.map { strdup($0) } + [nil]
         var settings = environment.map { strdup($0) } + [nil]
         defer {
-            for word in words { free(word) }
+            for argument in argv { free(argument) }
             for setting in settings { free(setting) }
         }
         var id: pid_t = 0
-        let result = posix_spawn(&id, arguments[0], &actions, &attributes, &words, &settings)
+        let result = posix_spawn(&id, arguments[0], &actions, &attributes, &argv, &settings)
         guard result == 0 else {
             throw BenchError("cannot start \(arguments[0]): \(String(cString: strerror(result)))")
         }

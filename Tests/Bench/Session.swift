@@ -10,7 +10,7 @@ final class Session {
     ) throws(BenchError) {
         let loop = if let loop { loop } else { try EventLoop() }
         let server = try ServerProcess(
-            command: command, configuration: configuration, flags: flags, below: settings.folder)
+            command: command, configuration: configuration, flags: flags, below: settings.directory)
         do throws(BenchError) {
             connection = try HTTPConnection(loop: loop, port: server.port)
         } catch {
@@ -74,8 +74,8 @@ final class Session {
     func exchange(_ request: [UInt8], keepsBody: Bool = false) throws(BenchError) -> Response {
         var result: Response?
         if connection.isClosed { connection = try HTTPConnection(loop: loop, port: server.port) }
-        try connection.send(request, keepsBody: keepsBody) { (answer: Response) throws(BenchError) in
-            result = answer
+        try connection.send(request, keepsBody: keepsBody) { (response: Response) throws(BenchError) in
+            result = response
         }
         try loop.turn(seconds: 120, for: "an answer") { result != nil }
         guard let result, result.status == 200 else {
@@ -103,11 +103,11 @@ final class Session {
         var durations: [Double] = []
         let before = cpuTime
         for _ in 0..<times where durations.reduce(0, +) < 1 {
-            let answer = try get(target)
-            guard abs(answer.length - first.length) <= first.length / 100 + 64 else {
-                throw BenchError("GET \(target) gave \(answer.length) bytes after \(first.length)")
+            let response = try get(target)
+            guard abs(response.length - first.length) <= first.length / 100 + 64 else {
+                throw BenchError("GET \(target) gave \(response.length) bytes after \(first.length)")
             }
-            durations.append(Double(answer.duration) / 1e9)
+            durations.append(Double(response.duration) / 1e9)
         }
         return Reading(
             seconds: durations.median, processorSeconds: (cpuTime - before) / Double(durations.count),

@@ -15,7 +15,7 @@ struct Settings {
     /// The number of runs of each scenario for each server.
     var repetitions = 3
     /// The parent of the servers' directories.
-    var folder = "/var/tmp"
+    var directory = "/var/tmp"
     /// The file for the comparison in Markdown, if any.
     var table: String?
     /// The page of the manual that gets the comparison, if any.
@@ -70,7 +70,7 @@ struct Settings {
             case "--repeat": repetitions = try number(flag)
             case "--scale": scale = try number(flag)
             case "--page": page = try value(flag)
-            case "--folder": folder = try value(flag)
+            case "--folder": directory = try value(flag)
             case "--table": table = try value(flag)
             case "--help", "-h": wantsHelp = true
             default: throw BenchError("unknown flag \(flag), try --help")

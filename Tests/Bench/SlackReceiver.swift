@@ -15,11 +15,11 @@ final class SlackReceiver {
     private let log: String
     private let id: pid_t
 
-    /// - Parameter folder: Gets its key, its certificate and its output.
-    init(in folder: String) throws(BenchError) {
-        (certificate, log) = (folder + "/certificate.pem", folder + "/messages")
-        let key = folder + "/key.pem"
-        try Self.make(certificate, key: key, log: folder + "/log")
+    /// - Parameter directory: Gets its key, its certificate and its output.
+    init(in directory: String) throws(BenchError) {
+        (certificate, log) = (directory + "/certificate.pem", directory + "/messages")
+        let key = directory + "/key.pem"
+        try Self.make(certificate, key: key, log: directory + "/log")
         let script = #filePath.dropLast("SlackReceiver.swift".count) + "slack_receiver.py"
         id = try ServerProcess.spawn(
             ServerProcess.killWithParent + ["python3", String(script), certificate, key], log: log)

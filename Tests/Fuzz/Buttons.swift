@@ -9,7 +9,7 @@ enum Buttons {
     private static let connection = AckConnection(
         .slack, url: "https://far/api/x", client: HTTPClientOptions(), token: "1:secret")
 
-    private static func answer(_ body: ArraySlice<UInt8>) -> Result<IncomingResponse, TransportFailure> {
+    private static func response(_ body: ArraySlice<UInt8>) -> Result<IncomingResponse, TransportFailure> {
         .success(IncomingResponse(status: body.first == UInt8(ascii: " ") ? 409 : 200, body: Array(body)))
     }
 
@@ -18,10 +18,10 @@ enum Buttons {
         let button = SlackButton(connection)
         var (mode, now, open) = (SlackSocketMode(), SteadyTime(nanoseconds: 0), Set<Int>())
         for line in [[]] + input.split(separator: 0x0A, omittingEmptySubsequences: false) {
-            if case .success(let url) = button.address(in: answer(line), at: .zero) {
+            if case .success(let url) = button.address(in: response(line), at: .zero) {
                 must(url.hasPrefix("wss://"), "a socket is encrypted")
             }
-            _ = SlackButton.failure(ofAnswer: answer(line))
+            _ = SlackButton.failure(ofReply: response(line))
             if line.isEmpty { now = now + .seconds(4) }
             let socket = (line.first == UInt8(ascii: " ") ? open.min() : open.max()) ?? 0
             for action in mode.handle(line.isEmpty ? .tick : .message(socket: socket, Array(line)), at: now) {
@@ -32,7 +32,7 @@ enum Buttons {
                     must(
                         open.contains(number) && (try? JSONValue(parsing: text)) != nil,
                         "a confirmation is JSON")
-                case .acknowledge(let press): checkAnswer(to: press, button)
+                case .acknowledge(let press): checkReply(to: press, button)
                 case .ping, .reportHealthy, .failed: break
                 }
             }
@@ -40,9 +40,9 @@ enum Buttons {
         }
     }
 
-    private static func checkAnswer(to press: SlackPress, _ button: SlackButton) {
+    private static func checkReply(to press: SlackPress, _ button: SlackButton) {
         let result = PressResult(.acknowledged, .held(by: press.press.author, for: .hours(1)))
-        guard let request = button.answer(to: press, result) else { return }
+        guard let request = button.reply(to: press, result) else { return }
         let text = (try? JSONValue(parsing: request.body))?["text"]?.string
         must(text?.utf8.contains(UInt8(ascii: "<")) == false, "a name stays text")
         must(request.url.hasPrefix("https://"), "an answer is encrypted")
@@ -51,9 +51,9 @@ enum Buttons {
     static func telegram(_ input: [UInt8]) {
         var poll = TelegramPoll(connection)
         for line in input.split(separator: 0x0A) {
-            _ = TelegramPoll.failure(ofAnswer: answer(line), at: .zero)
+            _ = TelegramPoll.failure(ofReply: response(line), at: .zero)
             do throws(AckChannelFailure) {
-                for update in try poll.updates(in: answer(line), at: .zero) {
+                for update in try poll.updates(in: response(line), at: .zero) {
                     let result = update.press.map {
                         PressResult(.acknowledged, .held(by: $0.author, for: .hours(1)))
                     }

@@ -11,10 +11,10 @@ enum Files {
     static func config(_ input: [UInt8]) {
         let loader = ConfigurationLoader<any Integration>(catalogue: .known, environment: environment)
         let loaded: Configuration<any Integration>
-        do throws(ConfigError) { loaded = try loader.load(input, folder: "/nowhere") } catch {
+        do throws(ConfigError) { loaded = try loader.load(input, directory: "/nowhere") } catch {
             let findings = ErrorReview(of: error, in: input).findings
             return must(
-                !findings.isEmpty && findings.allSatisfy { $0.place != nil }, "an error has a location")
+                !findings.isEmpty && findings.allSatisfy { $0.location != nil }, "an error has a location")
         }
         _ = loaded.routeWarnings()
         _ = loaded.usedReceivers
@@ -22,7 +22,7 @@ enum Files {
             read: { (path) throws(FileAccess.Failure) in throw FileAccess.Failure("open \(path)") },
             glob: { (_) throws(FileAccess.Failure) in [] })
         let findings = loaded.review(ReviewOptions(year: 2026), files: nothing)
-        must(findings.allSatisfy { $0.place != nil }, "a finding has a location")
+        must(findings.allSatisfy { $0.location != nil }, "a finding has a location")
         let value = Alertmanager(
             options: EngineOptions(dispatchAt: SteadyTime(nanoseconds: 0)), settings: loaded.settings,
             randomSource: SeededRandom(seed: 1),
@@ -32,8 +32,8 @@ enum Files {
 
     static func web(_ input: [UInt8]) {
         _ = try? InterfaceDefaults.read(input, zones: ZoneDatabase { _ in nil })
-        _ = try? ClusterTLSSettings(input, folder: "/nowhere")
-        guard let loaded = try? WebConfiguration(input, folder: "/nowhere") else { return }
+        _ = try? ClusterTLSSettings(input, directory: "/nowhere")
+        guard let loaded = try? WebConfiguration(input, directory: "/nowhere") else { return }
         _ = try? loaded.checkUsers()
     }
 

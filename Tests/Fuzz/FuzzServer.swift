@@ -38,7 +38,7 @@ struct FuzzServer: Sendable {
             """
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         let loader = ConfigurationLoader<any Integration>(catalogue: .known, environment: environment)
-        guard let loaded = try? loader.load(Array(text.utf8), folder: "/nowhere") else {
+        guard let loaded = try? loader.load(Array(text.utf8), directory: "/nowhere") else {
             preconditionFailure("the configuration in this file is valid")
         }
         var settings = loaded.settings
@@ -85,19 +85,19 @@ struct FuzzServer: Sendable {
             $0.route.route.labels
         }
         switch action {
-        case .answer(let answer): drain(answer)
+        case .respond(let response): drain(response)
         case .read(let make): drain(make(context))
         case .decode(let next), .convert(let next), .inspect(let next):
             return perform(next(context), &value, now)
-        case .input(let make, let answer):
+        case .input(let make, let makeResponse):
             let id = RequestID(number: 9)
             let turn = value.turn([make(id)], at: now)
-            var answers = 0
+            var responseCount = 0
             for case .reply(id, let reply) in turn.effects {
-                drain(answer(reply))
-                answers += 1
+                drain(makeResponse(reply))
+                responseCount += 1
             }
-            must(answers == 1, "each request gets one response")
+            must(responseCount == 1, "each request gets one response")
             return turn.effects
         case .scrape(let make):
             let facts = ScrapeFacts(
@@ -109,9 +109,9 @@ struct FuzzServer: Sendable {
         return []
     }
 
-    private static func drain(_ answer: HTTPResponse) {
-        must((200..<600).contains(answer.status), "a response has a status")
-        if case .stream(let next) = answer.body {
+    private static func drain(_ response: HTTPResponse) {
+        must((200..<600).contains(response.status), "a response has a status")
+        if case .stream(let next) = response.body {
             while let piece = next() { must(!piece.isEmpty, "a part of a response is not empty") }
         }
     }
@@ -166,10 +166,10 @@ struct FuzzServer: Sendable {
         var value = value
         let before = value.tableSizes.silences
         let target = AckLink.callURL(base: "", token: Self.keys.token(for: link))
-        let action = app.route(HTTPRequest(method: "POST", target: target, body: form)).action.mapAnswer {
-            answer in
-            must(answer.status == 200, "Twilio gets an answer that it can say")
-            return answer
+        let action = app.route(HTTPRequest(method: "POST", target: target, body: form)).action.mapResponse {
+            response in
+            must(response.status == 200, "Twilio gets an answer that it can say")
+            return response
         }
         Self.perform(action, &value, now)
         must(

@@ -50,7 +50,7 @@ struct FuzzTarget: Sendable {
         },
         FuzzTarget(
             name: "telephone", summary: "texts for Twilio, its statuses, and Pushover's receipts",
-            body: Telephones.answer),
+            body: Telephones.feed),
         FuzzTarget(name: "preview", summary: "the preview of a silence, and the test of the routes") {
             FuzzServer.shared.post("/api/amserver/v1/silences/preview", $0)
             FuzzServer.shared.post("/api/amserver/v1/routes/test", $0)
@@ -120,7 +120,7 @@ struct FuzzTarget: Sendable {
         FuzzTarget(name: "markup", summary: "texts for services with markup", body: Shown.markup),
         FuzzTarget(
             name: "service", summary: "integrations with any response of their services",
-            body: Services.answer),
+            body: Services.feed),
     ]
 }
 

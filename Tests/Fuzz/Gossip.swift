@@ -11,12 +11,12 @@ enum Gossip {
         var node = Membership(settings)
         _ = node.handle(.start, at: .zero, using: Numbers(state: random.next()))
         for number: UInt8 in 2...5 {
-            let place = endpoint(number)
+            let source = endpoint(number)
             let alive = Alive(
-                incarnation: 1, node: NodeName("n\(number)"), address: place.address, port: place.port,
+                incarnation: 1, node: NodeName("n\(number)"), address: source.address, port: source.port,
                 metadata: nil, versions: [1, 5, 2, 0, 0, 0])
             _ = node.handle(
-                .datagram(from: place, Message.alive(alive).encoded(.v2)), at: .zero,
+                .datagram(from: source, Message.alive(alive).encoded(.v2)), at: .zero,
                 using: Numbers(state: random.next()))
         }
         _ = node.handle(.broadcast([1, 2, 3]), at: .zero, using: Numbers(state: random.next()))
@@ -97,8 +97,8 @@ enum Gossip {
     /// Replaces unknown states of nodes, which are not encoded.
     private static func known(_ message: StreamMessage) -> StreamMessage {
         guard case .pushPull(var exchange) = message else { return message }
-        for place in exchange.nodes.indices where exchange.nodes[place].state == nil {
-            exchange.nodes[place].state = .dead
+        for index in exchange.nodes.indices where exchange.nodes[index].state == nil {
+            exchange.nodes[index].state = .dead
         }
         return .pushPull(exchange)
     }

@@ -35,7 +35,7 @@ enum InboundBodies {
         let zones = ZoneDatabase { _ in nil }
         let loader = ConfigurationLoader<any Integration>(
             catalogue: .known, environment: DecodingEnvironment(dialect: .fallback, zones: zones))
-        guard let read = try? loader.load(Array(text.utf8), folder: "/"),
+        guard let read = try? loader.load(Array(text.utf8), directory: "/"),
             let webhooks = try? InboundWebhook.all(of: read, zones: zones)
         else { preconditionFailure("the configuration in this file is valid") }
         return webhooks

@@ -26,7 +26,7 @@ enum JoinedFiles {
             },
             glob: { (pattern) throws(FileAccess.Failure) in pattern == "teams/*" ? added.keys.sorted() : [] })
         var additions = ConfigAdditions { ["TOKEN": secret, "N": "3", "EMPTY": "", "TEAM": "db"][$0] }
-        (additions.folder, additions.expandsVariables) = ("teams", true)
+        (additions.directory, additions.expandsVariables) = ("teams", true)
         guard
             let sources = try? ConfigSources(
                 texts.first ?? [], path: "a.yml", adding: additions, files: files)
@@ -39,6 +39,6 @@ enum JoinedFiles {
             must(error.namesFiles && !findings.isEmpty, "an error names its file")
             must(!error.text.contains(secret), "an error has no value of a variable")
         }
-        must(findings.allSatisfy { $0.place?.file != nil }, "a finding names its file")
+        must(findings.allSatisfy { $0.location?.file != nil }, "a finding names its file")
     }
 }

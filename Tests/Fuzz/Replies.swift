@@ -13,13 +13,13 @@ enum Replies {
         let body = end.map { Array(input[$0.upperBound...]) } ?? []
         let fields = HeaderBlock.fields(header)
         must(fields.all.allSatisfy { !$0.value.utf8.contains(0x0A) }, "a header value is one line")
-        let answer = IncomingResponse(status: HeaderBlock.status(header), headers: fields, body: body)
+        let response = IncomingResponse(status: HeaderBlock.status(header), headers: fields, body: body)
         for readsErrorCode in [true, false] {
-            if let token = try? TokenResponse.token(answer, body, readsErrorCode: readsErrorCode) {
+            if let token = try? TokenResponse.token(response, body, readsErrorCode: readsErrorCode) {
                 must(!token.authorization.isEmpty, "a token is not empty")
             }
         }
-        _ = try? SlackResponse.message(answer)
+        _ = try? SlackResponse.message(response)
         _ = try? TelegramResponse.check(body)
         for name in ["Message", "AccessKeyId", "Code"] { _ = AWSResponse.text(of: name, in: body) }
     }

@@ -52,7 +52,7 @@ enum Services {
             let files = FileAccess(
                 read: { (path) throws(FileAccess.Failure) in content(of: path, in: text) },
                 glob: { (_) throws(FileAccess.Failure) in [] })
-            guard let receiver = try? loader.load(Array(text.utf8), folder: "/").receivers[0],
+            guard let receiver = try? loader.load(Array(text.utf8), directory: "/").receivers[0],
                 let ready = try? receiver.build(IntegrationResources(files: files)).first
             else { preconditionFailure("this configuration is invalid: \(text)") }
             return (ready.reference, ready.integration)
@@ -62,7 +62,7 @@ enum Services {
 
     /// - Parameter input: A byte for the integration, a byte for the status, a line for the value of some
     ///   headers, and the body of all responses.
-    static func answer(_ input: [UInt8]) {
+    static func feed(_ input: [UInt8]) {
         guard input.count > 2 else { return }
         let index = Int(input[0]) % integrations.count
         let (reference, integration) = integrations[index]
@@ -71,12 +71,12 @@ enum Services {
         for name in ["Retry-After", "X-RateLimit-Reset-After"] {
             headers.add(name, String(decoding: lines[0], as: UTF8.self))
         }
-        let answer = IncomingResponse(
+        let response = IncomingResponse(
             status: statuses[Int(input[1]) % statuses.count], headers: headers,
             body: lines.count > 1 ? Array(lines[1]) : [])
         let now = Timestamp(seconds: 1_795_248_000)
         let out = IntegrationContext(
-            http: { _ in .success(answer) },
+            http: { _ in .success(response) },
             readFile: { .success(content(of: $0, in: configurations[index])) },
             externalURL: "http://am", userAgent: "AM/1", millisecondsLeft: { _ in 9_000 },
             machine: IntegrationContext.Machine(

@@ -24,7 +24,7 @@ enum Telephones {
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         let loader = ConfigurationLoader<any Integration>(catalogue: .known, environment: environment)
         let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
-        guard let read = try? loader.load(Array(text.utf8), folder: "/"),
+        guard let read = try? loader.load(Array(text.utf8), directory: "/"),
             let loaded = try? LoadedConfiguration(
                 read, IntegrationResources(files: files), ackKeys: .simulated)
         else { preconditionFailure("the configuration in this file is valid") }
@@ -32,21 +32,21 @@ enum Telephones {
     }()
 
     /// - Parameter input: A byte for the status, then the body of all later responses. It is the summary too.
-    static func answer(_ input: [UInt8]) {
+    static func feed(_ input: [UInt8]) {
         guard let first = input.first else { return }
-        let answer = IncomingResponse(
+        let response = IncomingResponse(
             status: statuses[Int(first) % statuses.count], body: Array(input.dropFirst()))
         let hasEnded = Mutex(false)
         // Nothing suspends, so it is complete when this returns.
         Task.immediate {
-            for entry in configuration.settings.receivers[0].integrations { await send(by: entry, answer) }
+            for entry in configuration.settings.receivers[0].integrations { await send(by: entry, response) }
             hasEnded.withLock { $0 = true }
         }
         must(hasEnded.withLock { $0 }, "the requests end")
     }
 
-    private static func send(by entry: IntegrationRef, _ answer: IncomingResponse) async {
-        let summary = Label("summary", String(decoding: answer.body, as: UTF8.self))
+    private static func send(by entry: IntegrationRef, _ response: IncomingResponse) async {
+        let summary = Label("summary", String(decoding: response.body, as: UTF8.self))
         let notification = TestAlert(
             labels: [], annotations: [summary], isResolved: false, source: "", at: now
         )
@@ -55,38 +55,38 @@ enum Telephones {
         let accepted = IncomingResponse(status: 201, body: Array(#"{"sid":"CA1","receipt":"r1"}"#.utf8))
         let ending = await configuration.deliver(notification, in: context(accepted))
         guard case .delivered(let keep) = ending.result else { return must(false, "every text can be sent") }
-        switch await ending.statusRequest?.ask(over: context(answer)) {
+        switch await ending.statusRequest?.ask(over: context(response)) {
         case .failed(let text), .unknown(let text):
             must(text.unicodeScalars.count <= 500, "the text of a failure is bounded")
             must(!text.contains("HUSH-token"), "the text of a failure has no secret")
-        case .pending(let word), .ended(let word), .unanswered(let word):
-            must(word.utf8.count <= 40, "a status is a word")
-        case nil: await read(keep ?? [], answer)
+        case .pending(let status), .ended(let status), .unanswered(let status):
+            must(status.utf8.count <= 40, "a status is a word")
+        case nil: await read(keep ?? [], response)
         }
     }
 
-    private static func read(_ values: [LogEntry.ReceiverPair], _ answer: IncomingResponse) async {
+    private static func read(_ values: [LogEntry.ReceiverPair], _ response: IncomingResponse) async {
         let key = LogKey(groupKey: "{}:{}", receiver: "r", integration: "pushover", index: 0)
         var entry = LogEntry(
             key: key, timestamp: now, firing: [], resolved: [], receiverValues: values, expiresAt: now)
         guard let receipt = ButtonReceipt(entry, ButtonReceipt.valueKey),
             let receipts = configuration.receiptSources[receipt.integration]
         else { return must(false, "a receipt is read back as it was written") }
-        if case .failed(let text, _) = await receipts.send(.read(receipt), over: context(answer)) {
+        if case .failed(let text, _) = await receipts.send(.read(receipt), over: context(response)) {
             must(!text.contains("HUSH-token"), "the text of a failure has no secret")
         }
         // A peer may send any value.
-        entry.receiverValues[0].value = .text(String(decoding: answer.body, as: UTF8.self))
+        entry.receiverValues[0].value = .text(String(decoding: response.body, as: UTF8.self))
         guard let foreign = ButtonReceipt(entry, ButtonReceipt.valueKey) else { return }
         must(ButtonReceipt.isValid(foreign.id), "a receipt can stand in a path")
         _ = foreign.isTooOld(at: now)
     }
 
-    private static func context(_ answer: IncomingResponse) -> IntegrationContext {
+    private static func context(_ response: IncomingResponse) -> IntegrationContext {
         var context = IntegrationContext(
             http: { request in
                 check(request)
-                return .success(answer)
+                return .success(response)
             }, readFile: { _ in .failure(TextFailure("no file")) }, externalURL: "http://am",
             userAgent: "AM/1",
             millisecondsLeft: { _ in 9_000 })

@@ -152,7 +152,7 @@ struct AllowanceTests {
             message.second += Double(position) / 10
             message.notification.id = DeliveryID(number: UInt64(number))
             message.notification.receiver = PlainFeature.receiver
-            message.isAnswered = number != cancelled
+            message.hasResponse = number != cancelled
             return message
         }
         let site = Site(plan, world: world)

@@ -1,7 +1,7 @@
 /// Replaces comments and the contents of strings in Swift text by spaces. Line numbers stay the same, and
 /// interpolated code stays.
 struct Blanking {
-    private enum Place {
+    private enum Context {
         case code(parentheses: Int)
         case string(hashes: Int, long: Bool)
     }
@@ -9,7 +9,7 @@ struct Blanking {
     private let raw: [UInt8]
     private var out: [UInt8]
     private var at = 0
-    private var places: [Place] = [.code(parentheses: 0)]
+    private var contexts: [Context] = [.code(parentheses: 0)]
 
     init(_ raw: [UInt8]) {
         self.raw = raw
@@ -18,7 +18,7 @@ struct Blanking {
 
     mutating func run() -> [UInt8] {
         while at < raw.count {
-            switch places[places.count - 1] {
+            switch contexts[contexts.count - 1] {
             case .code(let parentheses): stepInCode(parentheses)
             case .string(let hashes, let long): stepInString(hashes, long)
             }
@@ -47,7 +47,7 @@ struct Blanking {
     }
 
     private mutating func stepInCode(_ parentheses: Int) {
-        let top = places.count - 1
+        let top = contexts.count - 1
         if matches("//", at: at) {
             while at < raw.count, raw[at] != 0x0A { blank(1) }
         } else if matches("/*", at: at) {
@@ -57,15 +57,15 @@ struct Blanking {
             let count = hashes(at: at)
             let long = matches("\"\"\"", at: at + count)
             at += count + (long ? 3 : 1)
-            places.append(.string(hashes: count, long: long))
+            contexts.append(.string(hashes: count, long: long))
         } else if raw[at] == 0x28 {
-            places[top] = .code(parentheses: parentheses + 1)
+            contexts[top] = .code(parentheses: parentheses + 1)
             at += 1
         } else if raw[at] == 0x29 {
             if parentheses == 0, top > 0 {
-                places.removeLast()
+                contexts.removeLast()
             } else {
-                places[top] = .code(parentheses: parentheses - 1)
+                contexts[top] = .code(parentheses: parentheses - 1)
             }
             at += 1
         } else {
@@ -94,7 +94,7 @@ struct Blanking {
             if next < raw.count, raw[next] == 0x28 {
                 blank(next - at)
                 at += 1
-                places.append(.code(parentheses: 0))
+                contexts.append(.code(parentheses: 0))
             } else {
                 blank(next - at + 1)
             }
@@ -102,10 +102,10 @@ struct Blanking {
             hashes(at: at + (long ? 3 : 1)) >= count
         {
             at += (long ? 3 : 1) + count
-            places.removeLast()
+            contexts.removeLast()
         } else if raw[at] == 0x0A, !long {
             // A single-line string ends here at the latest, so this was not the start of a string.
-            places.removeLast()
+            contexts.removeLast()
             at += 1
         } else {
             blank(1)

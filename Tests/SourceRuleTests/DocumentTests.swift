@@ -24,19 +24,19 @@ import Testing
         #expect(documented.count > 50 && extra.isEmpty, "\(extra.joined(separator: "\n"))")
     }
 
-    @Test func `every folder of vectors is read by a test`() throws {
+    @Test func `every directory of vectors is read by a test`() throws {
         let tests = try SourceTree.swift().filter { !$0.isProduct && $0.target != "SourceRuleTests" }
             .map { $0.lines.joined(separator: "\n") }
-        let folders = Set(
+        let directories = Set(
             try SourceTree.files(below: "Tests/Vectors").filter { !$0.hasSuffix(".md") }.map { path in
                 path.split(separator: "/").dropFirst(2).dropLast().joined(separator: "/")
             })
         // A directory counts as read if a test names it, or if a vector in the parent directory does.
-        let unread = try folders.sorted().filter { folder in
-            let parts = folder.split(separator: "/").map(String.init)
-            let name = parts.last ?? folder
+        let unread = try directories.sorted().filter { directory in
+            let parts = directory.split(separator: "/").map(String.init)
+            let name = parts.last ?? directory
             if tests.contains(where: {
-                $0.contains("\"\(folder)") || $0.contains("/\(name)") || $0.contains("\"\(name)\"")
+                $0.contains("\"\(directory)") || $0.contains("/\(name)") || $0.contains("\"\(name)\"")
             }) {
                 return false
             }
@@ -46,7 +46,7 @@ import Testing
                 try SourceTree.text($0).contains(name + "/")
             }
         }
-        #expect(!folders.isEmpty && unread.isEmpty, "\(unread.joined(separator: "\n"))")
+        #expect(!directories.isEmpty && unread.isEmpty, "\(unread.joined(separator: "\n"))")
     }
 
     static func isMetric(_ text: Substring) -> Bool {

@@ -8,8 +8,8 @@ import Testing
     @Test func `each optimised module has the project's preconditions`() throws {
         let modules = Set(try SourceTree.swift().filter(\.isProduct).map(\.target)).subtracting([""])
         let original = try SourceTree.bytes("Sources/Precondition.swift")
-        let folders = modules.sorted().map { "Sources/" + $0 } + Self.engineTests
+        let directories = modules.sorted().map { "Sources/" + $0 } + Self.engineTests
         #expect(modules.contains("AMCore"))
-        #expect(folders.filter { (try? SourceTree.bytes($0 + "/Precondition.swift")) != original } == [])
+        #expect(directories.filter { (try? SourceTree.bytes($0 + "/Precondition.swift")) != original } == [])
     }
 }

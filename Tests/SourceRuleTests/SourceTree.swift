@@ -14,9 +14,9 @@ enum SourceTree {
 
     /// All files in a directory and its subdirectories, without hidden ones and links. Sorted, relative to
     /// the package.
-    static func files(below folder: String) throws -> [String] {
-        guard let stream = opendir(root + "/" + folder) else {
-            throw Failure(description: "opendir \(folder): errno \(errno)")
+    static func files(below directory: String) throws -> [String] {
+        guard let stream = opendir(root + "/" + directory) else {
+            throw Failure(description: "opendir \(directory): errno \(errno)")
         }
         defer { closedir(stream) }
         var found: [String] = []
@@ -25,7 +25,7 @@ enum SourceTree {
                 String(decoding: raw.prefix { $0 != 0 }, as: UTF8.self)
             }
             if name.hasPrefix(".") || Int32(entry.pointee.d_type) == Int32(DT_LNK) { continue }
-            let path = folder + "/" + name
+            let path = directory + "/" + name
             if Int32(entry.pointee.d_type) == Int32(DT_DIR) {
                 found += try files(below: path)
             } else {

@@ -7,7 +7,7 @@ package enum VectorFile {
         package let description: String
     }
 
-    package static func folder(_ here: String = #filePath) -> String {
+    package static func root(_ here: String = #filePath) -> String {
         var parts = here.split(separator: "/", omittingEmptySubsequences: false)
         parts.removeLast(2)
         return parts.joined(separator: "/") + "/Vectors"
@@ -15,7 +15,7 @@ package enum VectorFile {
 
     /// - Parameter relativePath: Relative to `Tests/Vectors`.
     package static func read(_ relativePath: String) throws -> [UInt8] {
-        let path = folder() + "/" + relativePath
+        let path = root() + "/" + relativePath
         let file = open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { throw Failure(description: "open \(path): errno \(errno)") }
         defer { _ = close(file) }
@@ -36,7 +36,7 @@ package enum VectorFile {
     /// The names of the files and directories in a directory, sorted.
     /// - Parameter directory: Relative to `Tests/Vectors`.
     package static func list(_ directory: String) throws -> [String] {
-        let path = folder() + "/" + directory
+        let path = root() + "/" + directory
         guard let stream = opendir(path) else {
             throw Failure(description: "opendir \(path): errno \(errno)")
         }

@@ -37,8 +37,8 @@ package struct AccessFile: Sendable {
         do throws(SourceError) {
             return try read(bytes)
         } catch {
-            let place = error.place.map { ":\($0.line):\($0.column)" } ?? ""
-            throw ConfigError("\(path)\(place): \(error.text)")
+            let position = error.location.map { ":\($0.line):\($0.column)" } ?? ""
+            throw ConfigError("\(path)\(position): \(error.text)")
         }
     }
 

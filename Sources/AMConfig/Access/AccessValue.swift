@@ -4,13 +4,13 @@ internal import AMText
 struct AccessValue {
     /// Nil if the key is missing.
     private let content: SourceNode.Content?
-    private let place: SourceLocation?
+    private let location: SourceLocation?
     private let key: String
 
     /// - Parameter parent: The location that errors report if the key is missing.
     init(_ node: SourceNode?, key: String, parent: SourceLocation? = nil) {
         content = node?.content
-        place = node?.place ?? parent
+        location = node?.location ?? parent
         self.key = key
     }
 
@@ -22,7 +22,7 @@ struct AccessValue {
         if case .scalar(let text)? = content { text.utf8.count <= AccessFile.maxNameLength } else { false }
     }
 
-    func error(_ problem: String) -> SourceError { SourceError(place, "\(key): \(problem)") }
+    func error(_ problem: String) -> SourceError { SourceError(location, "\(key): \(problem)") }
 
     func unexpected(_ expected: String) -> SourceError {
         guard isQuotable, case .scalar(let text)? = content else { return error("expected \(expected)") }
@@ -63,10 +63,11 @@ struct AccessValue {
     func keys(_ known: String...) throws(SourceError) -> (String) -> AccessValue {
         let pairs = try pairs()
         for pair in pairs where !known.contains(pair.key) {
-            throw AccessValue(SourceNode(place: pair.place, content: .scalar(pair.key)), key: key)
+            throw AccessValue(SourceNode(location: pair.location, content: .scalar(pair.key)), key: key)
                 .unexpected("one of the keys " + known.joined(separator: ", "))
         }
-        return { [place] name in AccessValue(pairs.first { $0.key == name }?.value, key: name, parent: place)
+        return { [location] name in
+            AccessValue(pairs.first { $0.key == name }?.value, key: name, parent: location)
         }
     }
 

@@ -56,7 +56,7 @@ package final class Decoding {
 
     /// Records a key that Alertmanager does not know.
     func recordOwnKey(_ name: String, at node: YAMLNode, in type: String) {
-        ownKeys.append(OwnKey(name: name, typeName: type, place: SourceLocation(node)))
+        ownKeys.append(OwnKey(name: name, typeName: type, location: SourceLocation(node)))
     }
 
     /// Records whether Alertmanager would accept a key as the current section uses it. This is for keys that
@@ -154,7 +154,7 @@ extension Decoding {
     var typeErrorList: ConfigError? { typeErrors.isEmpty ? nil : .listing(typeErrors) }
 
     private func addTypeError(_ node: YAMLNode, _ text: String, advice: String = "") {
-        typeErrors.append(ConfigError.Part(place: SourceLocation(node), text: text, advice: advice))
+        typeErrors.append(ConfigError.Part(location: SourceLocation(node), text: text, advice: advice))
     }
 
     /// Records that a node cannot be decoded into a type. Always false, for the caller to return.
@@ -186,7 +186,7 @@ extension Decoding {
         let isAdvised = typeErrors.count < Self.maxSuggestedKeys
         addTypeError(
             node, "field \(name) not found in type \(type)",
-            advice: isAdvised ? KeyAdvice(openSections).words(for: name) : "")
+            advice: isAdvised ? KeyAdvice(openSections).advice(for: name) : "")
     }
 
     func addRepeatedKey(_ name: String, at node: YAMLNode, in type: String) {

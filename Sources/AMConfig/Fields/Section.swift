@@ -161,12 +161,12 @@ package final class Section<Value: Sendable>: Sendable {
     @_semantics("optimize.sil.specialize.generic.never")
     package func print(_ value: Value) -> YAMLOutput {
         var entries: [YAMLOutput.Entry] = []
-        for place in keys.indices {
-            let field = fields[place]
+        for index in keys.indices {
+            let field = fields[index]
             guard field.isAlwaysPrinted || !field.isEmpty(value) else { continue }
             entries.append(
                 YAMLOutput.Entry(
-                    key: field.key, isFlow: field.isFlow, hasFileVariant: hasFileVariant[place],
+                    key: field.key, isFlow: field.isFlow, hasFileVariant: hasFileVariant[index],
                     value: field.print(value)))
         }
         return .fields(entries)

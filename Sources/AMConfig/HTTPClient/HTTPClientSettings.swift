@@ -43,21 +43,21 @@ package struct HTTPClientSettings: Sendable, Hashable {
     }
 
     /// Resolves relative paths against the directory of the configuration file.
-    package mutating func resolvePaths(in folder: String) {
-        tls.resolvePaths(in: folder)
+    package mutating func resolvePaths(in directory: String) {
+        tls.resolvePaths(in: directory)
         if var basic = basicAuth {
-            basic.usernameFile = FilePath.join(folder, basic.usernameFile)
-            basic.passwordFile = FilePath.join(folder, basic.passwordFile)
+            basic.usernameFile = FilePath.join(directory, basic.usernameFile)
+            basic.passwordFile = FilePath.join(directory, basic.passwordFile)
             basicAuth = basic
         }
         if var own = authorization {
-            own.credentialsFile = FilePath.join(folder, own.credentialsFile)
+            own.credentialsFile = FilePath.join(directory, own.credentialsFile)
             authorization = own
         }
-        oauth2?.resolvePaths(in: folder)
+        oauth2?.resolvePaths(in: directory)
         headers = headers?.mapValues { header in
             var header = header
-            header.files = header.files.map { FilePath.join(folder, $0) }
+            header.files = header.files.map { FilePath.join(directory, $0) }
             return header
         }
     }
@@ -127,10 +127,10 @@ package struct TLSClientSettings: Sendable, Hashable {
     package init() {}
 
     /// Resolves relative paths against the directory of the configuration file.
-    package mutating func resolvePaths(in folder: String) {
-        caFile = FilePath.join(folder, caFile)
-        certificateFile = FilePath.join(folder, certificateFile)
-        keyFile = FilePath.join(folder, keyFile)
+    package mutating func resolvePaths(in directory: String) {
+        caFile = FilePath.join(directory, caFile)
+        certificateFile = FilePath.join(directory, certificateFile)
+        keyFile = FilePath.join(directory, keyFile)
     }
 }
 
@@ -202,9 +202,9 @@ package struct OAuth2Settings: Sendable, Hashable {
     package static let jwtBearer = "urn:ietf:params:oauth:grant-type:jwt-bearer"
 
     /// Resolves relative paths against the directory of the configuration file.
-    package mutating func resolvePaths(in folder: String) {
-        clientSecretFile = FilePath.join(folder, clientSecretFile)
-        tls.resolvePaths(in: folder)
+    package mutating func resolvePaths(in directory: String) {
+        clientSecretFile = FilePath.join(directory, clientSecretFile)
+        tls.resolvePaths(in: directory)
     }
 
     package init() {}

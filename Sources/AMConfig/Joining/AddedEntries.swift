@@ -5,8 +5,8 @@ internal import AMText
 /// relative to that directory, except that paths inherited from `global` are relative to the directory of the
 /// main file.
 struct AddedEntries: Sendable {
-    private(set) var folder = ""
-    private(set) var mainFolder = ""
+    private(set) var directory = ""
+    private(set) var mainDirectory = ""
     /// Positions in `receivers`.
     private(set) var receivers: Set<Int> = []
     /// Positions in `templates`.
@@ -16,7 +16,7 @@ struct AddedEntries: Sendable {
 
     init(_ document: YAMLDocument, _ sources: ConfigSources) {
         guard !sources.added.isEmpty else { return }
-        (folder, mainFolder) = (sources.additions.folder, sources.folder)
+        (directory, mainDirectory) = (sources.additions.directory, sources.directory)
         func positions(_ key: String) -> Set<Int> {
             guard let list = SourceLocations(document).node(at: ConfigPath().key(key)) else { return [] }
             let entries = document.nodes[Int(list)].children
@@ -29,19 +29,19 @@ struct AddedEntries: Sendable {
     /// - Parameter printed: The document after decoding. It is used to distinguish settings such as
     ///   `password_file`, which are paths, from user-defined keys such as a label `log_file`.
     func resolvingPaths(in document: YAMLDocument, printed: YAMLOutput) -> YAMLDocument? {
-        let places = SourceLocations(document)
+        let locations = SourceLocations(document)
         var found: Set<Int32> = []
         printed.eachField { entry, path in
-            guard entry.key.hasSuffix("_file") || entry.key == "files", let index = places.node(at: path)
+            guard entry.key.hasSuffix("_file") || entry.key == "files", let index = locations.node(at: path)
             else { return }
             let elements = document.nodes[Int(index)].children.indices
-            found.formUnion([index] + elements.compactMap { places.node(at: path.index($0)) })
+            found.formUnion([index] + elements.compactMap { locations.node(at: path.index($0)) })
         }
         var resolved: YAMLDocument?
         for index in found.sorted() {
             let node = document.nodes[Int(index)]
             guard node.kind == .scalar, !node.isNull, node.file != document.nodes[0].file else { continue }
-            let path = FilePath.join(folder, node.value)
+            let path = FilePath.join(directory, node.value)
             guard path != node.value else { continue }
             if resolved == nil { resolved = document }
             resolved?.nodes[Int(index)].value = path
@@ -51,10 +51,12 @@ struct AddedEntries: Sendable {
 
     /// Returns the receivers of `--config.dir` that nothing refers to. Such a receiver may be misspelled: it
     /// was meant to replace a name-only receiver of the main file, which now notifies nobody.
-    func unused(_ all: [ReceiverSettings], used: Set<String>, _ places: SourceLocations) -> [UnusedReceiver] {
+    func unused(_ all: [ReceiverSettings], used: Set<String>, _ locations: SourceLocations)
+        -> [UnusedReceiver]
+    {
         receivers.sorted().filter { !used.contains(all[$0].name) }.compactMap { index in
-            places.place(of: ConfigPath().key("receivers").index(index)).map {
-                UnusedReceiver(name: all[index].name, place: $0)
+            locations.location(of: ConfigPath().key("receivers").index(index)).map {
+                UnusedReceiver(name: all[index].name, location: $0)
             }
         }
     }
@@ -63,10 +65,10 @@ struct AddedEntries: Sendable {
 /// A receiver of `--config.dir` that no route, step or rotation names.
 struct UnusedReceiver: Sendable {
     let name: String
-    let place: SourceLocation
+    let location: SourceLocation
 
     var sentence: String {
-        "No route, escalation step or rotation names the receiver \(Quote.quote(name)) (\(place.words))."
+        "No route, escalation step or rotation names the receiver \(Quote.quote(name)) (\(location.shortText))."
     }
 
     var logLine: LogLine {
@@ -74,8 +76,8 @@ struct UnusedReceiver: Sendable {
             .warn, "No route, escalation step or rotation names a receiver of --config.dir",
             component: "configuration",
             [
-                LogField("receiver", name), LogField("file", place.file ?? ""),
-                LogField("line", .int(place.line)),
+                LogField("receiver", name), LogField("file", location.file ?? ""),
+                LogField("line", .int(location.line)),
             ])
     }
 }

@@ -3,7 +3,7 @@ package import AMText
 /// What is added to the main file of a configuration: the files of a directory, and the values of variables.
 package struct ConfigAdditions: Sendable {
     /// The value of `--config.dir`, or empty if the flag is not set.
-    package var folder = ""
+    package var directory = ""
     /// `--config.expand-env`.
     package var expandsVariables = false
     /// Returns the value of an environment variable, or nil if it is not set.
@@ -14,13 +14,13 @@ package struct ConfigAdditions: Sendable {
     }
 
     /// Whether neither flag is set, so that the main file is the whole configuration, as in Alertmanager.
-    package var isEmpty: Bool { folder.isEmpty && !expandsVariables }
+    package var isEmpty: Bool { directory.isEmpty && !expandsVariables }
 
     /// The flags of every command that reads a configuration.
     package static func flags<Options>(_ path: WritableKeyPath<Options, ConfigAdditions>) -> [Flag<Options>] {
         [
             .string(
-                "config.dir", path.appending(path: \.folder),
+                "config.dir", path.appending(path: \.directory),
                 help:
                     "A directory whose *.yml and *.yaml files add routes and receivers to the configuration."
                     + FlagHelp.own

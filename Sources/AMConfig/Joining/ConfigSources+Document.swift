@@ -13,14 +13,14 @@ extension ConfigSources {
             return document
         }
         let document = try expanded(main)
-        guard !additions.folder.isEmpty else { return document }
+        guard !additions.directory.isEmpty else { return document }
         var join = DocumentJoin(document)
         for file in added {
             // Reject a second YAML document in an added file, because ignoring it would lose routes. In the
             // main file it is ignored, as Alertmanager does.
             if let line = SourceNode.secondDocument(in: FileText.guessedLines(file.bytes).text) {
                 var error = ConfigError("a file may contain only one YAML document")
-                error.place = SourceLocation(file: file.path, line: line, column: 1)
+                error.location = SourceLocation(file: file.path, line: line, column: 1)
                 throw error
             }
             try join.add(try expanded(file))
@@ -45,7 +45,7 @@ extension ConfigSources {
         }
         if addsNothing {
             let seen = [("empty", added.compactMap(\.path)), ("skipped", skipped)].filter { !$1.isEmpty }
-            let text = "--config.dir adds nothing from \(additions.folder)"
+            let text = "--config.dir adds nothing from \(additions.directory)"
             let details = seen.map { "; \($0): \(list($1))" }.joined()
             return [
                 ReviewFinding(.warning, "folder-empty", at: ConfigPath(), text + details, suggestion: rule)

@@ -12,7 +12,7 @@ package struct ConfigSources: Sendable {
 
     let main: File
     /// The directory of the main file.
-    let folder: String
+    let directory: String
     /// The files of `--config.dir`. In the order of their names.
     private(set) var added: [File] = []
     /// The paths of the entries of `--config.dir` that are not YAML files, except hidden ones. Sorted by
@@ -20,10 +20,10 @@ package struct ConfigSources: Sendable {
     private(set) var skipped: [String] = []
     let additions: ConfigAdditions
 
-    /// A configuration of one file located in `folder`.
-    init(_ bytes: [UInt8], folder: String) {
+    /// A configuration of one file located in `directory`.
+    init(_ bytes: [UInt8], directory: String) {
         main = File(path: nil, bytes: bytes)
-        self.folder = folder
+        self.directory = directory
         additions = ConfigAdditions()
     }
 
@@ -33,17 +33,17 @@ package struct ConfigSources: Sendable {
         _ bytes: [UInt8], path: String, adding additions: ConfigAdditions, files: FileAccess
     ) throws(ConfigError) {
         main = File(path: additions.isEmpty ? nil : path, bytes: bytes)
-        folder = FilePath.folder(of: path)
+        directory = FilePath.directory(of: path)
         self.additions = additions
-        guard !additions.folder.isEmpty else { return }
+        guard !additions.directory.isEmpty else { return }
         var size = bytes.count
-        for other in try Self.paths(in: additions.folder, files) where other != FilePath.clean(path) {
+        for other in try Self.paths(in: additions.directory, files) where other != FilePath.clean(path) {
             guard Self.isYAML(other) else {
                 skipped.append(other)
                 continue
             }
             guard added.count < ConfigLimits.addedFiles else {
-                throw ConfigError("\(additions.folder) has more than \(ConfigLimits.addedFiles) files")
+                throw ConfigError("\(additions.directory) has more than \(ConfigLimits.addedFiles) files")
             }
             let bytes = try files.bytes(of: other)
             size += bytes.count
@@ -72,21 +72,21 @@ package struct ConfigSources: Sendable {
 
     /// Lists a directory, without hidden entries. These belong to editors, or to Kubernetes, which keeps the
     /// versions of a mounted Secret in them.
-    private static func paths(in folder: String, _ files: FileAccess) throws(ConfigError) -> [String] {
-        let literal = FilePath.clean(folder).map { "*?[\\".contains($0) ? "\\\($0)" : "\($0)" }.joined()
+    private static func paths(in directory: String, _ files: FileAccess) throws(ConfigError) -> [String] {
+        let literal = FilePath.clean(directory).map { "*?[\\".contains($0) ? "\\\($0)" : "\($0)" }.joined()
         let paths: [String]
         do throws(FileAccess.Failure) {
             paths = try files.glob(FilePath.join(literal, "*"))
         } catch {
-            throw ConfigError("\(folder): \(error.text)")
+            throw ConfigError("\(directory): \(error.text)")
         }
-        if paths.isEmpty { try requireFolder(folder, files) }
+        if paths.isEmpty { try requireDirectory(directory, files) }
         return paths.map(FilePath.clean).filter { !name(of: $0).hasPrefix(".") }
     }
 
     /// Throws unless the path is a readable directory. A glob also returns nothing for a missing or
     /// unreadable directory, whose routes would then be lost silently.
-    private static func requireFolder(_ path: String, _ files: FileAccess) throws(ConfigError) {
+    private static func requireDirectory(_ path: String, _ files: FileAccess) throws(ConfigError) {
         do throws(FileAccess.Failure) {
             _ = try files.read(path)
         } catch {
@@ -106,7 +106,7 @@ extension ConfigSources.File {
         } catch {
             var error = error
             error.stop?.file = path
-            if let path, error.stop == nil { error.place = SourceLocation(file: path, line: 1, column: 1) }
+            if let path, error.stop == nil { error.location = SourceLocation(file: path, line: 1, column: 1) }
             throw error
         }
         guard path != nil else { return document }

@@ -79,14 +79,16 @@ struct DocumentJoin {
         }
         var earlier = members[key.value]?.last.map { SourceLocation(self[$0.key]) }
         if case .once = rule {
-            earlier = earlier ?? main.place(of: ConfigPath().key(key.value))
+            earlier = earlier ?? main.location(of: ConfigPath().key(key.value))
         } else {
             guard entries(of: member.value) != nil else {
                 throw ConfigError("\(key.value) must be a list, with a dash before each entry", at: key)
             }
             if earlier?.file != key.file { earlier = nil }
         }
-        if let earlier { throw ConfigError("field \(key.value) is already set in \(earlier.words)", at: key) }
+        if let earlier {
+            throw ConfigError("field \(key.value) is already set in \(earlier.shortText)", at: key)
+        }
         members[key.value, default: []].append(member)
     }
 
@@ -103,9 +105,9 @@ struct DocumentJoin {
             case .appended:
                 guard let own = mainEntries(ConfigPath().key(name)) else { continue }
                 set(first.key, to: list(own + added, at: first.key), in: root)
-            case .named(let word):
+            case .named(let noun):
                 guard let own = mainEntries(ConfigPath().key(name)) else { continue }
-                let all = try unique(own, added, word, hasPlaceholders: name == "receivers")
+                let all = try unique(own, added, noun, hasPlaceholders: name == "receivers")
                 set(first.key, to: list(all, at: first.key), in: root)
             }
         }
@@ -131,11 +133,11 @@ struct DocumentJoin {
     /// - prometheus-operator generated that entry from a Kubernetes `AlertmanagerConfig` object. An error
     ///   would let anyone who can edit such an object keep the server from starting.
     private mutating func unique(
-        _ own: [Int32], _ added: [Int32], _ word: String, hasPlaceholders: Bool
+        _ own: [Int32], _ added: [Int32], _ noun: String, hasPlaceholders: Bool
     ) throws(ConfigError) -> [Int32] {
-        let places = SourceLocations(YAMLDocument(nodes: nodes))
+        let locations = SourceLocations(YAMLDocument(nodes: nodes))
         func name(of entry: Int32) -> YAMLNode? {
-            places.value(of: "name", in: entry).map { self[$0] }.flatMap { $0.value.isEmpty ? nil : $0 }
+            locations.value(of: "name", in: entry).map { self[$0] }.flatMap { $0.value.isEmpty ? nil : $0 }
         }
         let mainFile = self[0].file
         var all = own
@@ -151,8 +153,8 @@ struct DocumentJoin {
             if let name = name(of: entry) {
                 if let other = known[name.value] {
                     if !other.isPlaceholder {
-                        let place = SourceLocation(other.name).words
-                        let text = "\(word) \(Quote.quote(name.value)) is already defined in \(place)"
+                        let location = SourceLocation(other.name).shortText
+                        let text = "\(noun) \(Quote.quote(name.value)) is already defined in \(location)"
                         guard other.name.file == mainFile, ObjectReferences.isOfObject(name.value) else {
                             throw ConfigError(text, at: name)
                         }
@@ -161,7 +163,7 @@ struct DocumentJoin {
                                 .warning, "object-replaced", at: ConfigPath(),
                                 text + ", and what is set there is ignored",
                                 suggestion: "Remove it from the AlertmanagerConfig object or from the folder."
-                            ).placed(at: SourceLocation(name)))
+                            ).located(at: SourceLocation(name)))
                     }
                     position = other.position
                 }
@@ -195,11 +197,12 @@ struct DocumentJoin {
 
     /// Creates a list with the source location of another node.
     private mutating func list(_ entries: [Int32], at other: Int32) -> Int32 {
-        let place = self[other]
+        let source = self[other]
         return append(
             YAMLNode(
-                kind: .sequence, isImplicit: true, line: place.line, column: place.column, tag: "", value: "",
-                children: entries, file: place.file))
+                kind: .sequence, isImplicit: true, line: source.line, column: source.column, tag: "",
+                value: "",
+                children: entries, file: source.file))
     }
 
     private mutating func append(_ node: YAMLNode) -> Int32 {

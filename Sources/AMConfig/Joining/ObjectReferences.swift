@@ -130,7 +130,7 @@ struct ObjectReferences {
                     .warning, "object-missing", at: ConfigPath(), "\(what) is not defined, and is left out",
                     suggestion: "The operator omits an AlertmanagerConfig object that is deleted or invalid: "
                         + "restore the object, or remove the name."
-                ).placed(at: SourceLocation(name)))
+                ).located(at: SourceLocation(name)))
         }
         return true
     }

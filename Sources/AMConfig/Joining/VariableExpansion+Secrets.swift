@@ -21,13 +21,13 @@ extension VariableExpansion {
     func hidden(in error: ConfigError) -> ConfigError {
         guard !uses.isEmpty else { return error }
         guard error.parts.isEmpty else {
-            let byLine = Dictionary(grouping: uses) { $0.place.startOfLine }
+            let byLine = Dictionary(grouping: uses) { $0.location.startOfLine }
             var listing = ConfigError.listing(
                 error.parts.map { part in
-                    let text = Self.hidden(part.text, near: byLine[part.place.startOfLine] ?? [])
-                    return ConfigError.Part(place: part.place, text: text, advice: part.advice)
+                    let text = Self.hidden(part.text, near: byLine[part.location.startOfLine] ?? [])
+                    return ConfigError.Part(location: part.location, text: text, advice: part.advice)
                 })
-            listing.place = error.place
+            listing.location = error.location
             return listing
         }
         // An error about several keys may quote a value from another line, so search it for the values of all
@@ -37,7 +37,7 @@ extension VariableExpansion {
                 || Secret(value).canBeRedacted && Self.forms(of: value).contains(where: error.text.contains)
         }
         let near = uses.filter {
-            $0.place.startOfLine == error.place?.startOfLine || quoted.contains($0.value)
+            $0.location.startOfLine == error.location?.startOfLine || quoted.contains($0.value)
         }
         return error.with(text: Self.hidden(error.text, near: near))
     }

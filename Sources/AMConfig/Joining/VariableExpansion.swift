@@ -8,7 +8,7 @@ struct VariableExpansion {
     struct Use {
         let name: String
         let value: String
-        let place: SourceLocation
+        let location: SourceLocation
     }
 
     private let variable: @Sendable (String) -> String?
@@ -87,12 +87,12 @@ struct VariableExpansion {
             throw ConfigError(
                 "the variables are longer than \(ConfigLimits.documentBytes) bytes together", at: node)
         }
-        uses.append(Use(name: name, value: value, place: SourceLocation(node)))
+        uses.append(Use(name: name, value: value, location: SourceLocation(node)))
         return value
     }
 
     private mutating func recordProblem(_ node: YAMLNode, _ text: String) {
-        problems.append(ConfigError.Part(place: SourceLocation(node), text: text, advice: ""))
+        problems.append(ConfigError.Part(location: SourceLocation(node), text: text, advice: ""))
     }
 
     /// Consumes a variable reference from the start of `text`. Returns nil if it is malformed.

@@ -32,9 +32,9 @@ package struct Configuration<Integration: Sendable>: Sendable {
     package var eventRecorder: EventRecorderSettings { written.document.eventRecorder }
 
     /// The log line that names the files of `--config.dir`, or nil if there is no such directory.
-    package var folderLine: LogLine? {
+    package var directoryLine: LogLine? {
         let sources = written.sources
-        guard !sources.additions.folder.isEmpty else { return nil }
+        guard !sources.additions.directory.isEmpty else { return nil }
         let read = LogField("files", .list(sources.added.compactMap(\.path)))
         let skipped = sources.skipped.isEmpty ? [] : [LogField("skipped", .list(sources.skipped))]
         return LogLine(.info, "Read the files of --config.dir", component: "configuration", [read] + skipped)

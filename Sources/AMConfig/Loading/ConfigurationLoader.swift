@@ -20,10 +20,10 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         try load(try ConfigSources(try files.bytes(of: path), path: path, adding: additions, files: files))
     }
 
-    /// Parses the contents of a file located in `folder`.
+    /// Parses the contents of a file located in `directory`.
     /// - Throws: The same errors as `load(_:)`.
-    package func load(_ bytes: [UInt8], folder: String) throws(ConfigError) -> Configuration<Integration> {
-        try load(ConfigSources(bytes, folder: folder))
+    package func load(_ bytes: [UInt8], directory: String) throws(ConfigError) -> Configuration<Integration> {
+        try load(ConfigSources(bytes, directory: directory))
     }
 
     /// - Throws: Alertmanager's error message, with all type errors together or the first invalid value. With
@@ -34,7 +34,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             var problems: [ReviewFinding] = []
             let joined = try sources.document(&variables, problems: &problems)
             var configuration = try load(joined, sources, hiding: variables.secrets)
-            configuration.written.folderProblems = problems
+            configuration.written.directoryProblems = problems
             return configuration
         } catch {
             guard let main = sources.main.path else { throw error }
@@ -45,7 +45,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
     /// Loads a configuration as a server's status prints it. Only the parts that affect routing are read, so
     /// the receivers have no integrations.
     package func loadRouting(shown bytes: [UInt8]) throws(ConfigError) -> Configuration<Integration> {
-        try load(try YAMLReader.read(bytes).routing, ConfigSources(bytes, folder: "."), hiding: [])
+        try load(try YAMLReader.read(bytes).routing, ConfigSources(bytes, directory: "."), hiding: [])
     }
 
     private func load(
@@ -61,12 +61,12 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
                 decoding = Decoding(resolved, environment: environment)
                 document = try decode(decoding, added)
             }
-            document.resolvePaths(in: sources.folder)
+            document.resolvePaths(in: sources.directory)
             let route = try route(of: document)
             return try configuration(of: &document, route, sources, decoding, hiding: secrets)
         } catch {
-            let placed = ErrorLocation.found(of: error, in: decoding)
-            throw RotationOwners(decoding.document).named(in: placed).hiding(decoding.secrets)
+            let located = ErrorLocation.found(of: error, in: decoding)
+            throw RotationOwners(decoding.document).named(in: located).hiding(decoding.secrets)
         }
     }
 
@@ -130,8 +130,8 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
                 name: references[index].name, integrations: references[index].integrations,
                 entries: document.receivers[index].entries(in: catalogue.building), kinds: catalogue.kinds)
         }
-        let places = SourceLocations(decoding.document)
-        let unused = document.added.unused(document.receivers, used: used, places)
+        let locations = SourceLocations(decoding.document)
+        let unused = document.added.unused(document.receivers, used: used, locations)
         return Configuration(
             settings: settings, receivers: receivers,
             usedReceivers: usedInOrder,
@@ -142,7 +142,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             tracing: document.tracing.endpoint.isEmpty ? nil : document.tracing,
             secrets: decoding.secrets + secrets,
             written: WrittenConfiguration(
-                document: document, places: places, sources: sources,
+                document: document, locations: locations, sources: sources,
                 ownKeys: decoding.ownKeys,
                 templates: LazyValue { [section, document] in
                     section.templates(of: document, includingPlainText: false)

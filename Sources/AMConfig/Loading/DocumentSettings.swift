@@ -78,7 +78,7 @@ struct DocumentSettings: Sendable {
                     return try receivers[index].inherit(from: &global, catalogue)
                 }
                 var resolved = global
-                resolved.resolvePaths(in: added.mainFolder)
+                resolved.resolvePaths(in: added.mainDirectory)
                 try receivers[index].inherit(from: &resolved, catalogue)
             }
         }
@@ -125,14 +125,14 @@ struct DocumentSettings: Sendable {
 
     /// Resolves relative paths against the file's directory. A path that several receivers inherit from
     /// `global` gets the directory prefixed only once, whereas Alertmanager prefixes it repeatedly.
-    mutating func resolvePaths(in folder: String) {
+    mutating func resolvePaths(in directory: String) {
         templates = templates.enumerated().map { index, pattern in
-            FilePath.join(added.templates.contains(index) ? added.folder : folder, pattern)
+            FilePath.join(added.templates.contains(index) ? added.directory : directory, pattern)
         }
-        global?.resolvePaths(in: folder)
+        global?.resolvePaths(in: directory)
         for index in receivers.indices where !added.receivers.contains(index) {
-            receivers[index].resolvePaths(in: folder)
+            receivers[index].resolvePaths(in: directory)
         }
-        eventRecorder.resolvePaths(in: folder)
+        eventRecorder.resolvePaths(in: directory)
     }
 }

@@ -5,8 +5,8 @@ extension ConfigReview {
     /// about its own entries. Equal notes are reported once.
     mutating func reviewEntries() {
         var notes: Set<String> = []
-        for placed in written.placedEntries {
-            let (entry, path) = (placed.entry, placed.path)
+        for item in written.entriesWithPaths {
+            let (entry, path) = (item.entry, item.path)
             if type(of: entry).opensIncidents && !entry.sendResolved {
                 add(
                     .warning, "incident-never-closed", at: path.key("send_resolved"),
@@ -23,10 +23,10 @@ extension ConfigReview {
     mutating func reviewEntriesOnServer() {
         let server = ServerFacts(
             maxSilenceDuration: settings.silencePolicy?.maxDuration, linkBase: options.linkBase)
-        for placed in written.placedEntries {
+        for item in written.entriesWithPaths {
             let findings =
-                server.problems(ofAckDuration: placed.entry.ackDuration) + placed.entry.problems(on: server)
-            if !findings.isEmpty { add(findings, below: placed.path) }
+                server.problems(ofAckDuration: item.entry.ackDuration) + item.entry.problems(on: server)
+            if !findings.isEmpty { add(findings, below: item.path) }
         }
     }
 
@@ -40,7 +40,7 @@ extension ConfigReview {
 }
 
 /// An entry of a receiver with its position in the file.
-private struct PlacedEntry {
+private struct EntryWithPath {
     var entry: any ReceiverEntry
     var receiver: Int
     var index: Int
@@ -53,12 +53,12 @@ private struct PlacedEntry {
 }
 
 extension WrittenConfiguration {
-    fileprivate var placedEntries: [PlacedEntry] {
-        var all: [PlacedEntry] = []
-        for (place, receiver) in document.receivers.enumerated() {
+    fileprivate var entriesWithPaths: [EntryWithPath] {
+        var all: [EntryWithPath] = []
+        for (receiverIndex, receiver) in document.receivers.enumerated() {
             for entry in receiver.entries {
                 guard let settings = entry.settings else { continue }
-                all.append(PlacedEntry(entry: settings, receiver: place, index: entry.index))
+                all.append(EntryWithPath(entry: settings, receiver: receiverIndex, index: entry.index))
             }
         }
         return all
@@ -69,8 +69,8 @@ extension Configuration {
     /// The entries of one kind of integration, with their inherited settings and their paths.
     package func entries<Entry: IntegrationSection>(of kind: Entry.Type) -> [(entry: Entry, path: ConfigPath)]
     {
-        written.placedEntries.compactMap { placed in
-            (placed.entry as? SharedKeys<Entry>).map { ($0.base, placed.path) }
+        written.entriesWithPaths.compactMap { item in
+            (item.entry as? SharedKeys<Entry>).map { ($0.base, item.path) }
         }
     }
 }

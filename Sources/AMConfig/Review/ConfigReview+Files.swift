@@ -11,14 +11,15 @@ extension ConfigReview {
         }
         for (path, key) in found {
             // An inherited secret is reported where it is written.
-            guard let text = written.places.text(at: path), !text.isEmpty, text != Secret.mask else {
+            guard let text = written.locations.text(at: path), !text.isEmpty, text != Secret.mask else {
                 continue
             }
             if key.hasSuffix("url") && !SecretInURL.isLikely(text, isForChat: key != "url") { continue }
             // Skip a placeholder such as `${TOKEN}`: a tool fills it in later, so the file does not contain
             // the secret.
             if Placeholder.first(in: text, of: KeyPurpose(of: path)) != nil { continue }
-            if let index = written.places.node(at: path), written.places.document.nodes[Int(index)].isExpanded
+            if let index = written.locations.node(at: path),
+                written.locations.document.nodes[Int(index)].isExpanded
             {
                 continue
             }
@@ -64,7 +65,7 @@ extension WrittenConfiguration {
             guard entry.key.hasSuffix("_file"), case .text(let file) = entry.value, !file.isEmpty else {
                 return
             }
-            if places.place(of: path) != nil { named.append((path, file)) }
+            if locations.location(of: path) != nil { named.append((path, file)) }
         }
         return named
     }
@@ -75,7 +76,7 @@ extension Configuration {
     package var namedFiles: [String] { written.namedFiles.map(\.file) }
 
     /// `namedFiles`, each with the location of its setting.
-    package var placedFiles: [(file: String, place: SourceLocation)] {
-        written.namedFiles.compactMap { path, file in places.place(of: path).map { (file, $0) } }
+    package var filesWithLocations: [(file: String, location: SourceLocation)] {
+        written.namedFiles.compactMap { path, file in locations.location(of: path).map { (file, $0) } }
     }
 }

@@ -17,7 +17,7 @@ extension ConfigReview {
                 suggestion: "Write matchers.")
         }
         let inputs = warnings.map { Self.text($0, "input") }
-        let paths = written.places.paths(ofTexts: Set(inputs.compactMap { $0 }))
+        let paths = written.locations.paths(ofTexts: Set(inputs.compactMap { $0 }))
         for (line, input) in zip(warnings, inputs) {
             if let input { reviewParserWarning(line, of: input, at: paths[input] ?? ConfigPath()) }
         }

@@ -5,7 +5,7 @@ extension ConfigReview {
     /// Finds servers whose host name is not ASCII. Nothing converts it to Punycode, so every connection
     /// fails.
     mutating func reviewHostNames() {
-        let document = written.places.document
+        let document = written.locations.document
         guard document.nodes.indices.contains(where: { Self.mayBeBeyondASCII(document.nodes[$0].value) })
         else { return }
         DocumentWalk(document).eachValue { path, node in

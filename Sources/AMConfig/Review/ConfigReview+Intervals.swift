@@ -10,20 +10,20 @@ extension ConfigReview {
                 let path = ConfigPath().key(key).index(index)
                 let name = Array(interval.name.utf8)
                 let empty = interval.elements.map { NeverMatchReason(of: $0, in: options.year) }
-                for (place, why) in empty.enumerated() where interval.elements.count > 1 {
-                    guard let words = why.words else { continue }
+                for (elementIndex, why) in empty.enumerated() where interval.elements.count > 1 {
+                    guard let reason = why.reason else { continue }
                     add(
-                        why.severity, "interval-never", at: path.key("time_intervals").index(place),
-                        "an element of time interval \(Quote.quote(interval.name)) never matches: \(words)")
+                        why.severity, "interval-never", at: path.key("time_intervals").index(elementIndex),
+                        "an element of time interval \(Quote.quote(interval.name)) never matches: \(reason)")
                 }
-                if empty.allSatisfy({ $0.words != nil }) {
+                if empty.allSatisfy({ $0.reason != nil }) {
                     constant.never.insert(name)
                     let why: NeverMatchReason? = empty.max { $0.severity < $1.severity }
                     if why?.severity == .note { constant.past.insert(name) }
-                    let words = why?.words ?? "it has no elements"
+                    let reason = why?.reason ?? "it has no elements"
                     add(
                         why?.severity ?? .warning, "interval-never", at: path,
-                        "time interval \(Quote.quote(interval.name)) never matches: \(words)")
+                        "time interval \(Quote.quote(interval.name)) never matches: \(reason)")
                 } else if interval.elements.contains(where: \.isEverything) {
                     constant.always.insert(name)
                     add(
@@ -50,9 +50,9 @@ extension ConfigReview {
         for interval in settings.timeIntervals where interval.elements.count == 1 {
             elements[Array(interval.name.utf8)] = interval.elements[0]
         }
-        var found: [(path: ConfigPath, names: String, word: String)] = []
+        var found: [(path: ConfigPath, names: String, state: String)] = []
         walk(settings.route, at: ConfigPath().key("route")) { route, path in
-            for (key, names, word) in [
+            for (key, names, state) in [
                 ("active_time_intervals", route.activeTimeIntervals, "active"),
                 ("mute_time_intervals", route.muteTimeIntervals, "muted"),
             ] where names.count > 1 {
@@ -61,13 +61,13 @@ extension ConfigReview {
                     continue
                 }
                 let both = "\(Quote.quote(names[first.index])) and \(Quote.quote(names[second.index]))"
-                found.append((path.key(key).index(second.index), both, word))
+                found.append((path.key(key).index(second.index), both, state))
             }
         }
-        for (path, names, word) in found {
+        for (path, names, state) in found {
             add(
                 .warning, "interval-means-either", at: path,
-                "the route is \(word) in each of the time intervals \(names), not only where both hold",
+                "the route is \(state) in each of the time intervals \(names), not only where both hold",
                 suggestion:
                     "If both must hold, define one interval with one entry that has the settings of both."
             )
@@ -77,7 +77,7 @@ extension ConfigReview {
     /// Why an element of an interval never matches.
     private struct NeverMatchReason {
         /// The reason, or nil if the element can match.
-        var words: String?
+        var reason: String?
         var severity: ReviewFinding.Severity = .warning
 
         init(of element: TimeInterval, in year: Int?) {
@@ -86,15 +86,15 @@ extension ConfigReview {
                 ("days_of_month", element.daysOfMonth), ("months", element.months), ("years", element.years),
             ]
             if let empty = fields.first(where: { $0.1?.isEmpty == true }) {
-                words = "\(empty.0) is an empty list"
+                reason = "\(empty.0) is an empty list"
             } else if let months = element.months, months.allSatisfy({ $0.begin > 12 || $0.end < 1 }) {
-                words = "there is no such month"
+                reason = "there is no such month"
             } else if let days = element.daysOfMonth, let months = element.months,
                 !Self.hasDay(days, months)
             {
-                words = "its months have none of its days"
+                reason = "its months have none of its days"
             } else if let year, let years = element.years, years.allSatisfy({ $0.end < year }) {
-                words = "its years are past"
+                reason = "its years are past"
                 // Last year's holidays are harmless, and must not fail `--strict` on 1 January.
                 severity = .note
             }

@@ -4,10 +4,10 @@ internal import AMText
 extension ConfigReview {
     /// Finds rotations that are never in effect, and escalation steps that child routes do not inherit.
     mutating func reviewOnCall() {
-        for (place, receiver) in written.document.receivers.enumerated() {
+        for (receiverIndex, receiver) in written.document.receivers.enumerated() {
             guard let always = receiver.rotations?.dropLast().firstIndex(where: \.activeTimeIntervals.isEmpty)
             else { continue }
-            let path = ConfigPath().key("receivers").index(place).key("on_call")
+            let path = ConfigPath().key("receivers").index(receiverIndex).key("on_call")
             add(
                 .warning, "shift-unreachable", at: path.index(always + 1),
                 "this rotation never applies: \(describeWithLine(path.index(always))) comes first and always does",
@@ -22,7 +22,7 @@ extension ConfigReview {
             }
         }
         // An explicit `escalate: []` shows that this is intended.
-        for path in without where written.places.place(of: path.key("escalate")) == nil {
+        for path in without where written.locations.location(of: path.key("escalate")) == nil {
             add(
                 .note, "escalation-not-inherited", at: path,
                 "this route has the receiver of its parent, but not its escalation steps",

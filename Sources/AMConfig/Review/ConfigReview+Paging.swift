@@ -13,11 +13,11 @@ extension ConfigReview {
                 firstSteps[name] = step
             }
         }
-        for (place, receiver) in settings.receivers.enumerated() {
+        for (receiverIndex, receiver) in settings.receivers.enumerated() {
             guard let step = firstSteps[Array(receiver.name.utf8)] else { continue }
             for integration in receiver.integrations where integration.after >= step.after {
                 add(
-                    .note, "after-behind-step", at: path(of: integration, in: place).key("after"),
+                    .note, "after-behind-step", at: path(of: integration, in: receiverIndex).key("after"),
                     "this integration waits \(integration.after.prometheusText), but the step to "
                         + "\(Quote.quote(step.receiver)) only \(step.after.prometheusText)",
                     suggestion: "Shorten after, so that the person on call is woken before the next one.")
@@ -27,7 +27,7 @@ extension ConfigReview {
 
     /// Finds `announce`, `remind_before`, `notify_changes` and `notify_handover` that cause no notice.
     mutating func reviewNotices() {
-        for (place, receiver) in settings.receivers.enumerated() {
+        for (receiverIndex, receiver) in settings.receivers.enumerated() {
             if let schedule = settings.schedule(named: receiver.name),
                 schedule.remindBefore != nil || schedule.notifiesChanges
             {
@@ -46,7 +46,7 @@ extension ConfigReview {
                     : ("only calls have notify_handover, and a change places no call", "another integration")
                 for (isFound, key, code, effect) in notices where isFound {
                     add(
-                        .warning, code, at: ConfigPath().key("receivers").index(place).key(key),
+                        .warning, code, at: ConfigPath().key("receivers").index(receiverIndex).key(key),
                         "no participant of \(Quote.quote(receiver.name)) \(effect): \(cause)",
                         suggestion: "Set notify_handover: true on \(target) of each participant.")
                 }
@@ -56,19 +56,23 @@ extension ConfigReview {
             {
                 add(
                     .warning, "announce-tells-nobody",
-                    at: ConfigPath().key("receivers").index(place).key("announce").index(index),
+                    at: ConfigPath().key("receivers").index(receiverIndex).key("announce").index(index),
                     "receiver \(Quote.quote(name)) gets no handover notices: it has no integration with notify_handover",
                     suggestion: "Set notify_handover: true on one of its integrations.")
             }
         }
         let reached = Set(
             settings.receivers.reachedByHandovers(of: settings.schedules).map { Array($0.name.utf8) })
-        for (place, receiver) in settings.receivers.enumerated()
+        for (receiverIndex, receiver) in settings.receivers.enumerated()
         where !reached.contains(Array(receiver.name.utf8)) {
             // Skip an integration that another receiver shares through a YAML alias, because
             // `notify_handover` may be meant for that receiver.
-            let paths = receiver.handoverIntegrations.map { path(of: $0, in: place).key("notify_handover") }
-            guard let first = paths.first(where: { !isRepeated($0, outside: place) }) else { continue }
+            let paths = receiver.handoverIntegrations.map {
+                path(of: $0, in: receiverIndex).key("notify_handover")
+            }
+            guard let first = paths.first(where: { !isRepeated($0, outside: receiverIndex) }) else {
+                continue
+            }
             add(
                 .note, "handover-never-sent", at: first,
                 "receiver \(Quote.quote(receiver.name)) gets no handover notices: no rotation and no announce names it",
@@ -79,11 +83,11 @@ extension ConfigReview {
 
     /// Whether the key at a path is shared, through an alias, with an integration of another receiver.
     private func isRepeated(_ key: ConfigPath, outside own: Int) -> Bool {
-        let node = written.places.node(at: key)
-        return settings.receivers.enumerated().contains { place, receiver in
-            place != own
+        let node = written.locations.node(at: key)
+        return settings.receivers.enumerated().contains { receiverIndex, receiver in
+            receiverIndex != own
                 && receiver.handoverIntegrations.contains {
-                    written.places.node(at: path(of: $0, in: place).key("notify_handover")) == node
+                    written.locations.node(at: path(of: $0, in: receiverIndex).key("notify_handover")) == node
                 }
         }
     }

@@ -16,11 +16,11 @@ extension ConfigReview {
                 if rotation.activeTimeIntervals.isEmpty { break }
                 // A rotation with one participant has no handovers, so it may have no time zone. Use the
                 // first time zone of the other rotations then.
-                let place =
-                    rotation.place
-                    ?? (rotation.receivers.count > 1 ? nil : rotations.compactMap(\.place).first)
+                let zoneInterval =
+                    rotation.zoneInterval
+                    ?? (rotation.receivers.count > 1 ? nil : rotations.compactMap(\.zoneInterval).first)
                 for (interval, path) in intervals(of: rotation) {
-                    if let zone = place?.zone, !zone.isAlwaysUTC {
+                    if let zone = zoneInterval?.zone, !zone.isAlwaysUTC {
                         reviewZone(of: interval, at: path, meant: zone, reported: &zoneless)
                     }
                     guard let element = interval.elements.firstIndex(where: \.isDateWithoutYear),
@@ -38,8 +38,8 @@ extension ConfigReview {
     }
 
     func path(ofRotation index: Int, in schedule: Schedule) -> ConfigPath {
-        let place = written.document.receivers.firstIndex { $0.name == schedule.name } ?? 0
-        return ConfigPath().key("receivers").index(place).key("on_call").index(index)
+        let receiverIndex = written.document.receivers.firstIndex { $0.name == schedule.name } ?? 0
+        return ConfigPath().key("receivers").index(receiverIndex).key("on_call").index(index)
     }
 
     /// The intervals that a rotation names, with the paths of their lists of elements.

@@ -111,12 +111,12 @@ extension ConfigReview {
         for sibling in siblings { siblingIndex.add(sibling.own) }
         for (index, sibling) in siblings.enumerated() where sibling.route.continues {
             guard !siblingIndex.hasMatch(behind: index, sibling.all) else { continue }
-            let words =
+            let reason =
                 index + 1 == siblings.count
                 ? "there is no route behind it on its level" : "no route behind it can match what it matches"
             add(
                 .note, "continue-without-effect", at: sibling.path.key("continue"),
-                "`continue: true` of \(sibling.path) does nothing: \(words)",
+                "`continue: true` of \(sibling.path) does nothing: \(reason)",
                 suggestion:
                     "It goes on with the routes beside this one only, never with the one above: to notify "
                     + "\(Quote.quote(parent.receiver)) as well, add a route for it behind this one.")

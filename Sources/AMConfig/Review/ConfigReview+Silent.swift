@@ -28,8 +28,8 @@ extension ConfigReview {
         let ends = receiverEnds
         for (index, receiver) in silent {
             let path = ConfigPath().key("receivers").index(index)
-            let line = written.places.place(of: path).flatMap { place in
-                comments[place.file]?.line(behind: place.line, before: ends[place] ?? Int.max)
+            let line = written.locations.location(of: path).flatMap { location in
+                comments[location.file]?.line(behind: location.line, before: ends[location] ?? Int.max)
             }
             // An empty or commented-out list of integrations suggests a mistake. Otherwise the empty receiver
             // may be intended, so it gets only a note.
@@ -64,8 +64,8 @@ extension ConfigReview {
 
     /// The key of an integration that is present but has no entries.
     private func emptyList(at path: ConfigPath) -> String? {
-        let document = written.places.document
-        guard let index = written.places.node(at: path) else { return nil }
+        let document = written.locations.document
+        guard let index = written.locations.node(at: path) else { return nil }
         let receiver = document.nodes[Int(index)]
         guard receiver.kind == .mapping else { return nil }
         return stride(from: 0, to: receiver.children.count - 1, by: 2)
@@ -75,7 +75,7 @@ extension ConfigReview {
     /// Maps the location of each receiver to the line on which the next receiver in the same file begins.
     private var receiverEnds: [SourceLocation: Int] {
         let starts = settings.receivers.indices
-            .compactMap { written.places.place(of: ConfigPath().key("receivers").index($0)) }.sorted()
+            .compactMap { written.locations.location(of: ConfigPath().key("receivers").index($0)) }.sorted()
         let pairs = zip(starts, starts.dropFirst()).filter { $0.file == $1.file }
         return Dictionary(pairs.map { ($0, $1.line) }) { first, _ in first }
     }
@@ -94,9 +94,9 @@ private struct CommentedIntegrations {
         for (index, line) in text.split(separator: 0x0A, omittingEmptySubsequences: false).enumerated() {
             guard let first = line.first else { continue }
             if (0x61...0x7A).contains(first) { sections.append(index + 1) }
-            let words = line.drop { $0 == 0x20 || $0 == 0x09 }
-            guard words.first == UInt8(ascii: "#") else { continue }
-            let inner = words.drop { [0x20, 0x09, UInt8(ascii: "#"), UInt8(ascii: "-")].contains($0) }
+            let content = line.drop { $0 == 0x20 || $0 == 0x09 }
+            guard content.first == UInt8(ascii: "#") else { continue }
+            let inner = content.drop { [0x20, 0x09, UInt8(ascii: "#"), UInt8(ascii: "-")].contains($0) }
             let name = inner.prefix {
                 (0x61...0x7A).contains($0) || $0 == UInt8(ascii: "_") || (0x30...0x39).contains($0)
             }

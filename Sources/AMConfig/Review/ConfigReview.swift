@@ -37,13 +37,13 @@ extension Configuration {
         review.reviewInhibition()
         review.reviewIntervals()
         review.reviewSecrets()
-        review.reviewTexts(written.places.document)
+        review.reviewTexts(written.locations.document)
         review.reviewSilentReceivers()
         review.reviewEntries()
         review.reviewDeprecated(warnings)
         if options.looksForFiles { review.reviewFiles(files, globs: templates) }
         review.reviewProblems()
-        return written.folderProblems + placed(review.findings)
+        return written.directoryProblems + located(review.findings)
     }
 
     /// The findings of `review` that would lose notifications or acknowledgements. The server reports them
@@ -51,15 +51,17 @@ extension Configuration {
     package func problems(_ options: ReviewOptions) -> [ReviewFinding] {
         var review = ConfigReview(written: written, settings: settings, options: options)
         review.reviewProblems()
-        return written.folderProblems + placed(review.findings)
+        return written.directoryProblems + located(review.findings)
     }
 
     /// Findings with their locations, in the order of the file.
-    package func placed(_ findings: [ReviewFinding]) -> [ReviewFinding] {
-        findings.map { $0.placed(in: written.places) }.enumerated()
+    package func located(_ findings: [ReviewFinding]) -> [ReviewFinding] {
+        findings.map { $0.located(in: written.locations) }.enumerated()
             .sorted { a, b in
-                guard a.element.place != b.element.place else { return a.offset < b.offset }
-                guard let x = a.element.place, let y = b.element.place else { return a.element.place == nil }
+                guard a.element.location != b.element.location else { return a.offset < b.offset }
+                guard let x = a.element.location, let y = b.element.location else {
+                    return a.element.location == nil
+                }
                 return x < y
             }
             .map(\.element)
@@ -72,9 +74,9 @@ extension Configuration {
     /// then the values that `--config.expand-env` has changed.
     package var ownInputs: [OwnInput] {
         let files = written.sources.added.map { SourceLocation(file: $0.path, line: 1, column: 1) }
-        let values = Set(places.document.nodes.filter(\.isExpanded).map { SourceLocation($0) }).sorted()
-        return files.map { OwnInput(kind: .file, place: $0) }
-            + values.map { OwnInput(kind: .variable, place: $0) }
+        let values = Set(locations.document.nodes.filter(\.isExpanded).map { SourceLocation($0) }).sorted()
+        return files.map { OwnInput(kind: .file, location: $0) }
+            + values.map { OwnInput(kind: .variable, location: $0) }
     }
 
     /// The templates that contain a `{`, with their paths, inherited ones and defaults included.
@@ -84,10 +86,10 @@ extension Configuration {
     package var allTemplateTexts: [ConfiguredTemplate] { written.section.templates(of: written.document) }
 
     /// Where the values of the configuration are in its file.
-    package var places: SourceLocations { written.places }
+    package var locations: SourceLocations { written.locations }
 
     /// All routes with their paths, each before its children.
-    package var placedRoutes: [(path: ConfigPath, route: Route)] {
+    package var routesWithPaths: [(path: ConfigPath, route: Route)] {
         var all: [(path: ConfigPath, route: Route)] = []
         Self.collect(settings.route, ConfigPath().key("route"), &all)
         return all
@@ -135,6 +137,6 @@ struct ConfigReview {
 
     /// Formats a path with its line number, for a message that refers to a second place in the file.
     func describeWithLine(_ path: ConfigPath) -> String {
-        written.places.nearest(to: path).map { "\(path) (\($0.words))" } ?? "\(path)"
+        written.locations.nearest(to: path).map { "\(path) (\($0.shortText))" } ?? "\(path)"
     }
 }

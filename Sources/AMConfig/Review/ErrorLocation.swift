@@ -6,29 +6,30 @@ enum ErrorLocation {
     /// The error with the location of its cause, as exactly as it is known.
     static func found(of error: ConfigError, in decoding: Decoding) -> ConfigError {
         var error = error
-        guard error.place == nil else { return error }
+        guard error.location == nil else { return error }
         let document = decoding.document
         if let part = error.parts.first {
-            error.place = part.place
+            error.location = part.location
         } else if let path = error.path {
-            error.place = place(of: path, error.text, in: document)
+            error.location = location(of: path, error.text, in: document)
         } else if let node = decoding.invalidNode, node != document.root {
-            error.place = SourceLocation(
+            error.location = SourceLocation(
                 decoding.node(key(named: error.text, in: node, of: document) ?? node))
         } else {
-            error.place = named(by: error.text, in: document) ?? document.nodes.first.map(SourceLocation.init)
+            error.location =
+                named(by: error.text, in: document) ?? document.nodes.first.map(SourceLocation.init)
         }
         return error
     }
 
-    private static func place(
+    private static func location(
         of path: ConfigPath, _ text: String, in document: YAMLDocument
     ) -> SourceLocation? {
-        let places = SourceLocations(document)
-        guard let index = places.node(at: path) else { return places.nearest(to: path) }
+        let locations = SourceLocations(document)
+        guard let index = locations.node(at: path) else { return locations.nearest(to: path) }
         if document.nodes[Int(index)].kind == .scalar { return SourceLocation(document.nodes[Int(index)]) }
         let key = key(named: text, in: index, of: document)
-        return key.map { SourceLocation(document.nodes[Int($0)]) } ?? places.nearest(to: path)
+        return key.map { SourceLocation(document.nodes[Int($0)]) } ?? locations.nearest(to: path)
     }
 
     /// The last key of a mapping that an error message mentions, as in `at most one of url & url_file must be

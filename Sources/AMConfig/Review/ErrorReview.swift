@@ -36,7 +36,7 @@ package struct ErrorReview {
         secrets = document.map(Self.secrets) ?? [:]
 
         let rejected = errorFindings
-        let places = Set(rejected.compactMap { $0.place?.line })
+        let rejectedLines = Set(rejected.compactMap { $0.location?.line })
         let others = (document.map { TextReview($0).findings } ?? []).filter {
             !expands || $0.code != "placeholder"
         }
@@ -45,18 +45,18 @@ package struct ErrorReview {
         findings =
             rejected
             + others.filter { finding in
-                finding.code != "hidden-character" || !places.contains(finding.place?.line ?? 0)
+                finding.code != "hidden-character" || !rejectedLines.contains(finding.location?.line ?? 0)
             }
     }
 
     private var errorFindings: [ReviewFinding] {
         let start = SourceLocation(line: 1, column: 1)
         if error.parts.isEmpty {
-            let place = error.place ?? error.stop ?? start
-            return [finding(place, Self.withoutLine(error.text) + nameSuggestion)]
+            let location = error.location ?? error.stop ?? start
+            return [finding(location, Self.withoutLine(error.text) + nameSuggestion)]
         }
         return error.parts.map { part in
-            finding(part.place, part.text + (part.advice.isEmpty ? "" : ": \(part.advice)"))
+            finding(part.location, part.text + (part.advice.isEmpty ? "" : ": \(part.advice)"))
         }
     }
 
@@ -80,7 +80,7 @@ package struct ErrorReview {
         }
         let rest = error.text.dropFirst(start.count)
         let quoted = rest[..<(rest.firstRange(of: " used in ")?.lowerBound ?? rest.endIndex)]
-        let advice = Quote.unquote(String(quoted)).map { KeyAdvice([names]).words(for: $0) } ?? ""
+        let advice = Quote.unquote(String(quoted)).map { KeyAdvice([names]).advice(for: $0) } ?? ""
         return advice.isEmpty ? "" : ": \(advice)"
     }
 
@@ -92,22 +92,22 @@ package struct ErrorReview {
         return "yaml: " + text[colon.upperBound...]
     }
 
-    private func finding(_ place: SourceLocation, _ text: String) -> ReviewFinding {
-        var place = place
-        var words = hidingSecrets(text, at: place)
-        let sign = doubt == nil ? hiddenCharacter(near: place) : nil
+    private func finding(_ location: SourceLocation, _ text: String) -> ReviewFinding {
+        var location = location
+        var message = hidingSecrets(text, at: location)
+        let sign = doubt == nil ? hiddenCharacter(near: location) : nil
         if let sign {
-            words += " (\(sign.words) stands in line \(sign.line), column \(sign.column))"
+            message += " (\(sign.label) stands in line \(sign.line), column \(sign.column))"
             if error.stop != nil {
-                place = SourceLocation(file: place.file, line: sign.line, column: sign.column)
+                location = SourceLocation(file: location.file, line: sign.line, column: sign.column)
             }
-        } else if error.stop != nil, let number = firstSplitMatcher(before: place.line) {
-            place = SourceLocation(file: place.file, line: number, column: 1)
+        } else if error.stop != nil, let number = firstSplitMatcher(before: location.line) {
+            location = SourceLocation(file: location.file, line: number, column: 1)
         }
         return ReviewFinding(
-            .error, "refused", at: ConfigPath(), words,
-            suggestion: advice(text, in: line(place.line), sign?.words)
-        ).placed(at: place)
+            .error, "refused", at: ConfigPath(), message,
+            suggestion: advice(text, in: line(location.line), sign?.label)
+        ).located(at: location)
     }
 
     // The lines of the file.
@@ -120,17 +120,17 @@ package struct ErrorReview {
     ///
     /// For a YAML syntax error, the previous line is searched too. A tab is reported only for a syntax error,
     /// and only in the indentation or where the parser stopped.
-    private func hiddenCharacter(near place: SourceLocation) -> (words: String, line: Int, column: Int)? {
+    private func hiddenCharacter(near location: SourceLocation) -> (label: String, line: Int, column: Int)? {
         let isStopped = error.stop != nil
-        if isStopped, line(place.line).unicodeScalars.dropFirst(place.column - 1).first == "\t" {
-            return ("a tab", place.line, place.column)
+        if isStopped, line(location.line).unicodeScalars.dropFirst(location.column - 1).first == "\t" {
+            return ("a tab", location.line, location.column)
         }
-        for number in isStopped ? [place.line, place.line - 1] : [place.line] where number > 0 {
+        for number in isStopped ? [location.line, location.line - 1] : [location.line] where number > 0 {
             let text = line(number)
             let indentation = text.prefix { $0 == " " || $0 == "\t" }
             let tab = isStopped ? HiddenCharacter.first(in: indentation) : nil
             if let found = tab ?? HiddenCharacter.first(in: text, countsTabs: false, countsWide: true) {
-                return (found.words, number, found.offset + 1)
+                return (found.label, number, found.offset + 1)
             }
         }
         return nil
@@ -188,9 +188,9 @@ package struct ErrorReview {
     }
 
     /// Redacts the secrets of the given line in an error message.
-    private func hidingSecrets(_ text: String, at place: SourceLocation) -> String {
-        (secrets[place.line] ?? []).reduce(text) { words, secret in
-            words.split(separator: secret, omittingEmptySubsequences: false).joined(separator: Secret.mask)
+    private func hidingSecrets(_ text: String, at location: SourceLocation) -> String {
+        (secrets[location.line] ?? []).reduce(text) { redacted, secret in
+            redacted.split(separator: secret, omittingEmptySubsequences: false).joined(separator: Secret.mask)
         }
     }
 

@@ -1,7 +1,7 @@
 /// An invisible character, or one that looks like another, so that users and programs read it differently.
 struct HiddenCharacter {
     /// A description, such as `a non-breaking space (U+00A0)`.
-    let words: String
+    let label: String
     /// The number of characters before it.
     let offset: Int
 
@@ -22,7 +22,7 @@ struct HiddenCharacter {
             // scripts such as Arabic need them.
             if (0x200C...0x200D).contains(scalar.value) && before >= 0x0600 { continue }
             guard let name = name(of: scalar, countsWide), countsTabs || scalar != "\t" else { continue }
-            return HiddenCharacter(words: name, offset: offset)
+            return HiddenCharacter(label: name, offset: offset)
         }
         return lookalike(in: text)
     }
@@ -68,7 +68,7 @@ struct HiddenCharacter {
                 found =
                     found
                     ?? HiddenCharacter(
-                        words: "a letter that only looks like a Latin one (\(code(of: scalar)))",
+                        label: "a letter that only looks like a Latin one (\(code(of: scalar)))",
                         offset: offset)
             } else {
                 if found != nil && isLatin && !isForeign { return found }

@@ -40,7 +40,7 @@ struct KeyAdvice {
     ]
 
     /// Returns advice about a key, worded as the end of a sentence, or empty if there is none.
-    func words(for key: String) -> String {
+    func advice(for key: String) -> String {
         for one in Self.moved where one.key == key.lowercased() && known.contains(one.below) {
             return "write \(one.written)"
         }

@@ -55,9 +55,10 @@ private struct PlaceholderReader {
 
     /// Whether a name clearly belongs to a variable, and is not part of a password or an amount of money.
     private func isMeaningful(_ range: Range<Int>) -> Bool {
-        let words = ["PASSWORD", "TOKEN", "SECRET", "WEBHOOK", "APIKEY", "PASS"]
+        let knownNames = ["PASSWORD", "TOKEN", "SECRET", "WEBHOOK", "APIKEY", "PASS"]
         let name = String(decoding: bytes[range], as: UTF8.self)
-        return isCapital(range) && range.count > 3 && (name.dropFirst().contains("_") || words.contains(name))
+        return isCapital(range) && range.count > 3
+            && (name.dropFirst().contains("_") || knownNames.contains(name))
     }
 
     private func found(_ range: Range<Int>, isVariable: Bool = true) -> Placeholder {

@@ -10,7 +10,7 @@ package struct ReviewFinding: Sendable, Hashable {
         /// It cannot work.
         case error
 
-        package var word: String {
+        package var name: String {
             switch self {
             case .note: "note"
             case .warning: "warning"
@@ -27,7 +27,7 @@ package struct ReviewFinding: Sendable, Hashable {
     /// The value that it is about.
     package let path: ConfigPath
     /// The location of that value, or nil if it is not in the file.
-    package private(set) var place: SourceLocation?
+    package private(set) var location: SourceLocation?
     /// A sentence without its full stop.
     package let message: String
     /// A suggested fix. May be empty.
@@ -45,13 +45,13 @@ package struct ReviewFinding: Sendable, Hashable {
     }
 
     /// The same finding with its location in the file, unless it already has one.
-    func placed(in places: SourceLocations) -> ReviewFinding {
-        place == nil ? placed(at: places.nearest(to: path)) : self
+    func located(in locations: SourceLocations) -> ReviewFinding {
+        location == nil ? located(at: locations.nearest(to: path)) : self
     }
 
-    func placed(at place: SourceLocation?) -> ReviewFinding {
+    func located(at location: SourceLocation?) -> ReviewFinding {
         var copy = self
-        copy.place = place
+        copy.location = location
         return copy
     }
 }
@@ -61,7 +61,7 @@ extension ReviewFinding {
     /// The message with its location and suggestion, as the server's status shows it.
     package var sentence: String {
         let start = message.prefix(1).uppercased() + message.dropFirst()
-        return start + (place.map { " (\($0.words))" } ?? "") + "."
+        return start + (location.map { " (\($0.shortText))" } ?? "") + "."
             + (suggestion.isEmpty ? "" : " " + suggestion)
     }
 

@@ -26,7 +26,7 @@ struct SiblingIndex {
 
     /// Adds a route after the others.
     mutating func add(_ clauses: [Clause]) {
-        let place = lists.count
+        let index = lists.count
         lists.append(clauses)
         // Index the route under the matcher whose values the fewest routes use so far. A matcher that all
         // siblings share would not narrow down a lookup.
@@ -36,19 +36,19 @@ struct SiblingIndex {
             }
         }
         if let keys = choices.min(by: { usage(of: $0) < usage(of: $1) }) {
-            for key in keys { byValue[key, default: []].append(place) }
-            byName[keys[0].name, default: []].append(place)
+            for key in keys { byValue[key, default: []].append(index) }
+            byName[keys[0].name, default: []].append(index)
             return
         }
-        withoutRequiredValue.append(place)
+        withoutRequiredValue.append(index)
         for clause in clauses where clause.matcher.op == .regexp {
             guard let starts = clause.pattern?.starts, !starts.contains("") else { continue }
             for start in starts {
-                byPrefix[Key(name: clause.matcher.name, text: Array(start.utf8)), default: []].append(place)
+                byPrefix[Key(name: clause.matcher.name, text: Array(start.utf8)), default: []].append(index)
             }
             return
         }
-        others.append(place)
+        others.append(index)
     }
 
     /// The largest number of routes under one of these values.
@@ -56,11 +56,11 @@ struct SiblingIndex {
 
     /// The first route that matches everything that satisfies these conditions.
     func firstMatch(of conditions: LabelConditions) -> Int? {
-        var places = Array(others.prefix(Self.maxOthers))
+        var indexes = Array(others.prefix(Self.maxOthers))
         for label in conditions.labels {
             var starts: [[UInt8]] = []
             if let value = label.values?.first {
-                places += byValue[Key(name: label.name, text: Array(value.utf8))] ?? []
+                indexes += byValue[Key(name: label.name, text: Array(value.utf8))] ?? []
                 starts = [Array(value.utf8)]
             } else {
                 starts = label.clauses.compactMap { clause in
@@ -70,33 +70,33 @@ struct SiblingIndex {
             guard !byPrefix.isEmpty else { continue }
             for start in starts {
                 for length in 0...start.count {
-                    places += byPrefix[Key(name: label.name, text: Array(start.prefix(length)))] ?? []
+                    indexes += byPrefix[Key(name: label.name, text: Array(start.prefix(length)))] ?? []
                 }
             }
         }
-        return places.sorted().first { conditions.implies(lists[$0]) }
+        return indexes.sorted().first { conditions.implies(lists[$0]) }
     }
 
-    /// Whether a route after `place` may match these conditions. Also true if the check would be too slow.
-    func hasMatch(behind place: Int, _ conditions: LabelConditions) -> Bool {
-        if mayMatch(withoutRequiredValue, behind: place, conditions) { return true }
-        return byName.contains { name, places in
+    /// Whether a route after `index` may match these conditions. Also true if the check would be too slow.
+    func hasMatch(behind index: Int, _ conditions: LabelConditions) -> Bool {
+        if mayMatch(withoutRequiredValue, behind: index, conditions) { return true }
+        return byName.contains { name, indexes in
             guard let values = conditions.label(name)?.values else {
-                return mayMatch(places, behind: place, conditions)
+                return mayMatch(indexes, behind: index, conditions)
             }
             return values.contains { value in
-                mayMatch(byValue[Key(name: name, text: Array(value.utf8))] ?? [], behind: place, conditions)
+                mayMatch(byValue[Key(name: name, text: Array(value.utf8))] ?? [], behind: index, conditions)
             }
         }
     }
 
-    private func mayMatch(_ places: [Int], behind place: Int, _ conditions: LabelConditions) -> Bool {
-        var (low, high) = (0, places.count)
+    private func mayMatch(_ indexes: [Int], behind index: Int, _ conditions: LabelConditions) -> Bool {
+        var (low, high) = (0, indexes.count)
         while low < high {
             let middle = (low + high) / 2
-            if places[middle] <= place { low = middle + 1 } else { high = middle }
+            if indexes[middle] <= index { low = middle + 1 } else { high = middle }
         }
-        let later = places[low...]
+        let later = indexes[low...]
         return later.count > Self.maxOthers || later.contains { !conditions.excludes(lists[$0]) }
     }
 }

@@ -19,7 +19,7 @@ package struct SourceLocation: Sendable, Hashable, Comparable {
     init(_ node: YAMLNode) { self.init(file: node.file, line: Int(node.line), column: Int(node.column)) }
 
     /// `line 3`, or `teams/db.yml:3`.
-    package var words: String { file.map { "\($0):\(line)" } ?? "line \(line)" }
+    package var shortText: String { file.map { "\($0):\(line)" } ?? "line \(line)" }
 
     package static func < (a: SourceLocation, b: SourceLocation) -> Bool {
         (a.file ?? "", a.line, a.column) < (b.file ?? "", b.line, b.column)
@@ -39,13 +39,13 @@ package struct SourceLocations: Sendable {
 
     /// The location of a value, or nil if it is not in the file. In a mapping, this is the location of its
     /// key.
-    package func place(of path: ConfigPath) -> SourceLocation? {
+    package func location(of path: ConfigPath) -> SourceLocation? {
         let found = walk(path)
-        return found.isFound ? found.place : nil
+        return found.isFound ? found.location : nil
     }
 
     /// The place of a value, or of the nearest enclosing value that is in the file.
-    package func nearest(to path: ConfigPath) -> SourceLocation? { walk(path).place }
+    package func nearest(to path: ConfigPath) -> SourceLocation? { walk(path).location }
 
     /// The value at the end of a path, aliases followed, or nil if it is not in the file.
     func node(at path: ConfigPath) -> Int32? {
@@ -77,15 +77,15 @@ package struct SourceLocations: Sendable {
         return found
     }
 
-    private func walk(_ path: ConfigPath) -> (place: SourceLocation?, value: Int32?, isFound: Bool) {
+    private func walk(_ path: ConfigPath) -> (location: SourceLocation?, value: Int32?, isFound: Bool) {
         guard var current = document.root else { return (nil, nil, false) }
-        var place = node(current).map(SourceLocation.init)
+        var location = node(current).map(SourceLocation.init)
         for step in path.steps {
-            guard let (next, shown) = child(of: current, step) else { return (place, nil, false) }
+            guard let (next, shown) = child(of: current, step) else { return (location, nil, false) }
             current = next
-            place = node(shown).map(SourceLocation.init)
+            location = node(shown).map(SourceLocation.init)
         }
-        return (place, current, true)
+        return (location, current, true)
     }
 
     /// The child of a node, and the node whose location is reported for it.

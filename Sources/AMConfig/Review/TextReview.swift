@@ -13,7 +13,7 @@ struct TextReview {
             guard !node.isNull else { return }
             let found =
                 isKey ? Self.visible(node, path, .name) : Self.findings(node, path, KeyPurpose(of: path))
-            all += found.map { $0.placed(at: SourceLocation(node)) }
+            all += found.map { $0.located(at: SourceLocation(node)) }
         }
         findings = all
     }
@@ -44,7 +44,7 @@ struct TextReview {
             found.append(
                 ReviewFinding(
                     .warning, "hidden-character", at: path,
-                    "\(path) has \(sign.words) in it, as character \(sign.offset + 1)",
+                    "\(path) has \(sign.label) in it, as character \(sign.offset + 1)",
                     suggestion: "Retype the text; such characters come from web pages and documents."))
         }
         if hasTypographicQuotes(node, purpose) {

@@ -5,10 +5,10 @@ internal import AMModel
 struct WrittenConfiguration: Sendable {
     /// The sections, after inheritance and path resolution.
     @Indirect private(set) var document: DocumentSettings
-    @Indirect private(set) var places: SourceLocations
+    @Indirect private(set) var locations: SourceLocations
     @Indirect private(set) var sources: ConfigSources
     /// The warnings from merging the files of `--config.dir`.
-    var folderProblems: [ReviewFinding] = []
+    var directoryProblems: [ReviewFinding] = []
     /// The keys that Alertmanager does not know.
     let ownKeys: [OwnKey]
     /// The templates of the sections, except those that are plain text.
@@ -23,13 +23,13 @@ package struct OwnKey: Sendable, Hashable {
     package let name: String
     /// The name of the section's type in Alertmanager's error messages.
     package let typeName: String
-    package let place: SourceLocation
+    package let location: SourceLocation
     /// Why Alertmanager rejects this use of a key that it knows, or nil if it does not know the key.
     var rejection: String?
 
     package var reason: String { rejection ?? "field \(name) not found in type \(typeName)" }
     /// Alertmanager's error message for it.
-    package var errorText: String { "line \(place.line): \(reason)" }
+    package var errorText: String { "line \(location.line): \(reason)" }
 }
 
 /// A part of the configuration that needs a flag of AMServer to be read.
@@ -37,7 +37,7 @@ package struct OwnInput: Sendable, Hashable {
     package enum Kind: String, Sendable { case file, variable }
 
     package let kind: Kind
-    package let place: SourceLocation
+    package let location: SourceLocation
 
     package var reason: String {
         switch kind {

@@ -107,10 +107,10 @@ package struct EventRecorderSettings: Sendable, Equatable {
     }
 
     /// Resolves relative paths against the directory of the configuration file.
-    mutating func resolvePaths(in folder: String) {
-        for index in files.indices { files[index].path = FilePath.join(folder, files[index].path) }
-        for index in webhooks.indices { webhooks[index].http?.resolvePaths(in: folder) }
-        for index in kafkas.indices { kafkas[index].tls?.resolvePaths(in: folder) }
+    mutating func resolvePaths(in directory: String) {
+        for index in files.indices { files[index].path = FilePath.join(directory, files[index].path) }
+        for index in webhooks.indices { webhooks[index].http?.resolvePaths(in: directory) }
+        for index in kafkas.indices { kafkas[index].tls?.resolvePaths(in: directory) }
     }
 }
 

@@ -58,12 +58,12 @@ package struct GlobalSettings: Sendable {
 
     /// Resolves relative paths against the directory of the configuration file. Those in `smtp_tls_config`
     /// stay relative to the working directory.
-    mutating func resolvePaths(in folder: String) {
+    mutating func resolvePaths(in directory: String) {
         derivedValues = [:]
-        http?.resolvePaths(in: folder)
+        http?.resolvePaths(in: directory)
         for (key, value) in values {
             guard var login = value as? OAuth2Settings else { continue }
-            login.resolvePaths(in: folder)
+            login.resolvePaths(in: directory)
             values[key] = login
         }
     }

@@ -7,7 +7,7 @@ struct RotationSettings: Sendable {
     var start: LocalTime?
     var every: GoDuration?
     /// The time zone, stored as an interval that has only a location.
-    var place: TimeInterval?
+    var zoneInterval: TimeInterval?
     var activeTimeIntervals: [String] = []
 
     /// When daylight saving time begins, the clock skips an hour. If shifts were shorter than an hour, a
@@ -20,7 +20,7 @@ struct RotationSettings: Sendable {
             Field("receivers", \.receivers, .list(.string)),
             Field("start", \.start, .localTime),
             Field("every", \.every, .optional(.duration)),
-            Field("location", \.place, .location),
+            Field("location", \.zoneInterval, .location),
             Field("active_time_intervals", \.activeTimeIntervals, .list(.string)),
         ])
 
@@ -65,7 +65,7 @@ struct RotationSettings: Sendable {
                 .quotientAndRemainder(dividingBy: LocalTime.secondsPerDay)
             (rotation.days, rotation.seconds) = (days, seconds)
         }
-        if let zone = place?.zone { rotation.zone = zone }
+        if let zone = zoneInterval?.zone { rotation.zone = zone }
         if !activeTimeIntervals.isEmpty {
             rotation.intervals = intervals.filter { activeTimeIntervals.contains($0.name) }.flatMap(
                 \.elements)
@@ -124,25 +124,25 @@ extension DocumentSettings {
         let isOnCall = Dictionary(receivers.map { (ByteKey($0.name), $0.rotations != nil) }) { first, _ in
             first
         }
-        for (place, receiver) in receivers.enumerated() {
+        for (receiverIndex, receiver) in receivers.enumerated() {
             for (index, step) in receiver.escalation.enumerated() {
-                let path = ConfigPath().key("receivers").index(place).key("escalate").index(index)
+                let path = ConfigPath().key("receivers").index(receiverIndex).key("escalate").index(index)
                 try Self.within(path) { () throws(ConfigError) in try step.check(isOnCall, own: receiver.name)
                 }
             }
-            try Self.within(ConfigPath().key("receivers").index(place).key("announce")) {
+            try Self.within(ConfigPath().key("receivers").index(receiverIndex).key("announce")) {
                 () throws(ConfigError) in try receiver.checkAnnounce(isOnCall)
             }
-            try Self.within(ConfigPath().key("receivers").index(place).key("remind_before")) {
+            try Self.within(ConfigPath().key("receivers").index(receiverIndex).key("remind_before")) {
                 () throws(ConfigError) in try receiver.checkReminder()
             }
             if receiver.notifiesChanges, receiver.rotations == nil {
                 throw ConfigError(
                     "notify_changes needs a receiver with on_call",
-                    at: ConfigPath().key("receivers").index(place).key("notify_changes"))
+                    at: ConfigPath().key("receivers").index(receiverIndex).key("notify_changes"))
             }
             guard let rotations = receiver.rotations else { continue }
-            let path = ConfigPath().key("receivers").index(place).key("on_call")
+            let path = ConfigPath().key("receivers").index(receiverIndex).key("on_call")
             if !receiver.entries.isEmpty {
                 throw ConfigError("a receiver cannot have both on_call and integrations", at: path)
             }

@@ -35,12 +35,12 @@ struct ReceiverSettings: Sendable {
     static func section<Integration>(_ catalogue: IntegrationCatalogue<Integration>) -> Section<
         ReceiverSettings
     > {
-        let fields = catalogue.printing.map { place in
-            let kind = catalogue.kinds[place]
+        let fields = catalogue.printing.map { kindIndex in
+            let kind = catalogue.kinds[kindIndex]
             let field = Field<ReceiverSettings>(kind.key, kind.list, print: .whenSet) {
-                $0[kind: place]
+                $0[kind: kindIndex]
             } decode: { (index, receiver, decoding) throws(ConfigError) in
-                _ = try decoding.decode(index, into: &receiver[kind: place], as: kind.list)
+                _ = try decoding.decode(index, into: &receiver[kind: kindIndex], as: kind.list)
             }
             return kind.isOwn ? field.own() : field
         }
@@ -104,13 +104,13 @@ struct ReceiverSettings: Sendable {
     mutating func inherit<Integration>(
         from global: inout GlobalSettings, _ catalogue: IntegrationCatalogue<Integration>
     ) throws(ConfigError) {
-        for place in entries.indices {
+        for index in entries.indices {
             do throws(ConfigError) {
-                if try entries[place].settings?.inherit(from: &global) == nil {
-                    try rejectNull(of: catalogue.kinds[entries[place].kind], &global)
+                if try entries[index].settings?.inherit(from: &global) == nil {
+                    try rejectNull(of: catalogue.kinds[entries[index].kind], &global)
                 }
             } catch {
-                let entry: Entry = entries[place]
+                let entry: Entry = entries[index]
                 throw error.within(ConfigPath().key(catalogue.kinds[entry.kind].key).index(entry.index))
             }
         }
@@ -150,12 +150,12 @@ struct ReceiverSettings: Sendable {
     }
 
     /// Resolves the relative paths of all entries.
-    mutating func resolvePaths(in folder: String) {
-        for place in entries.indices { entries[place].settings?.resolvePaths(in: folder) }
+    mutating func resolvePaths(in directory: String) {
+        for index in entries.indices { entries[index].settings?.resolvePaths(in: directory) }
     }
 
     /// Completes the entries of a receiver that a route uses.
     mutating func completeForUse() {
-        for place in entries.indices { entries[place].settings?.completeForUse() }
+        for index in entries.indices { entries[index].settings?.completeForUse() }
     }
 }

@@ -89,7 +89,7 @@ extension SharedKeys: IntegrationSection {
         }
     }
 
-    mutating func resolvePaths(in folder: String) { base.resolvePaths(in: folder) }
+    mutating func resolvePaths(in directory: String) { base.resolvePaths(in: directory) }
 
     mutating func completeForUse() { base.completeForUse() }
 

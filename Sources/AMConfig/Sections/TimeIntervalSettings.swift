@@ -36,13 +36,13 @@ struct IntervalSettings: Sendable {
     /// The element without its location.
     private var ranges = TimeInterval()
     /// The time zone, stored as an interval that has only a location. Nil if none is given.
-    private var place: TimeInterval?
+    private var zoneInterval: TimeInterval?
 
     /// The element for the engine.
     var element: TimeInterval {
         var element = ranges
-        element.location = place?.location ?? ""
-        element.zone = place?.zone
+        element.location = zoneInterval?.location ?? ""
+        element.zone = zoneInterval?.zone
         return element
     }
 
@@ -62,7 +62,7 @@ struct IntervalSettings: Sendable {
             Field(
                 "months", \.ranges.months, .ranges("Month", TimeInterval.parseMonths), print: .flowWhenSet),
             Field("years", \.ranges.years, .ranges("Year", TimeInterval.parseYears), print: .flowWhenSet),
-            Field("location", \.place, .location, print: .flowWhenSet),
+            Field("location", \.zoneInterval, .location, print: .flowWhenSet),
         ])
 }
 
@@ -145,12 +145,12 @@ extension FieldType where Value == TimeInterval? {
         zero: nil, isEmpty: { $0 == nil },
         print: { .text($0.map { $0.location.isEmpty ? "UTC" : $0.location } ?? "") }
     ) { (name, value, decoding) throws(ConfigError) in
-        var place = TimeInterval()
+        var zoneInterval = TimeInterval()
         do throws(TimeIntervalError) {
-            try place.setLocation(name, from: decoding.environment.zones)
+            try zoneInterval.setLocation(name, from: decoding.environment.zones)
         } catch {
             throw ConfigError(error.text)
         }
-        value = place
+        value = zoneInterval
     }
 }

@@ -18,23 +18,23 @@ package struct SourceNode: Sendable {
     package struct Member: Sendable {
         package let key: String
         /// Where the key is.
-        package let place: SourceLocation
+        package let location: SourceLocation
         package let value: SourceNode
     }
 
     /// Where the value is; for an alias, where its target is.
-    package let place: SourceLocation
+    package let location: SourceLocation
     package let content: Content
 }
 
 /// Why one of AMServer's own files cannot be read.
 package struct SourceError: Error, Sendable, Hashable {
     /// Nil if the error concerns the file as a whole.
-    package let place: SourceLocation?
+    package let location: SourceLocation?
     package let text: String
 
-    package init(_ place: SourceLocation?, _ text: String) {
-        self.place = place
+    package init(_ location: SourceLocation?, _ text: String) {
+        self.location = location
         self.text = text
     }
 }
@@ -53,14 +53,14 @@ extension SourceNode {
         } catch {
             // Strip the prefix `yaml: line N: `. That number imitates Alertmanager's messages and can be off
             // by one. `error.stop` has the exact location.
-            var words = Substring(error.text)
-            for opening in ["yaml: ", "line "] where words.hasPrefix(opening) {
-                words = words.dropFirst(opening.count)
+            var message = Substring(error.text)
+            for opening in ["yaml: ", "line "] where message.hasPrefix(opening) {
+                message = message.dropFirst(opening.count)
             }
-            if error.text.hasPrefix("yaml: line "), let colon = words.firstRange(of: ": ") {
-                words = words[colon.upperBound...]
+            if error.text.hasPrefix("yaml: line "), let colon = message.firstRange(of: ": ") {
+                message = message[colon.upperBound...]
             }
-            throw SourceError(error.stop, String(words))
+            throw SourceError(error.stop, String(message))
         }
         guard let root = document.root else { return nil }
         var builder = SourceBuilder(document: document)
@@ -102,53 +102,53 @@ private struct SourceBuilder {
 
     mutating func node(_ index: Int32) throws(SourceError) -> SourceNode {
         let node = document.nodes[Int(index)]
-        let place = SourceLocation(node)
+        let location = SourceLocation(node)
         count += 1
         // Aliases must not make a small file large.
-        guard count <= Self.maxValues else { throw SourceError(place, "too many values") }
-        guard depth < ConfigLimits.depth else { throw SourceError(place, "too deep") }
+        guard count <= Self.maxValues else { throw SourceError(location, "too many values") }
+        guard depth < ConfigLimits.depth else { throw SourceError(location, "too deep") }
         depth += 1
         defer { depth -= 1 }
         switch node.kind {
         case .alias:
             guard followed.insert(index).inserted, let target = node.children.first else {
-                throw SourceError(place, "*\(node.value) contains itself")
+                throw SourceError(location, "*\(node.value) contains itself")
             }
             defer { followed.remove(index) }
             return try self.node(target)
         case .scalar:
-            return SourceNode(place: place, content: node.isNull ? .null : .scalar(node.value))
+            return SourceNode(location: location, content: node.isNull ? .null : .scalar(node.value))
         case .sequence:
             var elements: [SourceNode] = []
             for child in node.children { elements.append(try self.node(child)) }
-            return SourceNode(place: place, content: .list(elements))
+            return SourceNode(location: location, content: .list(elements))
         case .mapping:
-            return SourceNode(place: place, content: .map(try members(of: node)))
+            return SourceNode(location: location, content: .map(try members(of: node)))
         }
     }
 
     private mutating func members(of node: YAMLNode) throws(SourceError) -> [SourceNode.Member] {
         var members: [SourceNode.Member] = []
         var merged: [SourceNode.Member] = []
-        var places: [String: SourceLocation] = [:]
+        var locations: [String: SourceLocation] = [:]
         var at = 0
         while at + 1 < node.children.count {
             let key = document.nodes[Int(node.children[at])]
             let value = try self.node(node.children[at + 1])
             at += 2
-            let place = SourceLocation(key)
-            guard key.kind == .scalar else { throw SourceError(place, "a key must be a string") }
+            let location = SourceLocation(key)
+            guard key.kind == .scalar else { throw SourceError(location, "a key must be a string") }
             if key.isMergeKey {
                 merged += try Self.merged(value)
                 continue
             }
-            if let first = places.updateValue(place, forKey: key.value) {
-                throw SourceError(place, "\(key.value) is set already, on line \(first.line)")
+            if let first = locations.updateValue(location, forKey: key.value) {
+                throw SourceError(location, "\(key.value) is set already, on line \(first.line)")
             }
-            members.append(SourceNode.Member(key: key.value, place: place, value: value))
+            members.append(SourceNode.Member(key: key.value, location: location, value: value))
         }
         // Keys written in the mapping itself win over merged keys. Among merged keys, the first wins.
-        for member in merged where places.updateValue(member.place, forKey: member.key) == nil {
+        for member in merged where locations.updateValue(member.location, forKey: member.key) == nil {
             members.append(member)
         }
         return members
@@ -161,7 +161,7 @@ private struct SourceBuilder {
             var members: [SourceNode.Member] = []
             for one in all { members += try merged(one) }
             return members
-        case .null, .scalar: throw SourceError(value.place, "the value of a merge key must be a mapping")
+        case .null, .scalar: throw SourceError(value.location, "the value of a merge key must be a mapping")
         }
     }
 }

@@ -29,8 +29,8 @@ enum YAMLKeyOrder {
     }
 
     /// Whether the run of digits before a position contains a digit other than zero.
-    private static func hasDigitBefore(_ text: [Unicode.Scalar], _ place: Int) -> Bool {
-        for scalar in text[..<place].reversed() {
+    private static func hasDigitBefore(_ text: [Unicode.Scalar], _ index: Int) -> Bool {
+        for scalar in text[..<index].reversed() {
             guard scalar.properties.generalCategory == .decimalNumber else { return false }
             if scalar != "0" { return true }
         }

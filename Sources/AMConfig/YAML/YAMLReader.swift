@@ -185,17 +185,17 @@ struct YAMLReader: ~Copyable {
         } else {
             line = state.context_mark.line
         }
-        let place = line == 0 ? "" : "line \(line): "
+        let prefix = line == 0 ? "" : "line \(line): "
         guard let problem = state.problem else {
-            return .yaml(place + "unknown problem parsing YAML content")
+            return .yaml(prefix + "unknown problem parsing YAML content")
         }
         let text = String(cString: problem)
         // Go accepts `\'` in a double-quoted string, and libyaml does not. The scanner has stopped at the
         // backslash, with the next character in its buffer.
         if text == "found unknown escape character", state.buffer.pointer?[1] == UInt8(ascii: "'") {
-            return .yaml(place + text + #" (\' is not an escape in YAML: write ' without the backslash)"#)
+            return .yaml(prefix + text + #" (\' is not an escape in YAML: write ' without the backslash)"#)
         }
-        return .yaml(place + text)
+        return .yaml(prefix + text)
     }
 
     private static func text(_ chars: UnsafePointer<UInt8>?) -> String {

@@ -84,21 +84,21 @@ extension YAMLScalar {
         case UInt8(ascii: "y"), UInt8(ascii: "Y"), UInt8(ascii: "n"), UInt8(ascii: "N"), UInt8(ascii: "t"),
             UInt8(ascii: "T"), UInt8(ascii: "f"), UInt8(ascii: "F"), UInt8(ascii: "o"), UInt8(ascii: "O"),
             UInt8(ascii: "~"):
-            self = text.utf8.count > 5 ? .string : Self.words[text] ?? .string
+            self = text.utf8.count > 5 ? .string : Self.keywords[text] ?? .string
         default: self = .string
         }
     }
 
     /// The unquoted words that are not strings.
-    private static let words: [String: YAMLScalar] = {
-        var words: [String: YAMLScalar] = ["~": .null, "null": .null, "Null": .null, "NULL": .null]
-        for word in ["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"] {
-            words[word] = .bool(true)
+    private static let keywords: [String: YAMLScalar] = {
+        var keywords: [String: YAMLScalar] = ["~": .null, "null": .null, "Null": .null, "NULL": .null]
+        for keyword in ["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"] {
+            keywords[keyword] = .bool(true)
         }
-        for word in ["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"] {
-            words[word] = .bool(false)
+        for keyword in ["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"] {
+            keywords[keyword] = .bool(false)
         }
-        return words
+        return keywords
     }()
 
     private static func dotted(_ text: String) -> YAMLScalar {

@@ -198,7 +198,7 @@ private struct YAMLTable {
     }
 
     private mutating func replace(_ pair: YAMLValue.Pair) {
-        guard let place = pairs.firstIndex(where: { $0.key == pair.key }) else { return }
-        pairs[place] = pair
+        guard let index = pairs.firstIndex(where: { $0.key == pair.key }) else { return }
+        pairs[index] = pair
     }
 }

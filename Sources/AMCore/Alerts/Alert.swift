@@ -19,7 +19,7 @@ package struct Alert: Sendable, Packable {
     package var silences: ContiguousArray<SilenceNumber> = []
     /// Where it is listed as a source in `InhibitionTable`: one element for each source side of a rule that
     /// it matches.
-    package var inhibits: ContiguousArray<InhibitionPlace> = []
+    package var inhibits: ContiguousArray<InhibitionPosition> = []
 
     package var labels: LabelRun { content.labels }
     /// Annotations and generator URL, decoded at each call. They are encoded like the details of `AlertBody`.
@@ -35,7 +35,7 @@ package struct Alert: Sendable, Packable {
 }
 
 /// Where `InhibitionTable` lists an alert that matches the source matchers (the source side) of a rule.
-package struct InhibitionPlace: Sendable, Hashable {
+package struct InhibitionPosition: Sendable, Hashable {
     package var side: UInt32
     /// The bucket of sources that have the same `equal` labels.
     package var bucket: UInt32
@@ -44,8 +44,8 @@ package struct InhibitionPlace: Sendable, Hashable {
 
     /// For an alert that matches a source side but must not inhibit, such as a manual page. It is in no
     /// bucket.
-    static func inactive(side: UInt32) -> InhibitionPlace {
-        InhibitionPlace(side: side, bucket: .max, position: 0)
+    static func inactive(side: UInt32) -> InhibitionPosition {
+        InhibitionPosition(side: side, bucket: .max, position: 0)
     }
 
     var isActive: Bool { bucket != .max }

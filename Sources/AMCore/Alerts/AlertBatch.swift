@@ -87,9 +87,9 @@ package struct AlertBatch: Sendable {
     /// Whether the sender will post all of these alerts again.
     var willBeRepeated: Bool { !isOwn && repeatsEarlierPieces && alerts.allSatisfy { $0.willBeRepeated } }
 
-    mutating func addError(_ text: String, place: Int) {
+    mutating func addError(_ text: String, position: Int) {
         errors.append(text)
-        errorPositions.append(place)
+        errorPositions.append(position)
     }
 
     /// Estimates whether the new alerts of this batch use more than half of `bytes`, which holds the whole

@@ -192,15 +192,15 @@ package struct AlertBatchBuilder: ~Copyable {
     {
         var batch = AlertBatch()
         batch.alerts.reserveCapacity(drafts.count)
-        for (place, draft) in drafts.enumerated() {
+        for (position, draft) in drafts.enumerated() {
             let local = PostedTime(now, offset: localOffset)
             let start = draft.startsAt ?? draft.endsAt ?? local
             let end = draft.endsAt ?? PostedTime(now + resolveTimeout, offset: localOffset)
             if end.moment > now { batch.firing += 1 } else { batch.resolved += 1 }
             if end.moment < start.moment {
-                batch.addError("start time must be before end time", place: place)
+                batch.addError("start time must be before end time", position: position)
             } else if draft.fault >= 0 {
-                batch.addError(faults[draft.fault], place: place)
+                batch.addError(faults[draft.fault], position: position)
             } else {
                 let times = AlertTimes(
                     startsAt: start.moment, endsAt: end.moment, updatedAt: now, startOffset: start.offset,

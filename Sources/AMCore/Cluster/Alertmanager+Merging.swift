@@ -96,7 +96,7 @@ extension Alertmanager {
             let before = tables.silences[record.id]
             switch SilenceMerge.decide(record, knownSince: changedAt, now: now.wall) {
             case .known where before == nil:
-                if let changedAt { answer(outdated: record, expiredAt: changedAt) }
+                if let changedAt { reply(outdated: record, expiredAt: changedAt) }
                 continue
             case .known:
                 guard let before, SilenceMerge.winsTie(record, against: before) else { continue }
@@ -130,7 +130,7 @@ extension Alertmanager {
     /// Handles a peer's outdated record of a silence that has expired here: publishes an expired version, so
     /// that the peer stops muting. This node only remembers the id and when the silence expired, so the other
     /// fields come from the peer's record.
-    private mutating func answer(outdated record: SilenceRecord, expiredAt: Timestamp) {
+    private mutating func reply(outdated record: SilenceRecord, expiredAt: Timestamp) {
         guard record.updatedAt < expiredAt, record.endsAt > now.wall else { return }
         var silence = record.silence()
         silence.startsAt = min(silence.startsAt, expiredAt)

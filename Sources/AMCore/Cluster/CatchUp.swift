@@ -9,7 +9,7 @@ struct CatchUp: Sendable {
         /// Some of the required nodes have not responded yet.
         case isWaiting
         /// All reachable nodes have responded.
-        case hasAnswers
+        case hasResponses
         /// No node responds.
         case isAlone
     }
@@ -26,7 +26,7 @@ struct CatchUp: Sendable {
     var asksAt: SteadyTime?
     /// The state exchanges in flight. `isLive` is false for a peer that had failed before.
     private var asked: [Endpoint: (exchanges: Int, isLive: Bool)] = [:]
-    private var hasAnswer = false
+    private var hasResponse = false
 
     init(until: SteadyTime, round: Int) {
         self.until = until
@@ -44,14 +44,14 @@ struct CatchUp: Sendable {
 
     mutating func ended(_ endpoint: Endpoint, isFailure: Bool) {
         guard let (exchanges, isLive) = asked[endpoint] else { return }
-        if !isFailure { hasAnswer = true }
+        if !isFailure { hasResponse = true }
         asked[endpoint] = exchanges > 1 ? (exchanges - 1, isLive) : nil
     }
 
     /// The progress so far. Peers that had failed before are only awaited while no node has responded.
     var progress: Progress {
         if asked.values.contains(where: \.isLive) { return .isWaiting }
-        if hasAnswer { return .hasAnswers }
+        if hasResponse { return .hasResponses }
         return asked.isEmpty ? .isAlone : .isWaiting
     }
 }

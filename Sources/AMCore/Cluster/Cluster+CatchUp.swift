@@ -77,7 +77,7 @@ extension Cluster {
         let rest = max(limits.catchUpSettleTime, GoDuration(settings.gossip.gossipInterval) * 5)
         switch state.progress {
         case .isWaiting: return
-        case .hasAnswers:
+        case .hasResponses:
             // Wait a little longer, so that the peers learn that this node is back and send it the log
             // entries of their latest notifications.
             catchUp?.endsAt = now.steady + rest

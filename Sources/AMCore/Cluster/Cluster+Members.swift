@@ -6,7 +6,7 @@ internal import AMText
 extension Cluster {
     mutating func applyGossipAction(_ action: GossipAction) {
         switch action {
-        case .send, .dial, .answer, .close: actions.append(.transport(action))
+        case .send, .dial, .reply, .close: actions.append(.transport(action))
         case .askState where isShadow:
             events.append(.localState(ClusterSnapshot(silences: [], entries: []).encoded()))
         case .askState: actions.append(.encodeState)

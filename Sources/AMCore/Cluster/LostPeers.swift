@@ -22,7 +22,7 @@ struct LostPeers: Sendable {
         var endpoint: Endpoint
         /// When it last answered, or else when it joined.
         var seenAt: Now
-        var hasAnswered = false
+        var hasResponded = false
     }
 
     private let settings: ClusterSettings
@@ -34,9 +34,9 @@ struct LostPeers: Sendable {
     /// The members that count as alive, including this node.
     private var live: [NodeName: LiveMember] = [:]
     /// The latest addresses at which a node has answered, the oldest first.
-    private var answered: [Endpoint] = []
+    private var responsive: [Endpoint] = []
     /// The configured addresses that have never answered, each with the time of its first failed join.
-    private var unanswered: [(endpoint: Endpoint, failedAt: Now?)] = []
+    private var unresponsive: [(endpoint: Endpoint, failedAt: Now?)] = []
 
     init(_ settings: ClusterSettings, maxCount: Int) {
         self.settings = settings
@@ -46,7 +46,7 @@ struct LostPeers: Sendable {
     /// The lost peers, the oldest first. Each is listed for at most `--cluster.reconnect-timeout`.
     func all(at now: SteadyTime) -> [ClusterView.LostPeer] {
         // A node that has just joined may not have been pinged yet.
-        let silent = unanswered.filter { members(at: $0.endpoint).isEmpty }
+        let silent = unresponsive.filter { members(at: $0.endpoint).isEmpty }
             .compactMap { one in one.failedAt.map { (endpoint: one.endpoint, since: $0) } }
         return (vanished.map { (endpoint: $0.endpoint, since: $0.at) } + silent)
             .filter {
@@ -62,20 +62,20 @@ struct LostPeers: Sendable {
             live[member.name] = LiveMember(endpoint: member.endpoint, seenAt: now)
             add(.joined, of: member, at: now)
         case .gone(let member): remove(member)
-        case .pinged(let name, _), .pingedIndirectly(let name): recordAnswer(of: name, at: now)
+        case .pinged(let name, _), .pingedIndirectly(let name): recordResponse(of: name, at: now)
         case .pingedOnlyOnStream(let member):
             // This is reported at the end of the probe, by when the node's replacement may have joined.
             let back = GoDuration(settings.gossip.probeInterval) * -1
-            recordAnswer(of: member.name, at: Now(wall: now.wall + back, steady: now.steady + back))
+            recordResponse(of: member.name, at: Now(wall: now.wall + back, steady: now.steady + back))
         case .joinEnded(let endpoint, failure: nil):
-            markAnswered(endpoint)
+            markResponsive(endpoint)
             // A node that restarts under a new name shares its address with its old process for a while. Then
             // only a ping shows which of them answers.
             let names = members(at: endpoint)
-            if names.count == 1 { recordAnswer(of: names[0], at: now) }
+            if names.count == 1 { recordResponse(of: names[0], at: now) }
         case .joinEnded(let endpoint, _):
-            guard let i = unanswered.firstIndex(where: { $0.endpoint == endpoint }) else { return }
-            unanswered[i].failedAt = unanswered[i].failedAt ?? now
+            guard let i = unresponsive.firstIndex(where: { $0.endpoint == endpoint }) else { return }
+            unresponsive[i].failedAt = unresponsive[i].failedAt ?? now
         default: break
         }
     }
@@ -86,10 +86,10 @@ struct LostPeers: Sendable {
         live.filter { $0.value.endpoint == endpoint }.keys.sorted()
     }
 
-    private mutating func recordAnswer(of name: NodeName, at moment: Now) {
+    private mutating func recordResponse(of name: NodeName, at moment: Now) {
         guard var known = live[name] else { return }
-        if !known.hasAnswered { markAnswered(known.endpoint) }
-        known.hasAnswered = true
+        if !known.hasResponded { markResponsive(known.endpoint) }
+        known.hasResponded = true
         if known.seenAt.steady < moment.steady { known.seenAt = moment }
         live[name] = known
     }
@@ -99,9 +99,9 @@ struct LostPeers: Sendable {
     private mutating func remove(_ member: Member) {
         guard let known = live.removeValue(forKey: member.name) else { return }
         if member.state == .left {
-            markAnswered(member.endpoint)
+            markResponsive(member.endpoint)
             add(.left, of: member, at: known.seenAt)
-        } else if known.hasAnswered {
+        } else if known.hasResponded {
             add(.vanished, of: member, at: known.seenAt)
         } else if let join = changes.lastIndex(where: { $0.name == member.name }) {
             // It may have been dead all along, so it has replaced nobody.
@@ -146,16 +146,16 @@ struct LostPeers: Sendable {
         let own = settings.gossip.advertised
         // A name may have an IPv4 and an IPv6 address although its node listens on only one of them.
         let ofOwnFamily = endpoints.filter { $0.address.isIPv4 == own.address.isIPv4 }
-        let before = unanswered
-        unanswered = (ofOwnFamily.isEmpty ? endpoints : ofOwnFamily)
+        let before = unresponsive
+        unresponsive = (ofOwnFamily.isEmpty ? endpoints : ofOwnFamily)
             // Debian resolves a machine's own name to 127.0.1.1, where its node may not listen.
             .filter { !($0.address.isLoopback && !own.address.isLoopback && $0.port == own.port) }
-            .filter { !answered.contains($0) }
+            .filter { !responsive.contains($0) }
             .map { endpoint in before.first { $0.endpoint == endpoint } ?? (endpoint, nil) }
     }
 
-    private mutating func markAnswered(_ endpoint: Endpoint) {
-        unanswered.removeAll { $0.endpoint == endpoint }
-        answered = answered.filter { $0 != endpoint }.suffix(maxCount - 1) + [endpoint]
+    private mutating func markResponsive(_ endpoint: Endpoint) {
+        unresponsive.removeAll { $0.endpoint == endpoint }
+        responsive = responsive.filter { $0 != endpoint }.suffix(maxCount - 1) + [endpoint]
     }
 }

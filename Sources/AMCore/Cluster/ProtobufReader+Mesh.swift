@@ -13,9 +13,9 @@ extension ProtobufReader {
 
     /// Like `field()`, but returns the range of a field's bytes instead of a slice, which saves reference
     /// counting.
-    mutating func place() throws(ClusterCodecError) -> (number: Int, value: Place)? {
+    mutating func rangeField() throws(ClusterCodecError) -> (number: Int, value: RangeValue)? {
         do throws(ProtobufError) {
-            return try nextPlace()
+            return try nextRangeField()
         } catch {
             throw .malformed(error)
         }
@@ -27,7 +27,7 @@ extension ProtobufReader {
         defer { leave(rest) }
         var seconds: Int64 = 0
         var nanoseconds: Int64 = 0
-        while let field = try place() {
+        while let field = try rangeField() {
             switch field {
             case (1, .varint(let value)): seconds = Int64(bitPattern: value)
             case (2, .varint(let value)): nanoseconds = Int64(Int32(truncatingIfNeeded: value))

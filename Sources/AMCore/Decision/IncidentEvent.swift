@@ -34,7 +34,7 @@ enum IncidentEvent {
             // The node may have been killed while a resolved notification was in flight, which may have
             // arrived. Amend now: if the alert fires again before the first flush after the restart, no flush
             // would see it resolved.
-            // Scene: `the next incident pages although a crash cost the answer to the resolved notification`
+            // Scene: `the next incident pages although a crash cost the response to the resolved notification`
             let resolved = tables.groups[group].alerts.filter { tables.isResolved($0, at: now.wall) }
             return tables.entries(of: group, after: Self.ends(of: resolved.map(tables.hash), pageAll: false))
         case .peerCopy(let copy):
@@ -110,7 +110,7 @@ extension Flush {
 
     /// The incident ends that a flush has seen. They count even if the alert fires again by now: an attempt
     /// that got no response may have reached the receiver, which then considers the alert resolved.
-    /// Scene: `the next incident pages although it began while the resolved notification had no answer`
+    /// Scene: `the next incident pages although it began while the resolved notification had no response`
     fileprivate func ends(_ tables: Tables, at now: Now) -> [UInt64: IncidentEnd] {
         let resolved = resolvedPositions
         guard !resolved.isEmpty else { return [:] }
@@ -176,7 +176,7 @@ extension Tables {
         // Scene: `without send_resolved, the person on call is paged for each incident`
         if settings.schedule(named: route.receiver.name) != nil { return true }
         // With `send_resolved`, even a failed attempt may have delivered the resolved notification.
-        // Scene: `the next incident pages although a crash cost the answer to the resolved notification`
+        // Scene: `the next incident pages although a crash cost the response to the resolved notification`
         return route.receiver.integration(entry.key.integrationID)?.sendResolved == true
     }
 }

@@ -22,8 +22,8 @@ extension LogEntry {
     private subscript(hashes key: String) -> [UInt64] {
         get { self[bound: key]?.split(separator: " ").compactMap { UInt64($0, radix: 16) } ?? [] }
         set {
-            let words = newValue.map { String($0, radix: 16) }
-            self[bound: key] = words.isEmpty ? nil : words.joined(separator: " ")
+            let hashes = newValue.map { String($0, radix: 16) }
+            self[bound: key] = hashes.isEmpty ? nil : hashes.joined(separator: " ")
         }
     }
 

@@ -18,7 +18,7 @@ extension Alertmanager {
                 notification.trace = tracer.attemptBegan(notification, flush, i, at: now.wall)
                 let begun = beginAttempt(
                     of: &flush.deliveries[i], sending: notification, for: .flush(flush.number, i))
-                if flush.isRequestedByQueue(i) { flush.queueCall = .answered(begun) } else { send(begun) }
+                if flush.isRequestedByQueue(i) { flush.queueCall = .fulfilled(begun) } else { send(begun) }
             }
             return
         }

@@ -10,42 +10,42 @@ final class NotifiedTexts: EncodedAlerts {
 
     private struct Entry {
         var content: AlertContent
-        /// Where its labels begin in `places`.
-        var firstPlace: Int
+        /// Where its labels begin in `offsets`.
+        var firstOffsetIndex: Int
     }
 
     private let entries: [Entry]
     /// For each label of each alert: where it begins in `bytes`.
-    private let places: [UInt32]
+    private let offsets: [UInt32]
     /// Names alternate with values, encoded like the strings of an `AlertBody`.
     private let bytes: [UInt8]
 
     /// - Parameter content: Returns the content of the alert at an index below `count`.
     init(count: Int, _ texts: borrowing LabelTexts, content: (Int) -> AlertContent) {
         var entries: [Entry] = []
-        var places: [UInt32] = []
+        var offsets: [UInt32] = []
         var bytes = ByteBuilder(capacity: 256 + 64 * count)
         var before = LabelRun()
         entries.reserveCapacity(count)
         for index in 0..<count {
             let content = content(index)
-            let (labels, earlier, first) = (content.labels.unretained, before.unretained, places.count)
-            if index == 0 { places.reserveCapacity(count * labels.count) }
+            let (labels, earlier, first) = (content.labels.unretained, before.unretained, offsets.count)
+            if index == 0 { offsets.reserveCapacity(count * labels.count) }
             for i in labels.indices {
                 if i < earlier.count, earlier[i] == labels[i] {
-                    places.append(places[first - earlier.count + i])
+                    offsets.append(offsets[first - earlier.count + i])
                 } else {
-                    places.append(UInt32(bytes.count))
+                    offsets.append(UInt32(bytes.count))
                     texts.append(label: labels[i], to: &bytes)
                 }
             }
             // The entries retain the labels of each alert, which keeps the unretained `labels` and `earlier`
             // valid.
-            entries.append(Entry(content: content, firstPlace: first))
+            entries.append(Entry(content: content, firstOffsetIndex: first))
             before = content.labels
         }
         self.entries = entries
-        self.places = places
+        self.offsets = offsets
         self.bytes = bytes.array
     }
 
@@ -75,15 +75,15 @@ final class NotifiedTexts: EncodedAlerts {
 
     @inline(always)
     private func forEachLabel(of index: Int, _ body: (_ name: Bytes, _ value: Bytes, _ both: Bytes) -> Void) {
-        let first = entries[index].firstPlace
+        let first = entries[index].firstOffsetIndex
         bytes.withUnsafeBytes { raw in
             var cursor = BodyCursor(raw)
-            for place in first..<first + entries[index].content.labels.count {
-                cursor.position = Int(places[place])
+            for label in first..<first + entries[index].content.labels.count {
+                cursor.position = Int(offsets[label])
                 guard let name = cursor.text(), let value = cursor.text() else {
                     preconditionFailure("a label of a notification ends too early")
                 }
-                body(name, value, Bytes(rebasing: raw[Int(places[place])..<cursor.position]))
+                body(name, value, Bytes(rebasing: raw[Int(offsets[label])..<cursor.position]))
             }
         }
     }

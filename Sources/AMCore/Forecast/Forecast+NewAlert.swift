@@ -74,7 +74,7 @@ extension AlertmanagerView {
         var alert = Alert(set, as: LabelRun(elements), startingAt: now)
         alert.inhibitedAs = table.retainTargets(sides(table.plan.targets) { $0.mutes(set) })
         alert.inhibits = ContiguousArray(
-            sides(table.plan.sources) { $0.matches(set) }.map(InhibitionPlace.inactive))
+            sides(table.plan.sources) { $0.matches(set) }.map(InhibitionPosition.inactive))
         return table.cause(of: alert, at: now)?.slot
     }
 }

@@ -27,7 +27,7 @@ struct InhibitionBucket: Sendable {
 
     /// The index in `kinds` of the element with this side and these targets, or the index at which to insert
     /// it.
-    func place(side: UInt32, targets: UInt32 = 0) -> Int {
+    func kindIndex(side: UInt32, targets: UInt32 = 0) -> Int {
         var low = 0
         var high = kinds.count
         while low < high {
@@ -43,7 +43,7 @@ struct InhibitionBucket: Sendable {
 
     /// Adds a source. Returns its position in the list of its kind.
     mutating func add(_ slot: AlertSlot, side: UInt32, targets: UInt32, endsAt: Timestamp) -> UInt32 {
-        let kind = place(side: side, targets: targets)
+        let kind = kindIndex(side: side, targets: targets)
         if kind == kinds.count || kinds[kind].side != side || kinds[kind].targets != targets {
             kinds.insert(Kind(side: side, targets: targets), at: kind)
         }
@@ -52,7 +52,7 @@ struct InhibitionBucket: Sendable {
 
     /// Removes a source.
     mutating func remove(side: UInt32, targets: UInt32, position: UInt32) {
-        let kind = place(side: side, targets: targets)
+        let kind = kindIndex(side: side, targets: targets)
         kinds[kind].sources.remove(position)
         if kinds[kind].sources.count == 0 { kinds.remove(at: kind) }
     }

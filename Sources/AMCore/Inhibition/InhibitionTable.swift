@@ -92,23 +92,23 @@ package struct InhibitionTable: Sendable {
     /// Adds an alert that matches a source side. Returns its position.
     mutating func add(
         _ slot: AlertSlot, side: UInt32, targets: UInt32, _ run: LabelRun, endsAt: Timestamp
-    ) -> InhibitionPlace {
+    ) -> InhibitionPosition {
         let equal = plan.equalOfSide[Int(side)]
         let bucket = find(equal: equal, run) ?? insert(equal: equal, run)
         let position = buckets[Int(bucket)].add(slot, side: side, targets: targets, endsAt: endsAt)
-        return InhibitionPlace(side: side, bucket: bucket, position: position)
+        return InhibitionPosition(side: side, bucket: bucket, position: position)
     }
 
     /// Updates the end time of a source.
-    mutating func set(_ place: InhibitionPlace, targets: UInt32, endsAt: Timestamp) {
-        let index = buckets[Int(place.bucket)].place(side: place.side, targets: targets)
-        buckets[Int(place.bucket)].kinds[index].sources.set(place.position, endsAt: endsAt)
+    mutating func set(_ source: InhibitionPosition, targets: UInt32, endsAt: Timestamp) {
+        let index = buckets[Int(source.bucket)].kindIndex(side: source.side, targets: targets)
+        buckets[Int(source.bucket)].kinds[index].sources.set(source.position, endsAt: endsAt)
     }
 
     /// Removes a source.
-    mutating func remove(_ place: InhibitionPlace, targets: UInt32) {
-        buckets[Int(place.bucket)].remove(side: place.side, targets: targets, position: place.position)
-        if buckets[Int(place.bucket)].kinds.isEmpty { drop(place.bucket) }
+    mutating func remove(_ source: InhibitionPosition, targets: UInt32) {
+        buckets[Int(source.bucket)].remove(side: source.side, targets: targets, position: source.position)
+        if buckets[Int(source.bucket)].kinds.isEmpty { drop(source.bucket) }
     }
 }
 
@@ -132,7 +132,7 @@ extension InhibitionTable {
     /// with that source. Iterates over the part's rules or the bucket's `kinds`, whichever list is shorter.
     private func first(
         of part: TargetSet.Part, in bucket: InhibitionBucket, before limit: UInt32,
-        _ own: ContiguousArray<InhibitionPlace>, _ moment: Timestamp
+        _ own: ContiguousArray<InhibitionPosition>, _ moment: Timestamp
     ) -> (rule: UInt32, slot: AlertSlot)? {
         func source(_ kind: InhibitionBucket.Kind, _ rule: UInt32) -> AlertSlot? {
             guard let slot = kind.sources.firing(at: moment) else { return nil }
@@ -143,7 +143,7 @@ extension InhibitionTable {
             for rule in part.rules {
                 guard rule < limit else { return nil }
                 let side = plan.sideOfRule[Int(rule)]
-                var index = bucket.place(side: side)
+                var index = bucket.kindIndex(side: side)
                 while index < bucket.kinds.count, bucket.kinds[index].side == side {
                     if let slot = source(bucket.kinds[index], rule) { return (rule, slot) }
                     index += 1

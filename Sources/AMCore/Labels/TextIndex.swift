@@ -28,9 +28,9 @@ package struct TextIndex: Sendable {
         if used * 5 > entries.count * 4 {
             let old = entries
             entries = ContiguousArray(repeating: Entry(), count: old.count * 3 / 2)
-            for entry in old where !entry.isEmpty { place(entry) }
+            for entry in old where !entry.isEmpty { store(entry) }
         }
-        place(Entry(tag: Self.tag(hash), id: id))
+        store(Entry(tag: Self.tag(hash), id: id))
     }
 
     /// Removes an id, and shifts later entries of the probe sequence back into the gap.
@@ -59,7 +59,7 @@ package struct TextIndex: Sendable {
         return nil
     }
 
-    private mutating func place(_ entry: Entry) {
+    private mutating func store(_ entry: Entry) {
         var index = home(entry.tag)
         while !entries[index].isEmpty { index = next(index) }
         entries[index] = entry

@@ -160,13 +160,13 @@ extension LogRecord {
         } else if let groupKey = key.rest(after: Name.silenced) {
             self = .silenced(entry.firing, groupKey: groupKey, key.integrationID)
         } else if key.integration.hasSuffix(Name.statusSuffix) {
-            let words = entry[text: Value.status]?.split(separator: " ", maxSplits: 3).map(String.init) ?? []
-            guard words.count >= 3, let flushedAt = Timestamp(rfc3339: words[1]),
-                let since = Timestamp(rfc3339: words[2])
+            let fields = entry[text: Value.status]?.split(separator: " ", maxSplits: 3).map(String.init) ?? []
+            guard fields.count >= 3, let flushedAt = Timestamp(rfc3339: fields[1]),
+                let since = Timestamp(rfc3339: fields[2])
             else { return nil }
             var id = key.integrationID
             id.kind.removeLast(Name.statusSuffix.count)
-            let status = LoggedStatus(flushedAt: flushedAt, hasFailed: words[0] == "failed", since: since)
+            let status = LoggedStatus(flushedAt: flushedAt, hasFailed: fields[0] == "failed", since: since)
             self = .status(status, groupKey: key.groupKey, id)
         } else if let name = key.rest(after: Name.handover) {
             let texts = Value.handover.compactMap { entry[text: $0] }
@@ -183,11 +183,11 @@ extension LogRecord {
         } else if key.rest(after: Name.bundle) != nil, let text = entry[text: Value.groups] {
             self = .bundle(Bundle(text: text))
         } else if let rest = key.rest(after: Name.fetching), let text = entry[text: Value.fetching] {
-            let words = text.split(separator: " ", maxSplits: 1).map(String.init)
-            guard words.count == 2, rest.hasSuffix("/" + words[1]) else { return nil }
+            let fields = text.split(separator: " ", maxSplits: 1).map(String.init)
+            guard fields.count == 2, rest.hasSuffix("/" + fields[1]) else { return nil }
             self = .fetching(
-                hasFailed: words[0] == "failed", source: String(rest.dropLast(words[1].count + 1)),
-                node: words[1])
+                hasFailed: fields[0] == "failed", source: String(rest.dropLast(fields[1].count + 1)),
+                node: fields[1])
         } else if key.isInbound, let origin = entry.inboundOrigin {
             self =
                 key.inboundAlert.map { .inboundAlert($0, origin) }
@@ -253,10 +253,10 @@ extension Escalation.Advance {
     fileprivate init?(_ pair: LogEntry.ReceiverPair) {
         guard pair.key.hasPrefix(Value.advance), let steps = Int(pair.key.dropFirst(Value.advance.count)),
             case .text(let text) = pair.value,
-            case let words = text.unicodeScalars.split(separator: " ", maxSplits: 1).map({ String($0) }),
-            words.count == 2, let at = Timestamp(rfc3339: words[0])
+            case let fields = text.unicodeScalars.split(separator: " ", maxSplits: 1).map({ String($0) }),
+            fields.count == 2, let at = Timestamp(rfc3339: fields[0])
         else { return nil }
-        self.init(steps: steps, at: at, author: words[1])
+        self.init(steps: steps, at: at, author: fields[1])
     }
 }
 

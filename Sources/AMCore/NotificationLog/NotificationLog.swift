@@ -25,25 +25,25 @@ package struct NotificationLog: Sendable {
     }
 
     /// The entry of a key. An expired entry still counts until `collect` removes it.
-    package subscript(_ key: LogKey) -> LogEntry? { place(of: key, hash: key.digest).flatMap { slots[$0] } }
+    package subscript(_ key: LogKey) -> LogEntry? { slot(of: key, hash: key.digest).flatMap { slots[$0] } }
 
-    private func place(of key: LogKey, hash: UInt64) -> Int? {
+    private func slot(of key: LogKey, hash: UInt64) -> Int? {
         index.find(hash: hash) { slots[taken: Int($0)].key == key }.map { Int($0) }
     }
 
     /// Stores an entry unless a newer one is known. Returns whether it was stored.
     package mutating func put(_ entry: LogEntry) -> Bool {
         let hash = entry.key.digest
-        if let place = place(of: entry.key, hash: hash) {
-            guard LogMerge.mayWrite(entry, known: slots[place]) else { return false }
-            slots[place] = entry
+        if let slot = slot(of: entry.key, hash: hash) {
+            guard LogMerge.mayWrite(entry, known: slots[slot]) else { return false }
+            slots[slot] = entry
             return true
         }
         receivers.insert(ByteKey(entry.key.receiver))
         if entry.key.isInbound { inboundCount += 1 }
-        let place = free.popLast() ?? slots.count
-        if place == slots.count { slots.append(entry) } else { slots[place] = entry }
-        index.insert(UInt32(place), hash: hash)
+        let slot = free.popLast() ?? slots.count
+        if slot == slots.count { slots.append(entry) } else { slots[slot] = entry }
+        index.insert(UInt32(slot), hash: hash)
         return true
     }
 
@@ -66,10 +66,10 @@ package struct NotificationLog: Sendable {
 
     mutating func remove(_ gone: [LogKey]) {
         for key in gone {
-            guard let place = place(of: key, hash: key.digest) else { continue }
-            index.remove(UInt32(place), hash: key.digest)
-            slots[place] = nil
-            free.append(place)
+            guard let slot = slot(of: key, hash: key.digest) else { continue }
+            index.remove(UInt32(slot), hash: key.digest)
+            slots[slot] = nil
+            free.append(slot)
             if key.isInbound { inboundCount -= 1 }
         }
         if !gone.isEmpty { receivers = Set(stored.map { ByteKey($0.key.receiver) }) }

@@ -4,7 +4,7 @@ package import AMText
 extension ButtonPress {
     package enum Decision: Sendable {
         /// There is nothing to submit.
-        case answer(PressResult)
+        case respond(PressResult)
         /// Submit the draft, and make the `PressResult` from the reply.
         case submit(SilenceDraft)
     }
@@ -15,7 +15,7 @@ extension ButtonPress {
         do throws(PressResult) {
             return decide(about: try alerts(in: view, at: now), view.settings, at: now, sizeLimit: sizeLimit)
         } catch {
-            return .answer(error)
+            return .respond(error)
         }
     }
 
@@ -38,12 +38,12 @@ extension ButtonPress {
         -> Decision
     {
         if let absence = linked.absence {
-            return .answer(PressResult(.nothingToDo, AckNotice(absence, carrier)))
+            return .respond(PressResult(.nothingToDo, AckNotice(absence, carrier)))
         }
         let draft = linked.draft(
             by: author.isEmpty ? linked.receiver : author, via: channel, from: now,
             until: now + duration(for: linked.receiver, settings), sizeLimit: sizeLimit)
-        guard let draft else { return .answer(PressResult(.refused, .failed(AckNotice.noMatchers))) }
+        guard let draft else { return .respond(PressResult(.refused, .failed(AckNotice.noMatchers))) }
         return .submit(draft)
     }
 

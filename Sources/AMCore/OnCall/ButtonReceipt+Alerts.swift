@@ -51,7 +51,7 @@ extension ButtonReceipt {
     {
         let linked = LinkedAlerts(link, in: view, at: now, freeSince: sentAt)
         if linked.absence == .unknown {
-            return .answer(PressResult(.unavailable, AckNotice(.unknown, .button)))
+            return .respond(PressResult(.unavailable, AckNotice(.unknown, .button)))
         }
         return ButtonPress(token: "", via: .pushover).decide(
             about: linked, view.settings, at: now, sizeLimit: sizeLimit)

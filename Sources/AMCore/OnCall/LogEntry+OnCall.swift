@@ -24,18 +24,18 @@ extension LoggedEscalation {
     }
 
     fileprivate init?(_ text: String) {
-        let words = text.utf8.split(
+        let fields = text.utf8.split(
             separator: UInt8(ascii: " "), maxSplits: 6, omittingEmptySubsequences: false
         )
         .map { String(decoding: $0, as: UTF8.self) }
-        guard words.count >= 3, let route = Int(words[0]), let deliveredAt = Timestamp(rfc3339: words[1]),
-            let since = Timestamp(rfc3339: words[2])
+        guard fields.count >= 3, let route = Int(fields[0]), let deliveredAt = Timestamp(rfc3339: fields[1]),
+            let since = Timestamp(rfc3339: fields[2])
         else { return nil }
         self.init(route: route, deliveredAt: deliveredAt, since: since)
-        guard words.count == 7, let failedAt = Timestamp(rfc3339: words[3]), let index = Int(words[5])
+        guard fields.count == 7, let failedAt = Timestamp(rfc3339: fields[3]), let index = Int(fields[5])
         else { return }
         failure = Escalation.Failure(
-            integration: IntegrationID(receiver: words[6], kind: words[4], index: index), since: failedAt)
+            integration: IntegrationID(receiver: fields[6], kind: fields[4], index: index), since: failedAt)
     }
 }
 

@@ -6,7 +6,7 @@ extension OnCall {
     /// muted nor acknowledged.
     mutating func pageBegins(_ group: GroupIndex, _ hashes: [UInt64], _ tables: Tables) {
         let route = tables.route(of: group)
-        if route.escalatesOnFailure { scheduleReview(group, in: limits.unansweredAttempt) }
+        if route.escalatesOnFailure { scheduleReview(group, in: limits.responseTimeout) }
         guard route.tracksUnacknowledgedTime, watches[group]?.escalation.unacknowledgedSince == nil else {
             return
         }
@@ -126,7 +126,7 @@ extension OnCall {
             case .delivering:
                 let since = delivery.start(by: now)
                 // A suspended node could not read the response, so the timeout restarts when it resumes.
-                unanswered = (since, max(since, tables.gapTracker.resumedAt) + limits.unansweredAttempt)
+                unanswered = (since, max(since, tables.gapTracker.resumedAt) + limits.responseTimeout)
             case .waiting, .failed: guard delivery.attempts > 0 else { return nil }
             case .done, .queued: return nil
             }

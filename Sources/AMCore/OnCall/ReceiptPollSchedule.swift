@@ -10,7 +10,7 @@ package struct ReceiptPollSchedule: Sendable {
     /// How a request has ended.
     package enum Outcome: Sendable, Equatable {
         /// The service responded, and nobody has pressed the button.
-        case answered
+        case responded
         /// The press has been dealt with, the message has expired, or the service does not know it.
         case over
         /// Somebody has pressed the button, but the acknowledgement could not be stored yet.
@@ -104,10 +104,10 @@ package struct ReceiptPollSchedule: Sendable {
             state.nextRead = now + max(state.pause, retryAfter)
             state.pause = min(state.pause * 2, Self.maxPause)
         case (.read, .pressWaits): state.pause = Self.interval
-        case (.read, .answered) where state.cancellationsLeft != 0:
+        case (.read, .responded) where state.cancellationsLeft != 0:
             state.pause = Self.interval
             if state.cancellationsLeft != nil { state.cancelAt = now }
-        case (.read, .answered), (.read, .over):
+        case (.read, .responded), (.read, .over):
             finished.insert(request.receipt)
             return
         }

@@ -146,9 +146,9 @@ struct AlertLimit: Sendable {
                 LogField("limit", .int(limit)), LogField("refused", .int(Int(refused - logged.refused))),
                 LogField("alertnames", .list(rejectedNames.map(\.text))),
             ]
-            let words =
+            let message =
                 "Total alert limit reached; rejecting new alerts with the most frequent alert names"
-            lines.append(LogLine(.error, words, component: "provider", fields))
+            lines.append(LogLine(.error, message, component: "provider", fields))
             logged = (refused, now + limits.logInterval)
         }
         if let rejectedAt, now - rejectedAt >= limits.warningKept {
@@ -161,8 +161,8 @@ struct AlertLimit: Sendable {
             if configured == 0 {
                 (total, weights, large, leaving, leavingWeight) = (0, [:], [:], SlotSet(), 0)
             }
-            let words = "Safe start has ended; the normal total alert limit applies again"
-            lines.append(LogLine(.info, words, component: "provider"))
+            let message = "Safe start has ended; the normal total alert limit applies again"
+            lines.append(LogLine(.info, message, component: "provider"))
         }
         wakeAt = rejectedAt == nil ? safeUntil : now + limits.reviewInterval
         return lines

@@ -49,7 +49,7 @@ struct SafeStart: Sendable {
         if let limit {
             fields += [LogField("limit", .int(limit)), LogField("limit_for", .duration(limits.safeTime))]
         }
-        let words = "Safe start after repeated crashes; keeping only the silences and the notification log"
-        return LogLine(.error, words, component: "journal", fields)
+        let message = "Safe start after repeated crashes; keeping only the silences and the notification log"
+        return LogLine(.error, message, component: "journal", fields)
     }
 }

@@ -126,14 +126,14 @@ extension Alertmanager {
 }
 
 /// How a queue gets its next notification. The queue starts a flush with an `open` call, the flush stores the
-/// notification as `answered` instead of sending it, and the queue takes it with `close`.
+/// notification as `fulfilled` instead of sending it, and the queue takes it with `close`.
 enum QueueCall: Sendable {
     case closed
     case open
-    indirect case answered(Notification)
+    indirect case fulfilled(Notification)
 
     mutating func close() -> Notification? {
-        if case .answered(let notification) = exchange(&self, with: .closed) { notification } else { nil }
+        if case .fulfilled(let notification) = exchange(&self, with: .closed) { notification } else { nil }
     }
 }
 

@@ -241,7 +241,7 @@ struct DeliveryQueue: Sendable {
 
     /// When the destination counts as down if the attempt in flight still has no response.
     private var downAt: SteadyTime? {
-        health.isDown ? nil : health.unansweredSince.map { $0 + limits.unansweredAttempt }
+        health.isDown ? nil : health.unansweredSince.map { $0 + limits.responseTimeout }
     }
 
     private mutating func wake(at now: Now) {

@@ -179,8 +179,8 @@ struct Comparison: Sendable {
             (all[free].isPaired, one.isPaired) = (true, true)
             close(&all[free], as: .partner, &review.verdicts)
         }
-        let words = DifferenceExplainer(one, alerts: alerts, known, tables, at: now)
-        close(&one, as: .different(words.difference(hasPartner: free != nil)), &review.verdicts)
+        let explainer = DifferenceExplainer(one, alerts: alerts, known, tables, at: now)
+        close(&one, as: .different(explainer.difference(hasPartner: free != nil)), &review.verdicts)
         return nil
     }
 

@@ -19,16 +19,16 @@ struct DifferenceExplainer {
         (self.known, self.tables, self.now) = (known, tables, now)
     }
 
-    private typealias Finding = (cause: ShadowDifference.Cause, words: String)
+    private typealias Finding = (cause: ShadowDifference.Cause, text: String)
 
     /// - Parameter hasPartner: Whether the other side has sent a notification of other alerts.
     func difference(hasPartner: Bool) -> ShadowDifference {
         let isTheirs = notification.side == .peers
-        let (cause, words) = isTheirs ? whyNotSent : whySent
+        let (cause, text) = isTheirs ? whyNotSent : whySent
         let more = count > 1 ? " (and \(count - 1) more)" : ""
         return notification.difference(
             hasPartner ? .otherAlerts : isTheirs ? .onlyTheirs : .onlyOurs, cause,
-            hasPartner ? "only \(isTheirs ? "theirs" : "ours") has this alert\(more): \(words)" : words,
+            hasPartner ? "only \(isTheirs ? "theirs" : "ours") has this alert\(more): \(text)" : text,
             alert: known.alert(hash, tables))
     }
 
@@ -40,9 +40,9 @@ struct DifferenceExplainer {
                 notification.otherSide == nil && known.wasSent(hash, to: notification.key.receiver)
             return (isRegrouped ? .otherGroup : .notSent, reason)
         }
-        let words = "\(reason); they had sent these alerts at \(time)"
+        let text = "\(reason); they had sent these alerts at \(time)"
         return notification.endedSilently.contains(hash)
-            ? (.newIncident, words + ", but one has ended and fires anew") : (.notSent, words)
+            ? (.newIncident, text + ", but one has ended and fires anew") : (.notSent, text)
     }
 
     private var whyNotSent: Finding {

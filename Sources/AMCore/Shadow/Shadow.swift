@@ -211,8 +211,8 @@ struct Shadow: Sendable {
         if hasSettled, settledAt == nil { settledAt = now.wall }
         if comparison.count > Self.maxNotifications {
             loseContact()
-            let words = "The shadow's comparison queue is full; some notifications will not be compared"
-            actions += [.log(LogLine(.warn, words, component: "shadow")), .askPeer]
+            let message = "The shadow's comparison queue is full; some notifications will not be compared"
+            actions += [.log(LogLine(.warn, message, component: "shadow")), .askPeer]
         }
         if let due = wakeAt, due <= now.steady {
             let review = comparison.review(&known, tables, at: now.wall)

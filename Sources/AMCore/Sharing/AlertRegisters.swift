@@ -36,10 +36,10 @@ package struct AlertRegisters: Sendable, Hashable {
         } else if all.count == Self.limit, let first = all.first, Self.isBefore(register, first, origins) {
             return false
         }
-        let place = all.firstIndex { Self.isBefore(register, $0, origins) } ?? all.count
+        let position = all.firstIndex { Self.isBefore(register, $0, origins) } ?? all.count
         // Reserve exactly: automatic growth would allocate space for four registers to hold three.
         all.reserveCapacity(all.count + 1)
-        all.insert(register, at: place)
+        all.insert(register, at: position)
         guard let last = all.last else { return true }
         let oldest = last.stamp.wall - Self.maxAgeBehindNewest
         let faded = all.prefix { $0.stamp.wall < oldest }.count

@@ -118,7 +118,7 @@ extension AlertSharing {
     }
 
     /// Sends the alerts that a peer asks for.
-    mutating func answer(_ wanted: [Fingerprint], of name: NodeName, steps: Int, _ reader: AlertReader) {
+    mutating func reply(_ wanted: [Fingerprint], of name: NodeName, steps: Int, _ reader: AlertReader) {
         let slots = Set(wanted).compactMap { reader.alerts.find($0) }.sorted()
         if sendRecords(of: slots, to: name, reader) { scheduleComparison(with: name, steps: steps - 1) }
     }

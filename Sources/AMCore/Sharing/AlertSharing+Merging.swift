@@ -11,7 +11,7 @@ struct SharedAlertChange {
 /// Merges what other AMServer nodes know of alerts. `AlertSharing` defines the terms.
 extension AlertSharing {
     /// Handles a message of another AMServer node.
-    mutating func mergeAndAnswer(_ message: PeerMessage, _ reader: AlertReader, isLate: Bool) {
+    mutating func mergeAndReply(_ message: PeerMessage, _ reader: AlertReader, isLate: Bool) {
         guard message.from != own else { return }
         updatePeerStatus(message, isLate: isLate)
         if let start = message.graceRequest { actions.append(.sendGraceChunk(from: start, to: message.from)) }
@@ -22,12 +22,12 @@ extension AlertSharing {
         } else if !message.records.isEmpty {
             actions.append(.merge(message.records, origins: numbers(of: message.names)))
         }
-        if !message.offers.isEmpty { answerOffers(of: message, reader) }
-        if message.answeredNumber != 0 { queueAcceptedDetails(message, reader) }
+        if !message.offers.isEmpty { replyToOffers(of: message, reader) }
+        if message.repliedNumber != 0 { queueAcceptedDetails(message, reader) }
         if !message.digest.isEmpty { compare(message.digest, of: message.from, steps: message.steps) }
         if !message.markedBuckets.isEmpty { compare(message, reader) }
         if !message.wanted.isEmpty {
-            answer(message.wanted, of: message.from, steps: message.steps, reader)
+            reply(message.wanted, of: message.from, steps: message.steps, reader)
         }
     }
 

@@ -24,7 +24,7 @@ extension AlertSharing {
             if entry?.hasDetailsToOffer == true { slots.append(slot) }
         }
         guard !slots.isEmpty else { return }
-        offers.expect(names, toAnswer: slots, by: now.steady + limits.offerRepeat)
+        offers.expect(names, toReplyAbout: slots, by: now.steady + limits.offerRepeat)
         scheduleOffers()
     }
 
@@ -38,7 +38,7 @@ extension AlertSharing {
         let late = offers.takeUnanswered(at: now.steady)
         offer(late.slots, to: peers.filter(late.peers.contains))
         offer(offers.endRound(), to: peers)
-        for name in offers.owedAnswers.keys.sorted() { sendWithOwedAnswer(header(), to: name) }
+        for name in offers.owedReplies.keys.sorted() { sendWithOwedReply(header(), to: name) }
         if !offers.isEmpty { scheduleOffers() }
     }
 
@@ -51,22 +51,23 @@ extension AlertSharing {
             let part = Array(slots[start..<min(start + maxOffers, slots.count)])
             var message = header()
             message.offers = part.map { entries[taken: $0].offer }
-            message.offerNumber = offers.expect(names, toAnswer: part, by: now.steady + limits.offerRepeat)
-            for name in names { sendWithOwedAnswer(message, to: name) }
+            message.offerNumber = offers.expect(
+                names, toReplyAbout: part, by: now.steady + limits.offerRepeat)
+            for name in names { sendWithOwedReply(message, to: name) }
         }
     }
 
-    private mutating func sendWithOwedAnswer(_ message: PeerMessage, to name: NodeName) {
+    private mutating func sendWithOwedReply(_ message: PeerMessage, to name: NodeName) {
         var message = message
-        message.answeredNumber = offers.owedAnswers.removeValue(forKey: name) ?? 0
+        message.repliedNumber = offers.owedReplies.removeValue(forKey: name) ?? 0
         send(message, to: [name])
     }
 
     /// Requests the offered details that this node lacks. If it lacks none, the response is not urgent, and
     /// is sent together with this node's next offers.
-    mutating func answerOffers(of message: PeerMessage, _ reader: AlertReader) {
+    mutating func replyToOffers(of message: PeerMessage, _ reader: AlertReader) {
         var reply = header()
-        reply.answeredNumber = message.offerNumber
+        reply.repliedNumber = message.offerNumber
         for offer in message.offers {
             let slot = reader.alerts.find(offer.fingerprint)
             if slot.map({ lacks(offer, $0) }) ?? true { reply.accepted.append(offer.fingerprint) }
@@ -74,8 +75,8 @@ extension AlertSharing {
         guard reply.accepted.isEmpty else { return send(reply, to: [message.from]) }
         // A message can carry only one response. So if the peer is still owed an earlier response, send that
         // one now.
-        if offers.owedAnswers[message.from] != nil { sendWithOwedAnswer(header(), to: message.from) }
-        offers.owedAnswers[message.from] = message.offerNumber
+        if offers.owedReplies[message.from] != nil { sendWithOwedReply(header(), to: message.from) }
+        offers.owedReplies[message.from] = message.offerNumber
         scheduleOffers()
     }
 
@@ -95,7 +96,7 @@ extension AlertSharing {
     /// Queues the details that a peer requested in response to an offer. All peers get them, so that all have
     /// the same version of the alert.
     mutating func queueAcceptedDetails(_ message: PeerMessage, _ reader: AlertReader) {
-        offers.removeUnanswered(message.answeredNumber, of: message.from)
+        offers.removeUnanswered(message.repliedNumber, of: message.from)
         queueDetails(of: message.accepted.compactMap { reader.alerts.find($0) })
     }
 

@@ -124,7 +124,7 @@ struct AlertSharing: Sendable {
             if installation?.recordMessage(message) == true { reviewInstallation(reader, using: &random) }
             guard installation?.isOwn(message.installation) != false else { break }
             completeEntries(reader)
-            mergeAndAnswer(message, reader, isLate: isLate)
+            mergeAndReply(message, reader, isLate: isLate)
         case .compare: compareWithAnyPeer(using: &random)
         case .wake:
             reviewAnnouncements()

@@ -25,7 +25,7 @@ struct OfferQueue: Sendable {
     private var lastNumber: UInt64 = 0
     /// By peer: the number of its offer message that this node has yet to respond to. The response requests
     /// nothing, so it can wait until the end of the round.
-    var owedAnswers: [NodeName: UInt64] = [:]
+    var owedReplies: [NodeName: UInt64] = [:]
 
     var isEmpty: Bool { unanswered.isEmpty && current.isEmpty && previous.isEmpty && overdue.isEmpty }
 
@@ -47,7 +47,9 @@ struct OfferQueue: Sendable {
     /// due for each peer that has not responded.
     /// - Returns: The number of the offer, which a response must quote.
     @discardableResult
-    mutating func expect(_ peers: [NodeName], toAnswer slots: [AlertSlot], by moment: SteadyTime) -> UInt64 {
+    mutating func expect(_ peers: [NodeName], toReplyAbout slots: [AlertSlot], by moment: SteadyTime)
+        -> UInt64
+    {
         lastNumber += 1
         unanswered.append(Unanswered(number: lastNumber, slots: slots, peers: peers, repeatAt: moment))
         return lastNumber

@@ -94,7 +94,7 @@ extension PeerMessage {
                     postedAt: Self.wall(numbers[$0 + 2]))
             }
         case (15, .varint(let number)): offerNumber = number
-        case (16, .varint(let number)): answeredNumber = number
+        case (16, .varint(let number)): repliedNumber = number
         case (17, .bytes(let inner)): accepted = Self.numbers(inner).map { Fingerprint(rawValue: $0) }
         case (18, .varint(let number)): installation = number
         case (19, .varint(let number)): greeting = .undated(listsYou: number != 0)
@@ -146,7 +146,7 @@ extension PeerMessage {
         var difference: ArraySlice<UInt8>?
         var counter: UInt32 = 0
         var reader = ProtobufReader(bytes)
-        while let field = try reader.place() {
+        while let field = try reader.rangeField() {
             switch field {
             case (1, .fixed64(let number)): record.fingerprint = Fingerprint(rawValue: number)
             case (2, .bytes(let range)):
@@ -184,7 +184,7 @@ extension PeerMessage {
         defer { reader.leave(rest) }
         let times = AlertTimes(startsAt: .zero, endsAt: .zero, updatedAt: .zero)
         var register = Register(origin: 0, stamp: HybridStamp(wall: 0), details: 0, times: times)
-        while let field = try reader.place() {
+        while let field = try reader.rangeField() {
             switch field {
             case (1, .varint(let number)): register.origin = Int(min(number, 1 << 16))
             case (2, .varint(let number)): register.stamp.wall = wall(number)

@@ -39,7 +39,7 @@ extension PeerMessage {
         }
         out.bytes(14, Self.bytes(numbers))
         out.uint(15, offerNumber)
-        out.uint(16, answeredNumber)
+        out.uint(16, repliedNumber)
         out.bytes(17, Self.bytes(accepted.map { $0.rawValue }))
         out.uint(18, installation)
         switch greeting {

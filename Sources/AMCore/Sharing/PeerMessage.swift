@@ -146,7 +146,7 @@ package struct PeerMessage: Sendable, Hashable {
     package var offerNumber: UInt64 = 0
     /// The `offerNumber` that this message responds to (0 for none), and the alerts whose details the sender
     /// requests.
-    package var answeredNumber: UInt64 = 0
+    package var repliedNumber: UInt64 = 0
     package var accepted: [Fingerprint] = []
     /// Requests the recipient's alerts that are in their resolve grace, from this slot on.
     package var graceRequest: UInt32?

@@ -129,7 +129,7 @@ extension Alert {
     /// Adds a silence that matches the alert, unless it is listed.
     /// The list stays sorted.
     fileprivate mutating func insert(silence number: SilenceNumber) {
-        let place = silences.firstIndex { $0 >= number } ?? silences.endIndex
-        if place == silences.endIndex || silences[place] != number { silences.insert(number, at: place) }
+        let index = silences.firstIndex { $0 >= number } ?? silences.endIndex
+        if index == silences.endIndex || silences[index] != number { silences.insert(number, at: index) }
     }
 }

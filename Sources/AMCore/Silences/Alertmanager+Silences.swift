@@ -9,10 +9,10 @@ extension Alertmanager {
         let draft = posted.withKeptAnnotations(of: known).redirectedToOriginal { tables.silences[$0] }
         let replacesSilence = known?.isAcknowledgement == false
         if let journalFailure, !draft.isAcknowledgement || replacesSilence {
-            return answer(request, .notWritable(journalFailure))
+            return respond(request, .notWritable(journalFailure))
         }
         guard draft.expectedShifts.allSatisfy({ $0.isScheduled(in: tables.settings) }) else {
-            return answer(request, .notFound)
+            return respond(request, .notFound)
         }
         var changes: [SilenceUpdate.Decision] = []
         var count = tables.silences.count
@@ -22,11 +22,11 @@ extension Alertmanager {
             // A large acknowledgement has several parts. Skip one whose alerts have all resolved since the
             // request looked them up.
             case .refused(.invalid(Self.nothingToAcknowledge)): continue
-            case .refused(.invalid(let text)): return answer(request, .refused(text))
-            case .refused(.notFound): return answer(request, .notFound)
+            case .refused(.invalid(let text)): return respond(request, .refused(text))
+            case .refused(.notFound): return respond(request, .notFound)
             case .create(let silence, _), .update(let silence):
                 if let rejection = rejection(of: silence, replacing: part.id, posted.permission) {
-                    return answer(request, rejection)
+                    return respond(request, rejection)
                 }
             }
             if case .create = decision { count += 1 }
@@ -37,14 +37,15 @@ extension Alertmanager {
             do throws(SilenceError) {
                 first = try storeOverrides(changes, replacing: known, by: posted.user)
             } catch {
-                return answer(request, .refused(error.text))
+                return respond(request, .refused(error.text))
             }
         } else {
             first = changes.compactMap { store($0, by: .init(user: posted.user)) }.first
         }
-        guard let first else { return answer(request, .refused(Self.nothingToAcknowledge)) }
+        guard let first else { return respond(request, .refused(Self.nothingToAcknowledge)) }
         logWarning(draft.warning, about: first)
-        answer(request, journalFailure.map { .inMemory(id: first.id, failure: $0) } ?? .silence(id: first.id))
+        respond(
+            request, journalFailure.map { .inMemory(id: first.id, failure: $0) } ?? .silence(id: first.id))
     }
 
     /// - Parameter count: The number of silences, including those that earlier parts of the request create.
@@ -142,18 +143,18 @@ extension Alertmanager {
         id: String, _ request: RequestID, user: String?, _ permission: SilencePermission
     ) {
         guard let silence = tables.silences[id] else {
-            answer(request, .notFound)
+            respond(request, .notFound)
             return
         }
         if let text = permission.rejection(of: silence, isStored: true, tables.settings) {
-            return answer(request, .forbidden(text))
+            return respond(request, .forbidden(text))
         }
         if !silence.isOverride {
             expire(silence, by: .init(user: user))
         } else if let rejection = expireOverrides(with: silence, by: user, permission) {
-            return answer(request, rejection)
+            return respond(request, rejection)
         }
-        answer(request, journalFailure.map { .inMemory(id: id, failure: $0) } ?? .done)
+        respond(request, journalFailure.map { .inMemory(id: id, failure: $0) } ?? .done)
     }
 
     /// Ends a silence now, unless it has ended.
@@ -183,7 +184,7 @@ extension Alertmanager {
         }
     }
 
-    private mutating func answer(_ request: RequestID, _ reply: Reply) {
+    private mutating func respond(_ request: RequestID, _ reply: Reply) {
         pending.add(.effect(.reply(request, reply)))
     }
 }

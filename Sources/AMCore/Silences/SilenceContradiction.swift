@@ -26,13 +26,13 @@ package enum SilenceContradiction {
             return nil
         }
         let texts = label.clauses.map { "\($0.matcher)" }
-        let words =
+        let text =
             switch texts.count {
             case 1: "No alert matches \(texts[0])"
             case 2: "No alert matches both \(texts[0]) and \(texts[1])"
             default: "No alert matches all of \(texts.joined(separator: ", "))"
             }
-        return words + ", so this silence never has an effect."
+        return text + ", so this silence never has an effect."
     }
 
     /// Whether two expressions for one label have no value in common.

@@ -22,10 +22,10 @@ extension SilenceDraft {
         var set: [SilenceMatcher] = []
         var excludesEmptyValue = false
         for (i, matcher) in matchers.enumerated() {
-            var place: String { "invalid label matcher \(i) in set 0: " }
+            var prefix: String { "invalid label matcher \(i) in set 0: " }
             // Alertmanager also rejects values here that are not valid UTF-8. A Swift `String` always is.
             guard dialect.isValidLabelName(matcher.name) else {
-                throw Self.invalid(place + "invalid label name " + Quote.quote(matcher.name))
+                throw Self.invalid(prefix + "invalid label name " + Quote.quote(matcher.name))
             }
             do throws(RegexpError) {
                 let compiled = try matcher.compiled()
@@ -36,7 +36,7 @@ extension SilenceDraft {
                 if isNegative || !compiled.matches("") { excludesEmptyValue = true }
             } catch {
                 throw Self.invalid(
-                    place + "invalid regular expression " + Quote.quote(matcher.value) + ": " + error.text)
+                    prefix + "invalid regular expression " + Quote.quote(matcher.value) + ": " + error.text)
             }
         }
         guard excludesEmptyValue else {

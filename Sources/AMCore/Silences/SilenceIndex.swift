@@ -111,7 +111,7 @@ struct SilenceIndex {
     private var byLabel: [LabelID: [Anchored]] = [:]
     private var byName: [UInt32: Patterns] = [:]
     private var anywhere: [Anchored] = []
-    private var anchors: [Anchored: (anchor: Anchor, places: [UInt64])] = [:]
+    private var anchors: [Anchored: (anchor: Anchor, hashes: [UInt64])] = [:]
     /// How many sets could be indexed under each key.
     private var setCounts: [UInt64: Int] = [:]
     /// By name number: whether an anchor has ever used that name. This saves the lookup for most labels of an
@@ -131,22 +131,22 @@ struct SilenceIndex {
         guard !silence.matchesNothing else { return }
         for (i, set) in silence.matcherSets.enumerated() {
             let anchored = Anchored(number: number, set: Int32(i))
-            var places: [UInt64] = []
-            places.reserveCapacity(set.count)
-            let choice = bestAnchor(of: set, counted: &places)
+            var hashes: [UInt64] = []
+            hashes.reserveCapacity(set.count)
+            let choice = bestAnchor(of: set, counted: &hashes)
             if choice == nil { anywhere.append(anchored) }
             anchors[anchored] = (
-                choice.map { add(anchored, by: $0.matcher, under: $0.places, &table) } ?? .none, places
+                choice.map { add(anchored, by: $0.matcher, under: $0.keys, &table) } ?? .none, hashes
             )
         }
     }
 
     private mutating func add(
-        _ anchored: Anchored, by matcher: Matcher, under places: [IndexKey], _ table: inout LabelTable
+        _ anchored: Anchored, by matcher: Matcher, under keys: [IndexKey], _ table: inout LabelTable
     ) -> Anchor {
-        guard case .pattern(let text) = places.first?.kind else {
+        guard case .pattern(let text) = keys.first?.kind else {
             var elements: [UInt64] = []
-            for case .value(let value) in places.map(\.kind) {
+            for case .value(let value) in keys.map(\.kind) {
                 elements.append(table.retain(name: matcher.name, value: value))
             }
             for element in elements {
@@ -170,8 +170,8 @@ struct SilenceIndex {
     mutating func remove(_ silence: Silence, number: SilenceNumber, _ table: inout LabelTable) {
         for i in silence.matcherSets.indices {
             let anchored = Anchored(number: number, set: Int32(i))
-            guard let (anchor, places) = anchors.removeValue(forKey: anchored) else { continue }
-            for place in places { setCounts[place] = setCounts[place].flatMap { $0 > 1 ? $0 - 1 : nil } }
+            guard let (anchor, hashes) = anchors.removeValue(forKey: anchored) else { continue }
+            for hash in hashes { setCounts[hash] = setCounts[hash].flatMap { $0 > 1 ? $0 - 1 : nil } }
             switch anchor {
             case .elements(let elements):
                 for element in elements {
@@ -250,20 +250,20 @@ struct SilenceIndex {
     /// `IndexKey.weight`, or nil if none is suitable. Often many silences share one common label, such as the
     /// cluster, and differ in another. Also counts the set in `setCounts` under all its possible keys.
     private mutating func bestAnchor(of set: [SilenceMatcher], counted: inout [UInt64])
-        -> (matcher: Matcher, places: [IndexKey])?
+        -> (matcher: Matcher, keys: [IndexKey])?
     {
-        var best: (matcher: Matcher, places: [IndexKey])?
+        var best: (matcher: Matcher, keys: [IndexKey])?
         var leastCost = Int.max
         for case .matcher(let matcher) in set {
-            for places in Self.choices(of: matcher) {
+            for keys in Self.choices(of: matcher) {
                 var cost = 0
-                for place in places {
-                    let setCount = setCounts[place.hash, default: 0] + 1
-                    setCounts[place.hash] = setCount
-                    counted.append(place.hash)
-                    cost = max(cost, place.weight * setCount)
+                for key in keys {
+                    let setCount = setCounts[key.hash, default: 0] + 1
+                    setCounts[key.hash] = setCount
+                    counted.append(key.hash)
+                    cost = max(cost, key.weight * setCount)
                 }
-                if cost < leastCost { (best, leastCost) = ((matcher, places), cost) }
+                if cost < leastCost { (best, leastCost) = ((matcher, keys), cost) }
             }
         }
         return best

@@ -54,11 +54,11 @@ package struct NativeBuckets: Sendable, Equatable {
 
     private mutating func add(_ bucket: Bucket) {
         // The list is short, so a linear search is fast enough.
-        let place = buckets.lastIndex { $0.index <= bucket.index }
-        if let place, buckets[place].index == bucket.index {
-            buckets[place].count += bucket.count
+        let index = buckets.lastIndex { $0.index <= bucket.index }
+        if let index, buckets[index].index == bucket.index {
+            buckets[index].count += bucket.count
         } else {
-            buckets.insert(bucket, at: place.map { $0 + 1 } ?? 0)
+            buckets.insert(bucket, at: index.map { $0 + 1 } ?? 0)
         }
     }
 

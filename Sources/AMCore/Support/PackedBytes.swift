@@ -86,18 +86,18 @@ struct Packer<Index: TableIndex, Element: Packable>: Sendable {
 
     private static func pack(_ elements: inout ContiguousArray<Element>) {
         var all = ByteBuilder(capacity: 8192)
-        var places: [(index: Int, start: UInt16, length: UInt16)] = []
-        places.reserveCapacity(elements.count)
+        var spans: [(index: Int, start: UInt16, length: UInt16)] = []
+        spans.reserveCapacity(elements.count)
         for index in elements.indices {
             let bytes = elements[index].unretainedBytes()
             guard (1...maxPackedLength).contains(bytes.count) else { continue }
-            places.append((index, UInt16(all.count), UInt16(bytes.count)))
+            spans.append((index, UInt16(all.count), UInt16(bytes.count)))
             all.append(bytes)
         }
         var moved = PackedBytes(all.array)
-        for place in places {
-            (moved.start, moved.length) = (place.start, place.length)
-            elements[place.index].packed = moved
+        for span in spans {
+            (moved.start, moved.length) = (span.start, span.length)
+            elements[span.index].packed = moved
         }
     }
 }

@@ -7,7 +7,7 @@ package enum GossipAction: Sendable, Equatable {
     /// Open a stream, and report exactly one `received` or `ended` for it.
     case dial(Dial)
     /// Write a response to an accepted stream, and close it.
-    case answer(StreamReply)
+    case reply(StreamReply)
     /// Close an accepted stream.
     case close(StreamID)
     /// Report the application state with the event `localState`. One event satisfies all requests so far.
@@ -28,19 +28,19 @@ package struct Dial: Sendable, Equatable {
     package let to: Endpoint
     package let message: StreamMessage
     /// Whether the other side sends a response.
-    package let awaitsAnswer: Bool
+    package let awaitsReply: Bool
     /// The timeout for the whole stream if it is a ping, otherwise for each of its steps.
     package let timeout: Nanoseconds
     let form: WireForm
 
     package init(
-        id: StreamID, to: Endpoint, message: StreamMessage, awaitsAnswer: Bool, timeout: Nanoseconds,
+        id: StreamID, to: Endpoint, message: StreamMessage, awaitsReply: Bool, timeout: Nanoseconds,
         form: WireForm
     ) {
         self.id = id
         self.to = to
         self.message = message
-        self.awaitsAnswer = awaitsAnswer
+        self.awaitsReply = awaitsReply
         self.timeout = timeout
         self.form = form
     }

@@ -8,11 +8,11 @@ extension Membership {
     /// that may still have that address.
     mutating func handleMove(_ name: NodeName, from endpoint: Endpoint, _ step: inout Step) {
         step.log(.info, "\(name) was at \(endpoint) before")
-        let place = FormerAddress(name: name, endpoint: endpoint)
-        let isNews = !isFormer(place, at: step.now)
-        formerAddresses.removeAll { $0.place == place }
+        let address = FormerAddress(name: name, endpoint: endpoint)
+        let isNews = !isFormer(address, at: step.now)
+        formerAddresses.removeAll { $0.address == address }
         if formerAddresses.count >= GossipLimits.formerAddresses { formerAddresses.removeFirst() }
-        formerAddresses.append((place, step.now))
+        formerAddresses.append((address, step.now))
         guard isNews else { return }
         for member in liveMembers where member.name != settings.name && member.name != name {
             if needsLeaveMessage(for: name, to: member) {
@@ -69,15 +69,15 @@ extension Membership {
         former.versions = known.versions
         var left = former
         left.state = .left
-        if known.name == settings.name, incarnation <= former.incarnation, let place = indexes[known.name] {
+        if known.name == settings.name, incarnation <= former.incarnation, let index = indexes[known.name] {
             incarnation = former.incarnation + 1
-            members[place].incarnation = incarnation
+            members[index].incarnation = incarnation
         }
         return [former, left]
     }
 
     /// Whether a node was found to have left this address within the last five minutes.
-    private func isFormer(_ place: FormerAddress, at now: Nanoseconds) -> Bool {
-        formerAddresses.contains { $0.place == place && now - $0.at < .seconds(5 * 60) }
+    private func isFormer(_ address: FormerAddress, at now: Nanoseconds) -> Bool {
+        formerAddresses.contains { $0.address == address && now - $0.at < .seconds(5 * 60) }
     }
 }

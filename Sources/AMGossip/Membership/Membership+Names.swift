@@ -43,13 +43,13 @@ extension Membership {
     /// the old address, in case only this node cannot reach it.
     private mutating func ask(_ check: NameCheck, _ step: inout Step) {
         let name = check.claim.node
-        for address in [check.known, check.claimed].compactMap(\.self) where !address.isAnswered {
+        for address in [check.known, check.claimed].compactMap(\.self) where !address.hasReplied {
             send(
                 .ping(Ping(sequence: address.sequence, node: name, source: source)), to: address.endpoint,
                 &step)
         }
         let old = check.known ?? check.claimed
-        guard !old.isAnswered else { return }
+        guard !old.hasReplied else { return }
         let peers = randomMembers(settings.indirectChecks, &step) { member in
             member.name != settings.name && member.name != name && member.state == .alive
         }
@@ -86,13 +86,13 @@ extension Membership {
         guard let known = member(name) else { return }
         let claimed = check.claimed.endpoint
         guard name != settings.name else {
-            if check.claimed.isAnswered { return conflict(known, claimed, messages: check.count, &step) }
+            if check.claimed.hasReplied { return conflict(known, claimed, messages: check.count, &step) }
             return handleMove(name, from: claimed, &step)
         }
         // Change nothing if the claimed address did not respond, which means that the announcement was stale,
         // or if the node has moved again meanwhile.
-        guard check.claimed.isAnswered, known.endpoint == check.known?.endpoint else { return }
-        if check.known?.isAnswered == true {
+        guard check.claimed.hasReplied, known.endpoint == check.known?.endpoint else { return }
+        if check.known?.hasReplied == true {
             return conflict(known, claimed, messages: check.count, &step)
         }
         if !known.state.isGone {
@@ -104,7 +104,7 @@ extension Membership {
 
     /// Reports that two live nodes have the same name. The known node keeps it.
     mutating func conflict(_ known: Member, _ claimed: Endpoint, messages: UInt64, _ step: inout Step) {
-        formerAddresses.removeAll { $0.place == FormerAddress(name: known.name, endpoint: claimed) }
+        formerAddresses.removeAll { $0.address == FormerAddress(name: known.name, endpoint: claimed) }
         counts.conflicts += messages
         step.log(
             .error,

@@ -95,7 +95,7 @@ extension Membership {
     /// Decides the outcome of a probe at its deadline.
     private mutating func evaluate(_ running: Probe, _ step: inout Step) {
         let name = running.target.name
-        if running.answeredOnStream {
+        if running.hasRepliedOnStream {
             awareness.apply(-1)
             step.actions.append(.notice(.pingedOnlyOnStream(running.target)))
             return step.log(

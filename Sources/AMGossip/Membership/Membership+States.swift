@@ -18,8 +18,8 @@ extension Membership {
         if hasLeft && isOurs { return }
         guard let endpoint = acceptable(alive, &step) else { return }
         countAlive(alive.node)
-        guard let (place, hasMoved) = place(for: alive, endpoint, isChecked, &step) else { return }
-        let known = members[place]
+        guard let (index, hasMoved) = memberIndex(for: alive, endpoint, isChecked, &step) else { return }
+        let known = members[index]
         if isOurs && !isOwnStart {
             if alive.incarnation < known.incarnation { return }
             let isSame = (alive.metadata ?? []) == known.metadata && alive.versions == known.versions
@@ -30,17 +30,17 @@ extension Membership {
         if !hasMoved && !isOwnStart && alive.incarnation <= known.incarnation { return }
         suspicions[alive.node] = nil
         queue(.alive(alive), about: alive.node)
-        members[place].endpoint = endpoint
-        members[place].incarnation = alive.incarnation
-        members[place].metadata = alive.metadata ?? []
-        members[place].versions = Array(alive.versions.prefix(6))
-        if known.state != .alive { setState(.alive, at: place, step.now) }
+        members[index].endpoint = endpoint
+        members[index].incarnation = alive.incarnation
+        members[index].metadata = alive.metadata ?? []
+        members[index].versions = Array(alive.versions.prefix(6))
+        if known.state != .alive { setState(.alive, at: index, step.now) }
         if known.state.isGone {
             counts.joined += 1
-            step.actions.append(.notice(.joined(members[place])))
-        } else if members[place].metadata != known.metadata {
+            step.actions.append(.notice(.joined(members[index])))
+        } else if members[index].metadata != known.metadata {
             counts.updated += 1
-            step.actions.append(.notice(.updated(members[place])))
+            step.actions.append(.notice(.updated(members[index])))
         }
     }
 
@@ -68,10 +68,10 @@ extension Membership {
 
     /// Returns the node's index in `members` and whether it has moved to another address, or nil if the
     /// message is rejected. Adds an unknown node to the list.
-    private mutating func place(
+    private mutating func memberIndex(
         for alive: Alive, _ endpoint: Endpoint, _ isChecked: Bool, _ step: inout Step
     ) -> (Int, hasMoved: Bool)? {
-        guard let place = indexes[alive.node] else {
+        guard let index = indexes[alive.node] else {
             guard members.count < GossipLimits.knownNodes else {
                 step.log(.warn, "ignoring an alive message for \(alive.node): too many nodes are known")
                 return nil
@@ -82,13 +82,13 @@ extension Membership {
             insert(member, &step)
             return indexes[alive.node].map { ($0, false) }
         }
-        let known = members[place]
-        if known.endpoint == endpoint { return (place, false) }
+        let known = members[index]
+        if known.endpoint == endpoint { return (index, false) }
         let canReclaim =
             known.state == .dead && settings.deadNodeReclaim.count > 0
             && step.now - known.changedAt > settings.deadNodeReclaim
         let mayMove = known.state == .left && !settings.checksNames || known.state.isGone && isChecked
-        if mayMove || canReclaim { return (place, true) }
+        if mayMove || canReclaim { return (index, true) }
         if settings.checksNames {
             check(alive, at: endpoint, against: known, &step)
         } else {
@@ -100,8 +100,8 @@ extension Membership {
     // MARK: Suspect
 
     mutating func handleSuspect(_ report: FailureReport, _ step: inout Step) {
-        guard let place = indexes[report.node] else { return }
-        guard report.incarnation >= members[place].incarnation else { return }
+        guard let index = indexes[report.node] else { return }
+        guard report.incarnation >= members[index].incarnation else { return }
         if suspicions[report.node] != nil {
             if suspicions[report.node]?.confirm(by: report.from) == true {
                 suspicionsEnd = min(suspicionsEnd, suspicions[report.node]?.deadline ?? suspicionsEnd)
@@ -109,14 +109,14 @@ extension Membership {
             }
             return
         }
-        guard members[place].state == .alive else { return }
+        guard members[index].state == .alive else { return }
         if report.node == settings.name {
             step.log(.warn, "refuting a suspect message (from \(report.from))")
             return refute(report.incarnation, &step)
         }
         queue(.suspect(report), about: report.node)
-        members[place].incarnation = report.incarnation
-        setState(.suspect, at: place, step.now)
+        members[index].incarnation = report.incarnation
+        setState(.suspect, at: index, step.now)
         let suspicion = Suspicion(by: report.from, at: step.now, nodes: members.count, settings)
         suspicions[report.node] = suspicion
         suspicionsEnd = min(suspicionsEnd, suspicion.deadline)
@@ -143,9 +143,9 @@ extension Membership {
     // MARK: Dead
 
     mutating func handleDead(_ report: FailureReport, _ step: inout Step) {
-        guard let place = indexes[report.node] else { return }
-        guard report.incarnation >= members[place].incarnation else { return }
-        guard !members[place].state.isGone else { return }
+        guard let index = indexes[report.node] else { return }
+        guard report.incarnation >= members[index].incarnation else { return }
+        guard !members[index].state.isGone else { return }
         if report.node == settings.name && !hasLeft {
             step.log(.warn, "refuting a dead message (from \(report.from))")
             step.actions.append(.notice(.declaredDead))
@@ -157,10 +157,10 @@ extension Membership {
             incarnation = report.incarnation
             leaveMessage = (message, step.now + settings.leaveTimeout)
         }
-        members[place].incarnation = report.incarnation
-        setState(report.node == report.from ? .left : .dead, at: place, step.now)
+        members[index].incarnation = report.incarnation
+        setState(report.node == report.from ? .left : .dead, at: index, step.now)
         counts.left += 1
-        step.actions.append(.notice(.gone(members[place])))
+        step.actions.append(.notice(.gone(members[index])))
     }
 
     // MARK: Refute
@@ -173,9 +173,9 @@ extension Membership {
         let next = max(incarnation, reported)
         incarnation = next == .max ? .max : next + 1
         awareness.apply(1)
-        guard let place = indexes[settings.name] else { return }
-        members[place].incarnation = incarnation
-        queue(.alive(members[place].alive), about: settings.name)
+        guard let index = indexes[settings.name] else { return }
+        members[index].incarnation = incarnation
+        queue(.alive(members[index].alive), about: settings.name)
     }
 
     /// Queues a message about a node and returns its ID.

@@ -18,7 +18,7 @@ enum StateRequest: Sendable {
     /// This node will open the stream with this number.
     case dial(UInt64)
     /// This node will respond to the push/pull that arrived on this stream.
-    case answer(StreamID, PushPull)
+    case reply(StreamID, PushPull)
 }
 
 /// The progress of a message that goes to each member on a stream.
@@ -38,11 +38,11 @@ extension Membership {
         isCompact: Bool = false, _ step: inout Step
     ) -> Bool {
         guard let id = register(exchange) else { return false }
-        let awaitsAnswer = if case .reliableSend = exchange { false } else { true }
+        let awaitsReply = if case .reliableSend = exchange { false } else { true }
         var form = settings.form
         if isCompact { form.isCompressing = false }
         let dial = Dial(
-            id: .dialled(id), to: endpoint, message: message, awaitsAnswer: awaitsAnswer, timeout: timeout,
+            id: .dialled(id), to: endpoint, message: message, awaitsReply: awaitsReply, timeout: timeout,
             form: form)
         step.actions.append(.dial(dial))
         return true
@@ -73,7 +73,7 @@ extension Membership {
         case (.pushPull(let endpoint, let isJoin, _), _):
             end(endpoint, isJoin, "unexpected response to a push/pull request", &step)
         case (.probe(let sequence), .ack(let ack)) where ack.sequence == sequence:
-            if probe?.sequence == sequence { probe?.answeredOnStream = true }
+            if probe?.sequence == sequence { probe?.hasRepliedOnStream = true }
         case (.nameCheck(let sequence), .ack(let ack)) where ack.sequence == sequence:
             handleNameAck(sequence, &step)
         case (.probe, _), (.nameCheck, _):
@@ -114,15 +114,15 @@ extension Membership {
             step.log(.warn, "refusing a ping of another cluster")
         case .ping(let ping):
             if isForThisNode(ping.node) {
-                return answer(.ack(Ack(sequence: ping.sequence, payload: nil)), id, &step)
+                return reply(.ack(Ack(sequence: ping.sequence, payload: nil)), id, &step)
             }
             step.log(.warn, "got a ping for unexpected node \(ping.node) on a stream")
         case .user(let bytes): if !bytes.isEmpty { deliver(bytes, &step) }
         case .pushPull(let theirs) where isFromOtherCluster(theirs):
             step.log(.warn, "refusing a node of another cluster")
         case .pushPull(let theirs):
-            let pending = stateRequests.count { if case .answer = $0 { true } else { false } }
-            if pending < GossipLimits.pushPulls { return requestState(for: .answer(id, theirs), &step) }
+            let pending = stateRequests.count { if case .reply = $0 { true } else { false } }
+            if pending < GossipLimits.pushPulls { return requestState(for: .reply(id, theirs), &step) }
             step.log(.error, "too many pending push/pull requests")
         case .ack, .error: step.log(.error, "a stream began with a response instead of a request")
         }
@@ -140,13 +140,13 @@ extension Membership {
             if error.isTooLong { step.actions.append(.notice(.peerStateTooLong)) }
             switch error {
             case .otherLabel, .badLabel, .unknownType: step.actions.append(.close(id))
-            default: answer(.error(error.description), id, &step)
+            default: reply(.error(error.description), id, &step)
             }
         }
     }
 
-    private func answer(_ message: StreamMessage, _ id: StreamID, _ step: inout Step) {
-        step.actions.append(.answer(StreamReply(id: id, message: message, form: settings.form)))
+    private func reply(_ message: StreamMessage, _ id: StreamID, _ step: inout Step) {
+        step.actions.append(.reply(StreamReply(id: id, message: message, form: settings.form)))
     }
 
     // MARK: Push/pull
@@ -194,10 +194,10 @@ extension Membership {
                 message.nodes = former + message.nodes
                 let dial = Dial(
                     id: .dialled(id), to: endpoint, message: .pushPull(message),
-                    awaitsAnswer: true, timeout: settings.streamTimeout, form: settings.form)
+                    awaitsReply: true, timeout: settings.streamTimeout, form: settings.form)
                 step.actions.append(.dial(dial))
-            case .answer(let id, let theirs):
-                answer(.pushPull(ownState(state, theirs.isJoin)), id, &step)
+            case .reply(let id, let theirs):
+                reply(.pushPull(ownState(state, theirs.isJoin)), id, &step)
                 checkFormerAddresses(theirs.nodes, of: nil, &step)
                 if let failure = merge(theirs, isJoin: theirs.isJoin, &step) {
                     step.log(.error, "push/pull merge failed: \(failure)")

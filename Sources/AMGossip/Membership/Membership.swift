@@ -49,7 +49,7 @@ package struct Membership: Sendable {
     /// Checks of names that were announced for a second address. In the order in which they began.
     var nameChecks: [NameCheck] = []
     /// Former addresses of nodes, with the time at which they were found unused, oldest first.
-    var formerAddresses: [(place: FormerAddress, at: Nanoseconds)] = []
+    var formerAddresses: [(address: FormerAddress, at: Nanoseconds)] = []
 
     var acquaintances = Acquaintances()
 

@@ -4,18 +4,18 @@ import AMBytes
 /// nodes have the same name, or one announcement is old.
 struct NameCheck: Sendable {
     /// One of the two addresses, with the sequence number of the pings sent to it.
-    struct Place: Sendable {
+    struct Candidate: Sendable {
         let endpoint: Endpoint
         let sequence: UInt32
-        var isAnswered = false
+        var hasReplied = false
     }
 
     /// What was announced.
     let claim: Alive
     /// The known address, or nil if the name is this node's own.
-    private(set) var known: Place?
+    private(set) var known: Candidate?
     /// The address in the announcement.
-    private(set) var claimed: Place
+    private(set) var claimed: Candidate
     /// The number of announcements so far.
     var count: UInt64 = 1
     /// When the next pings are sent.
@@ -26,7 +26,7 @@ struct NameCheck: Sendable {
 
     /// A check that sends `count` pings to each address.
     init(
-        _ claim: Alive, known: Place?, claimed: Place, asks count: Int64, every interval: Nanoseconds,
+        _ claim: Alive, known: Candidate?, claimed: Candidate, asks count: Int64, every interval: Nanoseconds,
         from now: Nanoseconds
     ) {
         self.claim = claim
@@ -40,11 +40,11 @@ struct NameCheck: Sendable {
     /// Records the response to a ping, and returns whether the ping belongs to this check.
     mutating func take(_ sequence: UInt32) -> Bool {
         if claimed.sequence == sequence {
-            claimed.isAnswered = true
+            claimed.hasReplied = true
             return true
         }
         guard known?.sequence == sequence else { return false }
-        known?.isAnswered = true
+        known?.hasReplied = true
         return true
     }
 
@@ -61,7 +61,7 @@ struct NameCheck: Sendable {
     var nextDeadline: Nanoseconds { min(askAt, deadline) }
 
     /// Whether no further response can change the outcome.
-    var isDecided: Bool { claimed.isAnswered && known?.isAnswered != false }
+    var isDecided: Bool { claimed.hasReplied && known?.hasReplied != false }
 }
 
 /// An address that a node has left.

@@ -16,7 +16,7 @@ struct Probe: Sendable {
     var expectedNacks = 0
     var nacks = 0
     /// Whether the node responded on a stream.
-    var answeredOnStream = false
+    var hasRepliedOnStream = false
 
     /// When the probe needs its next step.
     var nextDeadline: Nanoseconds { isIndirect ? deadline : directDeadline }

@@ -60,13 +60,13 @@ package enum RedirectRule {
             target = try hop.url.resolving(location)
         } catch {
             // Remove the quoted URL from the error message, because it may hold a secret.
-            let words = AddressMask.withoutQuotes(error.reason)
-            return .fail(url: hop.url.shown, cause: "failed to parse Location header: \(words)")
+            let reason = AddressMask.withoutQuotes(error.reason)
+            return .fail(url: hop.url.shown, cause: "failed to parse Location header: \(reason)")
         }
         guard hop.before + 1 < limit else {
             // Report the location as the server sent it, not the resolved URL.
             let shown = (try? TargetURL(parsing: location)) ?? target
-            return .fail(url: shown.place, cause: "stopped after \(limit) redirects")
+            return .fail(url: shown.redactedText, cause: "stopped after \(limit) redirects")
         }
         var next = hop
         next.before += 1

@@ -25,14 +25,14 @@ extension TargetURL {
                 if found.fragment == nil { found.fragment = fragment }
             }
         } else if found.path.utf8.first != UInt8(ascii: "/") {
-            found.path = Self.withoutDots(folder + found.path)
+            found.path = Self.withoutDots(directory + found.path)
         } else {
             found.path = Self.withoutDots(found.path)
         }
         return found
     }
 
-    private var folder: String {
+    private var directory: String {
         guard let slash = path.lastIndex(of: "/") else { return "/" }
         return String(path[...slash])
     }

@@ -72,7 +72,7 @@ package struct TargetURL: Sendable, Equatable {
 
     /// The URL without user, query and fragment, for messages that must not show secrets from a server or the
     /// configuration.
-    package var place: String {
+    package var redactedText: String {
         var copy = self
         copy.query = nil
         copy.fragment = nil

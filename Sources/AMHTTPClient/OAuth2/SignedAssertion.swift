@@ -24,12 +24,12 @@ enum SignedAssertion {
             let signature = try RSASignature.sign(Array(unsigned.utf8), pem: pem, algorithm)
             return "\(unsigned).\(base64.encode(signature))"
         } catch {
-            let words =
+            let message =
                 switch error {
                 case .notPEM: "invalid key: Key must be a PEM encoded PKCS1 or PKCS8 key"
                 case .notAnRSAKey: "key is not a valid RSA private key"
                 }
-            throw TransportFailure(.setup, words)
+            throw TransportFailure(.setup, message)
         }
     }
 

@@ -315,6 +315,6 @@ extension TokenCache {
             return failure
         }
         return TransportFailure(
-            failure.kind, operation: failure.operation, url: url.place, cause: failure.cause)
+            failure.kind, operation: failure.operation, url: url.redactedText, cause: failure.cause)
     }
 }

@@ -6,7 +6,7 @@ import AMSystem
 package enum NameMismatch {
     /// Returns the error message.
     /// - Parameter names: The certificate's names as OpenSSL lists them: `DNS:a.test, IP Address:127.0.0.1`.
-    package static func words(_ names: String, expected: String) -> String {
+    package static func message(_ names: String, expected: String) -> String {
         var domains: [Substring] = []
         var addresses: [Substring] = []
         for piece in names.split(separator: ",") {

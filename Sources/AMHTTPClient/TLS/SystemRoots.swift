@@ -7,7 +7,7 @@ import Synchronization
 /// Source: Go crypto/x509 root_unix.go (loadSystemRoots), root_linux.go.
 package final class SystemRoots: Sendable {
     /// Where to look for CAs.
-    private struct Places: Sendable {
+    private struct SearchPaths: Sendable {
         /// Only the first bundle that can be read is used.
         var bundles = [
             "/etc/ssl/certs/ca-certificates.crt",
@@ -18,22 +18,22 @@ package final class SystemRoots: Sendable {
             "/etc/ssl/cert.pem",
         ]
         /// All directories are used.
-        var folders = ["/etc/ssl/certs", "/etc/pki/tls/certs"]
+        var directories = ["/etc/ssl/certs", "/etc/pki/tls/certs"]
 
         init(_ environment: [String: String]) {
             if let named = environment["SSL_CERT_FILE"], !named.isEmpty { bundles = [named] }
             if let named = environment["SSL_CERT_DIR"], !named.isEmpty {
-                folders = named.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
+                directories = named.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
             }
         }
     }
 
-    private let places: Places
+    private let searchPaths: SearchPaths
     private let ready = Mutex<CertificateAuthorities?>(nil)
 
     /// - Parameter environment: May override the default locations: SSL_CERT_FILE names one bundle file, and
     ///   SSL_CERT_DIR a list of directories separated by `:`.
-    package init(environment: [String: String]) { places = Places(environment) }
+    package init(environment: [String: String]) { searchPaths = SearchPaths(environment) }
 
     /// The CAs, prepared to verify certificates. The first call reads them, and may block.
     package var authorities: CertificateAuthorities {
@@ -46,7 +46,7 @@ package final class SystemRoots: Sendable {
 
     /// The error message if reading the CAs times out.
     package var timeoutMessage: String {
-        let paths = (places.bundles.prefix(1) + places.folders).joined(separator: ", ")
+        let paths = (searchPaths.bundles.prefix(1) + searchPaths.directories).joined(separator: ", ")
         return
             "unable to read the system's certificate authorities: \(SecretFiles.Unreadable.late(paths).text)"
     }
@@ -62,13 +62,13 @@ package final class SystemRoots: Sendable {
         func take(_ text: [UInt8]) {
             for der in PEMCertificates.blocks(in: text) where seen.insert(der).inserted { found.append(der) }
         }
-        for path in places.bundles {
+        for path in searchPaths.bundles {
             guard let text = Self.content(of: path) else { continue }
             take(text)
             break
         }
-        for folder in places.folders {
-            for name in Self.names(in: folder) { Self.content(of: "\(folder)/\(name)").map(take) }
+        for directory in searchPaths.directories {
+            for name in Self.names(in: directory) { Self.content(of: "\(directory)/\(name)").map(take) }
         }
         return found
     }
@@ -83,15 +83,15 @@ package final class SystemRoots: Sendable {
 
     /// Returns the sorted file names in a directory. Symbolic links to other files in the same directory are
     /// skipped, so that those files are not read twice.
-    private static func names(in folder: String) -> [String] {
-        guard let stream = opendir(folder) else { return [] }
+    private static func names(in directory: String) -> [String] {
+        guard let stream = opendir(directory) else { return [] }
         defer { closedir(stream) }
         var names: [String] = []
         while let entry = readdir(stream) {
             let name = withUnsafeBytes(of: entry.pointee.d_name) {
                 String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
             }
-            if !isLinkToNeighbour("\(folder)/\(name)") { names.append(name) }
+            if !isLinkToNeighbour("\(directory)/\(name)") { names.append(name) }
         }
         return names.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
     }

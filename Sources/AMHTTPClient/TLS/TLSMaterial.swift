@@ -17,13 +17,13 @@ package struct TLSMaterial: Equatable, Sendable {
         if let ca = tls.ca {
             material.ca = try read(ca, as: "CA cert", from: files)
             guard hasBlock(material.ca ?? [], ending: "CERTIFICATE") else {
-                throw .init(text: "unable to use specified CA cert \(place(ca))")
+                throw .init(text: "unable to use specified CA cert \(source(ca))")
             }
         }
         if let certificate = tls.certificate, let key = tls.key {
             material.certificate = try read(certificate, as: "specified client cert", from: files)
             material.key = try read(key, as: "specified client key", from: files)
-            let pair = "unable to use specified client cert (\(place(certificate))) & key (\(place(key)))"
+            let pair = "unable to use specified client cert (\(source(certificate))) & key (\(source(key)))"
             guard hasBlock(material.certificate ?? [], ending: "CERTIFICATE") else {
                 throw .init(text: "\(pair): tls: failed to find any PEM data in certificate input")
             }
@@ -48,7 +48,7 @@ package struct TLSMaterial: Equatable, Sendable {
         }
     }
 
-    static func place(_ pem: HTTPClientOptions.PEM) -> String {
+    static func source(_ pem: HTTPClientOptions.PEM) -> String {
         switch pem {
         case .inline: "inline"
         case .file(let path): "file \(path)"

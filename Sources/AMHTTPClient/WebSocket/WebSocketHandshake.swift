@@ -139,8 +139,8 @@ package struct WebSocketHandshake: Sendable {
     private static func connect(
         to target: TargetURL, as user: GoURL.User?, _ headers: [HTTPHeaderSetting]
     ) throws(TransportFailure) -> [UInt8] {
-        let place = "\(target.bracketedHost):\(target.effectivePort)"
-        var lines = ["CONNECT \(place) HTTP/1.1", "Host: \(place)"]
+        let authority = "\(target.bracketedHost):\(target.effectivePort)"
+        var lines = ["CONNECT \(authority) HTTP/1.1", "Host: \(authority)"]
         if let user {
             lines.append("Proxy-Authorization: " + RequestLines.basic(user.name, user.password ?? ""))
         }
@@ -173,8 +173,8 @@ package struct WebSocketHandshake: Sendable {
         defer { received.removeFirst(end.upperBound) }
         let lines = received[..<end.lowerBound].split { $0 == 0x0D || $0 == 0x0A }
             .map { String(decoding: $0, as: UTF8.self) }
-        let words = lines.first?.split(separator: " ") ?? []
-        guard words.count > 1, words[0].hasPrefix("HTTP/1."), let status = Int(words[1]) else {
+        let fields = lines.first?.split(separator: " ") ?? []
+        guard fields.count > 1, fields[0].hasPrefix("HTTP/1."), let status = Int(fields[1]) else {
             throw TransportFailure(.connection, "malformed HTTP response")
         }
         return Head(status: status, fields: lines.dropFirst())

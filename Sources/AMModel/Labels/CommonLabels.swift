@@ -57,8 +57,8 @@ package struct CommonLabels {
     package var set: LabelSet {
         first.withUnsafeBytes { raw in
             var cursor = BodyCursor(raw)
-            let labels = (sharedOffsets ?? []).compactMap { place -> Label? in
-                cursor.position = place
+            let labels = (sharedOffsets ?? []).compactMap { offset -> Label? in
+                cursor.position = offset
                 guard let name = cursor.text(), let value = cursor.text() else { return nil }
                 return Label(String(decoding: name, as: UTF8.self), String(decoding: value, as: UTF8.self))
             }
@@ -71,9 +71,9 @@ package struct CommonLabels {
         out.append("{")
         first.withUnsafeBytes { raw in
             var cursor = BodyCursor(raw)
-            for (i, place) in (sharedOffsets ?? []).enumerated() {
+            for (i, offset) in (sharedOffsets ?? []).enumerated() {
                 if i > 0 { out.append(",") }
-                cursor.position = place
+                cursor.position = offset
                 out.appendJSONMember(from: &cursor)
             }
         }

@@ -61,15 +61,15 @@ enum MatcherLiteral {
         guard digits.count == count else { return nil }
         var value: UInt32 = 0
         for digit in digits {
-            let place: UInt32
+            let digitValue: UInt32
             switch digit {
-            case 0x30...0x39: place = UInt32(digit) - 0x30
-            case 0x41...0x46: place = UInt32(digit) - 0x41 + 10
-            case 0x61...0x66: place = UInt32(digit) - 0x61 + 10
+            case 0x30...0x39: digitValue = UInt32(digit) - 0x30
+            case 0x41...0x46: digitValue = UInt32(digit) - 0x41 + 10
+            case 0x61...0x66: digitValue = UInt32(digit) - 0x61 + 10
             default: return nil
             }
-            guard place < radix else { return nil }
-            value = value << (radix == 8 ? 3 : 4) | place
+            guard digitValue < radix else { return nil }
+            value = value << (radix == 8 ? 3 : 4) | digitValue
         }
         return value
     }

@@ -24,8 +24,8 @@ package struct MatcherParser: Sendable {
         let classic = Self.caught { () throws(MatcherError) in
             try ClassicMatcherParser.one(input, known: known)
         }
-        let place = Place(input: input, origin: origin)
-        return Self.choose(modern, classic, place, { $0 == $1 }, { [$0] })
+        let source = Source(input: input, origin: origin)
+        return Self.choose(modern, classic, source, { $0 == $1 }, { [$0] })
     }
 
     /// Parses a list of any number of matchers, e.g. a string of `matchers` in the configuration.
@@ -44,8 +44,8 @@ package struct MatcherParser: Sendable {
         }
         // If both parsers return an empty list, warn of a disagreement as Alertmanager does. In Go, one
         // parser returns a nil slice and the other an empty slice, and these compare as different.
-        let place = Place(input: input, origin: origin)
-        return Self.choose(modern, classic, place, { $0 == $1 && !$0.isEmpty }, { $0 })
+        let source = Source(input: input, origin: origin)
+        return Self.choose(modern, classic, source, { $0 == $1 && !$0.isEmpty }, { $0 })
     }
 
     /// Whether a string is a selector as Prometheus prints it, `{name="value", …}`: in braces, with at least
@@ -72,7 +72,7 @@ package struct MatcherParser: Sendable {
     }
 
     /// The input and its origin.
-    private struct Place {
+    private struct Source {
         var input: String
         var origin: MatcherOrigin
     }
@@ -80,7 +80,7 @@ package struct MatcherParser: Sendable {
     /// Chooses between the results of both parsers in fallback mode.
     private static func choose<Output>(
         _ modern: Result<Output, MatcherError>, _ classic: Result<Output, MatcherError>,
-        _ place: Place,
+        _ source: Source,
         _ isSame: (Output, Output) -> Bool, _ matchers: (Output) -> [Matcher]
     ) -> (result: Result<Output, MatcherError>, warning: MatcherWarning?) {
         switch (modern, classic) {
@@ -88,14 +88,14 @@ package struct MatcherParser: Sendable {
         case (.failure(let error), .success(let output)):
             let suggestion = matchers(output).map(\.description).joined(separator: ",")
             let warning = MatcherWarning(
-                kind: .incompatible, input: place.input, origin: place.origin, err: error.text,
+                kind: .incompatible, input: source.input, origin: source.origin, err: error.text,
                 suggestion: suggestion)
             return (classic, warning)
         case (.success, .failure): return (modern, nil)
         case (.success(let a), .success(let b)):
             if isSame(a, b) { return (modern, nil) }
             let warning = MatcherWarning(
-                kind: .disagreement, input: place.input, origin: place.origin, err: "", suggestion: "")
+                kind: .disagreement, input: source.input, origin: source.origin, err: "", suggestion: "")
             return (classic, warning)
         }
     }

@@ -37,7 +37,7 @@ package struct AckNotice: Sendable, Equatable {
 
     package static func held(by author: String, for duration: GoDuration, isSpoken: Bool = false) -> AckNotice
     {
-        let time = isSpoken ? spoken(duration) : words(duration)
+        let time = isSpoken ? spoken(duration) : written(duration)
         return AckNotice(
             title: "Acknowledged" + (author.isEmpty ? "" : " by " + VisibleText.line(author)),
             advice: "If it still fires in \(time), whoever is on call is notified again.")
@@ -48,16 +48,16 @@ package struct AckNotice: Sendable, Equatable {
         AckNotice(title: "Not acknowledged", advice: "The reason: \(problem).")
     }
 
-    /// Like `words`, but without abbreviations, which text-to-speech would spell out.
+    /// Like `written`, but without abbreviations, which text-to-speech would spell out.
     static func spoken(_ duration: GoDuration) -> String {
-        let parts = words(duration).split(separator: " ").map(String.init)
+        let parts = written(duration).split(separator: " ").map(String.init)
         return zip([""] + parts, parts).map { number, word in
             ["h": "hour", "min": "minute"][word].map { number == "1" ? $0 : $0 + "s" } ?? word
         }.joined(separator: " ")
     }
 
     /// Formats a duration as rounded, human-readable text.
-    package static func words(_ duration: GoDuration) -> String {
+    package static func written(_ duration: GoDuration) -> String {
         let minutes = Int((duration.inSeconds / 60).rounded())
         if minutes < 1 { return "less than a minute" }
         if minutes < 60 { return "\(minutes) min" }

@@ -47,11 +47,11 @@ package struct ButtonReceipt: Sendable, Hashable {
         guard case .text(let text) = entry.receiverValues.first(where: { $0.key == valueKey })?.value else {
             return nil
         }
-        let words = text.split(separator: " ", maxSplits: 3).map(String.init)
-        guard words.count >= 3, Self.isValid(words[0]), let sentAt = Timestamp(rfc3339: words[1]),
-            let latestStart = Timestamp(rfc3339: words[2])
+        let fields = text.split(separator: " ", maxSplits: 3).map(String.init)
+        guard fields.count >= 3, Self.isValid(fields[0]), let sentAt = Timestamp(rfc3339: fields[1]),
+            let latestStart = Timestamp(rfc3339: fields[2])
         else { return nil }
-        (id, key, self.sentAt, self.latestStart) = (words[0], entry.key, sentAt, latestStart)
+        (id, key, self.sentAt, self.latestStart) = (fields[0], entry.key, sentAt, latestStart)
     }
 
     package func isTooOld(at now: Timestamp) -> Bool { now - sentAt > Self.lifetime }

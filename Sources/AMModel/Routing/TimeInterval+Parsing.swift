@@ -29,7 +29,7 @@ extension TimeInterval {
     /// - Throws: `X is not a valid weekday`, `couldn't parse range X, invalid format`.
     package static func parseWeekdays(_ text: String) throws(TimeIntervalError) -> Range {
         try range(text) { member throws(TimeIntervalError) in
-            guard let day = place(of: member, in: CivilDate.weekdayNames) else {
+            guard let day = index(of: member, in: CivilDate.weekdayNames) else {
                 throw TimeIntervalError("\(member) is not a valid weekday")
             }
             return day
@@ -64,7 +64,7 @@ extension TimeInterval {
     /// - Throws: `X is not a valid month`, `end month E is before start month B`.
     package static func parseMonths(_ text: String) throws(TimeIntervalError) -> Range {
         let range = try range(text) { member throws(TimeIntervalError) in
-            if let month = place(of: member, in: CivilDate.monthNames) { return month + 1 }
+            if let month = index(of: member, in: CivilDate.monthNames) { return month + 1 }
             guard let number = integer(member) else {
                 throw TimeIntervalError("\(member) is not a valid month")
             }
@@ -119,8 +119,9 @@ extension TimeInterval {
     private static func minuteOfDay(_ text: String) throws(TimeIntervalError) -> Int {
         let bytes = Array(text.utf8)
         let digits = bytes.map { Int($0) - 0x30 }
-        let places = [0, 1, 3, 4]
-        guard bytes.count == 5, bytes[2] == UInt8(ascii: ":"), places.allSatisfy({ 0...9 ~= digits[$0] })
+        let digitIndexes = [0, 1, 3, 4]
+        guard bytes.count == 5, bytes[2] == UInt8(ascii: ":"),
+            digitIndexes.allSatisfy({ 0...9 ~= digits[$0] })
         else {
             throw TimeIntervalError("couldn't parse timestamp \(text), invalid format")
         }
@@ -148,7 +149,7 @@ extension TimeInterval {
         return member.dropFirst(hasSign ? 1 : 0).utf8
     }
 
-    private static func place(of name: String, in names: [String]) -> Int? {
+    private static func index(of name: String, in names: [String]) -> Int? {
         names.firstIndex { $0.utf8.elementsEqual(name.utf8, by: { $0 | 0x20 == $1 }) }
     }
 

@@ -13,7 +13,7 @@ package struct AlertAge: Sendable {
 
     /// How long the alert has been firing, as in `3 hours`. Nil if the alert is new or no longer needs
     /// attention, or if the notification is not a page.
-    package func words(for alert: NotifiedAlert) -> String? {
+    package func text(for alert: NotifiedAlert) -> String? {
         guard alert.state == .firing, !alert.startsAt.isZero, !reason.isNotice, reason != .unknown else {
             return nil
         }

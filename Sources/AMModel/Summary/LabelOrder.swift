@@ -86,8 +86,8 @@ package struct LabelOrder: Sendable {
 
     static func isNumber(_ value: String) -> Bool { value.utf8.allSatisfy { (0x30...0x39).contains($0) } }
 
-    private static func containsWords(_ words: String, in text: String) -> Bool {
-        let (wanted, scalars) = (Array(words.unicodeScalars), Array(text.unicodeScalars))
+    private static func containsWords(_ phrase: String, in text: String) -> Bool {
+        let (wanted, scalars) = (Array(phrase.unicodeScalars), Array(text.unicodeScalars))
         func isInWord(_ index: Int) -> Bool {
             guard scalars.indices.contains(index) else { return false }
             let scalar = scalars[index]

@@ -8,7 +8,7 @@ struct LabelWording {
     /// Returns the shortened value. If another of `values` shortens to the same text, the part in which they
     /// differ is appended. For example, a call omits ports, so `db1:9100` next to `db1:9200` becomes `db1
     /// with 9100`.
-    func words(for value: String, among values: [String]) -> String {
+    func text(for value: String, among values: [String]) -> String {
         let short = shortened(value)
         let alike = Set(values.filter { $0 == value || shortened($0) == short })
         guard alike.count > 1 else { return short }

@@ -29,7 +29,7 @@ package struct PageSummary: Sendable {
     /// An alert that is given twice counts once. Manual pages lose their borrowed labels.
     package init(_ alerts: [NotifiedAlert]) {
         var kinds: [Kind] = []
-        var places: [State: [[String]: Int]] = [:]
+        var indexes: [State: [[String]: Int]] = [:]
         var counted = Set<LabelSet>()
         let shown = alerts.map(\.withoutBorrowedLabels)
         for alert in shown.sorted(by: { $0.isNew == $1.isNew ? $0.startsAt > $1.startsAt : $0.isNew }) {
@@ -37,12 +37,12 @@ package struct PageSummary: Sendable {
             guard counted.insert(labels).inserted else { continue }
             let kind = Kind(
                 state: alert.state, name: labels["alertname"] ?? "", severity: labels["severity"] ?? "")
-            let place = places[kind.state]?[[kind.name, kind.severity]] ?? kinds.count
-            if place == kinds.count {
-                places[kind.state, default: [:]][[kind.name, kind.severity]] = place
+            let index = indexes[kind.state]?[[kind.name, kind.severity]] ?? kinds.count
+            if index == kinds.count {
+                indexes[kind.state, default: [:]][[kind.name, kind.severity]] = index
                 kinds.append(kind)
             }
-            kinds[place].alerts.append(alert)
+            kinds[index].alerts.append(alert)
         }
         self.kinds = kinds.map { (kind: $0, rank: $0.rank) }.sorted { $0.rank < $1.rank }.map(\.kind)
     }

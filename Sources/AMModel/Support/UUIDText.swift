@@ -44,8 +44,8 @@ package enum UUIDText {
     }
 
     private static func isDashed(_ bytes: ArraySlice<UInt8>) -> Bool {
-        bytes.enumerated().allSatisfy { place, byte in
-            switch place {
+        bytes.enumerated().allSatisfy { index, byte in
+            switch index {
             case 8, 13, 18, 23: byte == 0x2D
             default: byte.isASCIIHexDigit
             }

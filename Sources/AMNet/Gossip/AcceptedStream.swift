@@ -110,10 +110,10 @@ final class AcceptedStream {
     func closeForNewConnection() { connection.fail("too many connections") }
 
     /// Writes a reply, then closes.
-    func answer(_ answer: StreamReply) {
+    func reply(_ reply: StreamReply) {
         let bound = NIOLoopBound(self, eventLoop: streams.eventLoop)
         streams.shared.coders.submit { _ in
-            let bytes = answer.bytes
+            let bytes = reply.bytes
             bound.eventLoop.execute { bound.value.write(bytes) }
         }
     }

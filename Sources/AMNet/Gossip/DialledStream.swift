@@ -88,7 +88,7 @@ final class DialledStream {
         case .receipt: break
         case .written:
             if streams.tls != nil { streams.shared.tally.add(\.streamsSent) }
-            guard dial.awaitsAnswer else {
+            guard dial.awaitsReply else {
                 streams.kept.keep(connection, after: dial, hasReceipt: false)
                 return end(.ended(dial.id, .written))
             }

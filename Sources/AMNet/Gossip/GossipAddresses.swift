@@ -23,13 +23,13 @@ package struct GossipAddresses: Sendable, Equatable {
     /// Reads `--cluster.listen-address` and `--cluster.advertise-address`.
     /// - Throws: Alertmanager's error message, which follows `unable to initialize gossip mesh: `.
     package init(listen: String, advertise: String) throws(GossipTransportError) {
-        let place = try Self.split(listen, "invalid listen address: ")
-        host = place.host
-        let number = try Self.number(place.port, of: listen)
+        let hostPort = try Self.split(listen, "invalid listen address: ")
+        host = hostPort.host
+        let number = try Self.number(hostPort.port, of: listen)
         guard let port = UInt16(exactly: number) else {
             throw GossipTransportError(
                 "create memberlist: could not set up network transport: failed to obtain an address: "
-                    + "failed to start TCP listener on \(Quote.quote(place.host)) port \(number): "
+                    + "failed to start TCP listener on \(Quote.quote(hostPort.host)) port \(number): "
                     + "listen tcp \(listen): bind: invalid argument")
         }
         self.port = port
@@ -61,8 +61,8 @@ package struct GossipAddresses: Sendable, Equatable {
             let parts = try ListenAddress(text)
             return (parts.host, parts.port)
         } catch {
-            let words = error.text.hasPrefix("listen tcp: ") ? String(error.text.dropFirst(12)) : error.text
-            throw GossipTransportError(prefix + words)
+            let message = error.text.hasPrefix("listen tcp: ") ? String(error.text.dropFirst(12)) : error.text
+            throw GossipTransportError(prefix + message)
         }
     }
 

@@ -87,9 +87,9 @@ final class GossipStreams {
     }
 
     /// Writes a reply and closes the connection.
-    func answer(_ answer: StreamReply) {
-        guard case .accepted(let number) = answer.id, let stream = accepted[number] else { return }
-        stream.answer(answer)
+    func reply(_ reply: StreamReply) {
+        guard case .accepted(let number) = reply.id, let stream = accepted[number] else { return }
+        stream.reply(reply)
     }
 
     /// Ends an accepted stream.

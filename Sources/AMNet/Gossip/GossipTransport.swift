@@ -132,7 +132,7 @@ package final class GossipTransport: Sendable {
             if let packets { return packets.send(packet, to: endpoint) }
             onPool { $0.send(packet, to: endpoint) }
         case .dial(let dial): onStreams { $0.dial(dial) }
-        case .answer(let answer): onStreams { $0.answer(answer) }
+        case .reply(let reply): onStreams { $0.reply(reply) }
         case .close(let id): onStreams { $0.close(id) }
         case .askState, .deliver, .deliverState, .notice, .log: break
         }

@@ -15,7 +15,7 @@ final class KeptStream {
 
     /// Fails if the message is not suitable for a reused connection, or if there is none to its peer.
     init?(_ dial: Dial, _ streams: GossipStreams) {
-        guard case .user(let bytes) = dial.message, bytes.count <= Self.maxMessageBytes, !dial.awaitsAnswer,
+        guard case .user(let bytes) = dial.message, bytes.count <= Self.maxMessageBytes, !dial.awaitsReply,
             let connection = streams.kept.take(to: dial.to)
         else { return nil }
         self.dial = dial

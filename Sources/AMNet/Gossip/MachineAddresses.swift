@@ -92,11 +92,11 @@ extension MachineAddresses {
     package static func defaultInterface(in table: String) -> String? {
         var best: (name: String, metric: Int)?
         for line in table.split(separator: "\n").dropFirst() {
-            let words = line.split(whereSeparator: { $0 == "\t" || $0 == " " })
-            guard words.count >= 8, words[1] == "00000000", words[7] == "00000000",
-                let flags = Int(words[3], radix: 16), flags & 3 == 3, let metric = Int(words[6])
+            let fields = line.split(whereSeparator: { $0 == "\t" || $0 == " " })
+            guard fields.count >= 8, fields[1] == "00000000", fields[7] == "00000000",
+                let flags = Int(fields[3], radix: 16), flags & 3 == 3, let metric = Int(fields[6])
             else { continue }
-            if metric < best?.metric ?? .max { best = (String(words[0]), metric) }
+            if metric < best?.metric ?? .max { best = (String(fields[0]), metric) }
         }
         return best?.name
     }

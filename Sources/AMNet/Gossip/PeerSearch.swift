@@ -128,19 +128,19 @@ final class PeerSearch {
     }
 
     private func result() -> PeerResolver.ResolvedPeers {
-        var answer = PeerResolver.ResolvedPeers()
+        var resolved = PeerResolver.ResolvedPeers()
         var seen = Set(request.own)
         for (text, peer) in zip(request.peers, peers) {
             switch peer {
             case .resolved(let endpoints):
                 for endpoint in endpoints where seen.insert(endpoint).inserted {
-                    answer.endpoints.append(endpoint)
+                    resolved.endpoints.append(endpoint)
                 }
             case .unresolved(let host, _):
-                answer.failures.append(.init(peer: text, text: "lookup \(host): \(NameLookup.timeoutText)"))
-            case .failed(let why): answer.failures.append(.init(peer: text, text: why))
+                resolved.failures.append(.init(peer: text, text: "lookup \(host): \(NameLookup.timeoutText)"))
+            case .failed(let why): resolved.failures.append(.init(peer: text, text: why))
             }
         }
-        return answer
+        return resolved
     }
 }

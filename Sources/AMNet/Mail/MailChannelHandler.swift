@@ -107,8 +107,8 @@ final class MailChannelHandler: ChannelInboundHandler {
     }
 
     func channelInactive(context: ChannelHandlerContext) {
-        let words = reader.isInside ? "unexpected EOF" : "EOF"
-        end(with: TransportFailure(.connection, words))
+        let message = reader.isInside ? "unexpected EOF" : "EOF"
+        end(with: TransportFailure(.connection, message))
         context.fireChannelInactive()
     }
 

@@ -53,9 +53,9 @@ package final class MailClient: Sendable {
         }
         let addresses = try await streamDialer.addresses(of: server.host, until: time)
         let loop = try streamDialer.loop()
-        let place = "\(server.host):\(port)"
-        guard let slot = await slots.enter(owner: server.owner, host: place, until: time) else {
-            throw StreamDialer.late("dial tcp \(place)")
+        let hostPort = "\(server.host):\(port)"
+        guard let slot = await slots.enter(owner: server.owner, host: hostPort, until: time) else {
+            throw StreamDialer.late("dial tcp \(hostPort)")
         }
         let limit = max(.nanoseconds(1), min(.seconds(StreamDialer.connectSeconds), deadline - .now()))
         let end: MailChannel.End
@@ -78,7 +78,7 @@ package final class MailClient: Sendable {
             slots.leave(slot)
             // After the deadline, report a timeout: the handler has closed the channel then, so the error
             // would only say EOF.
-            guard .now() < deadline else { throw StreamDialer.late("dial tcp \(place)") }
+            guard .now() < deadline else { throw StreamDialer.late("dial tcp \(hostPort)") }
             if await slot.displaced.value(until: SystemClock.steady()) != nil { throw MailFailures.displaced }
             throw MailFailures.connecting(
                 error, host: server.host, port: server.port, preferred: addresses.first)

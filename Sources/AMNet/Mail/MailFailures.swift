@@ -15,21 +15,21 @@ enum MailFailures {
     static func connecting(_ error: any Error, host: String, port: String, preferred: IPAddress?)
         -> TransportFailure
     {
-        let place = host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+        let hostPort = host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
         switch error {
         case let error as NIOConnectionError:
             let first = error.connectionErrors.first { IPAddress($0.target.ipAddress ?? "") == preferred }
             if let attempt = first ?? error.connectionErrors.last {
-                let address = shown(attempt.target) ?? place
+                let address = shown(attempt.target) ?? hostPort
                 let inner = cause(attempt.error)
                 return TransportFailure(inner.kind, "dial tcp \(address): \(inner.text)")
             }
             return TransportFailure(.connection, "dial tcp: lookup \(host): no such host")
         case ChannelError.connectTimeout:
-            return TransportFailure(.timeout, "dial tcp \(place): i/o timeout")
+            return TransportFailure(.timeout, "dial tcp \(hostPort): i/o timeout")
         default:
             let inner = cause(error)
-            return TransportFailure(inner.kind, "dial tcp \(place): \(inner.text)")
+            return TransportFailure(inner.kind, "dial tcp \(hostPort): \(inner.text)")
         }
     }
 
@@ -56,26 +56,26 @@ enum MailFailures {
 
     /// Returns a helpful message if BoringSSL rejected the keyUsage of a certificate, or nil for other
     /// errors. Go accepts such certificates, but BoringSSL's check cannot be turned off.
-    static func keyUsage(in words: String) -> String? {
-        guard words.contains("KEY_USAGE_BIT_INCORRECT") else { return nil }
+    static func keyUsage(in message: String) -> String? {
+        guard message.contains("KEY_USAGE_BIT_INCORRECT") else { return nil }
         return "tls: the keyUsage of the peer's certificate does not allow this handshake, even with "
             + "insecure_skip_verify; reissue it with keyUsage=digitalSignature,keyEncipherment or without keyUsage"
     }
 
-    private static func handshake(_ words: String) -> String {
-        if let text = keyUsage(in: words) { return text }
-        if words.contains("CERTIFICATE_VERIFY_FAILED") {
+    private static func handshake(_ message: String) -> String {
+        if let text = keyUsage(in: message) { return text }
+        if message.contains("CERTIFICATE_VERIFY_FAILED") {
             // BoringSSL does not give the reason. An unknown CA is by far the most frequent one.
             return "tls: failed to verify certificate: x509: certificate signed by unknown authority"
         }
-        if words.contains("failedToValidateHostname") || words.contains("Couldn't find hostname") {
+        if message.contains("failedToValidateHostname") || message.contains("Couldn't find hostname") {
             return
                 "tls: failed to verify certificate: x509: certificate is not valid for the mail server's name"
         }
-        if words.contains("WRONG_VERSION_NUMBER") {
+        if message.contains("WRONG_VERSION_NUMBER") {
             return "tls: first record does not look like a TLS handshake"
         }
-        if words.contains("uncleanShutdown") || words.contains("eofDuringHandshake") { return "EOF" }
-        return "tls: \(words)"
+        if message.contains("uncleanShutdown") || message.contains("eofDuringHandshake") { return "EOF" }
+        return "tls: \(message)"
     }
 }

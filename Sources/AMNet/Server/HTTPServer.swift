@@ -80,8 +80,8 @@ package final class HTTPServer: Sendable {
     private func openSockets() throws(HTTPServerError) -> [ListeningSocket] {
         var sockets: [ListeningSocket] = []
         do throws(HTTPServerError) {
-            for place in shared.configuration.listen {
-                switch place {
+            for listener in shared.configuration.listen {
+                switch listener {
                 case .address(let text) where text.hasPrefix("vsock://"):
                     sockets.append(try ListeningSocket(vsock: text))
                 case .address(let text): sockets.append(try ListeningSocket(try ListenAddress(text)))

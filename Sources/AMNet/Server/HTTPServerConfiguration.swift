@@ -19,7 +19,7 @@ package struct HTTPServerConfiguration: Sendable {
     /// certificate is used at once. It runs on an event loop, so it must return quickly if nothing has
     /// changed.
     package var tls: (@Sendable () -> Result<ServerTLS, HTTPServerError>)?
-    /// The response if the handler has not responded within `limits.answerMilliseconds`.
+    /// The response if the handler has not responded within `limits.responseMilliseconds`.
     package var timeoutResponse: @Sendable () -> HTTPResponse = { HTTPResponse(status: 503) }
     /// Decides from the header section of a request that may have a body whether and how much of it is read.
     /// Must not block.
@@ -66,7 +66,7 @@ package struct HTTPServerLimits: Sendable, Equatable {
     /// side.
     package var lingerMilliseconds = 500
     /// The timeout for the response to a complete request, or 0 for no limit.
-    package var answerMilliseconds = 0
+    package var responseMilliseconds = 0
 
     package init() {}
 }

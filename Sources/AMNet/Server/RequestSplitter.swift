@@ -6,7 +6,7 @@ import NIOCore
 /// Only the parser decides where a request ends: it gets one piece after the other, and its results are
 /// reported through `headWasParsed` and `requestHasEnded`.
 struct RequestSplitter {
-    private enum Place {
+    private enum State {
         case head
         /// The parser has the header section.
         case afterHead
@@ -18,7 +18,7 @@ struct RequestSplitter {
     }
 
     private let headLimit: Int
-    private var place = Place.head
+    private var state = State.head
     private var rewriter = HeadRewriter()
 
     init(headLimit: Int) { self.headLimit = headLimit }
@@ -29,19 +29,19 @@ struct RequestSplitter {
     /// Consumes and returns the next piece for the parser, or nil if more bytes are needed.
     mutating func next(from bytes: inout ByteBuffer) throws(ServerErrorResponse) -> ByteBuffer? {
         guard bytes.readableBytes > 0 else { return nil }
-        switch exchange(&place, with: .lost) {
+        switch exchange(&state, with: .lost) {
         case .head:
             let head = try rewriter.read(from: &bytes, limit: headLimit)
-            place = head == nil ? .head : .afterHead
+            state = head == nil ? .head : .afterHead
             return head
         case .afterHead, .body(0):
             throw .badRequest("malformed request")
         case .body(let left):
             let count = min(left, bytes.readableBytes)
-            place = .body(left - count)
+            state = .body(left - count)
             return bytes.readSlice(length: count)
         case .chunks:
-            place = .chunks
+            state = .chunks
             return bytes.readSlice(length: Self.possibleEnd(ofChunks: bytes.readableBytesView))
         case .lost:
             return nil
@@ -61,11 +61,11 @@ struct RequestSplitter {
     }
 
     mutating func headWasParsed(_ head: RequestHead) {
-        place = head.bodyLength.map(Place.body) ?? .chunks
+        state = head.bodyLength.map(State.body) ?? .chunks
     }
 
     mutating func requestHasEnded() {
-        place = .head
+        state = .head
         rewriter = HeadRewriter()
     }
 }

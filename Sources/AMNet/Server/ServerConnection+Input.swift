@@ -96,8 +96,8 @@ extension ServerConnection {
         guard case .body(let incoming) = receiving else { return }
         receiving = .nothing
         var request = incoming.pending
-        if limits.answerMilliseconds > 0 {
-            request.deadline = now.steady + .milliseconds(Int64(limits.answerMilliseconds))
+        if limits.responseMilliseconds > 0 {
+            request.deadline = now.steady + .milliseconds(Int64(limits.responseMilliseconds))
         }
         if !request.keepsAlive { ignoreInput() }
         actions.append(.handle(incoming.request, number: firstNumber + pending.count))

@@ -44,6 +44,6 @@ struct PeerVerification: Sendable {
         if let problem = authorities.problem(with: der, of: role) { return problem }
         guard let name else { return nil }
         let names = chain.first.map(CertificateNames.init) ?? CertificateNames()
-        return names.cover(name) ? nil : "x509: \(NameMismatch.words(names.text, expected: name))"
+        return names.cover(name) ? nil : "x509: \(NameMismatch.message(names.text, expected: name))"
     }
 }

@@ -56,24 +56,24 @@ package struct WebSocketClient: Sendable {
     }
 
     private func dial(
-        _ place: (host: String, port: String), until end: SteadyTime,
+        _ server: (host: String, port: String), until end: SteadyTime,
         prepare: @escaping @Sendable (any Channel) throws -> Void
     ) async throws(TransportFailure) -> any Channel {
-        guard let port = UInt16(place.port) else {
-            throw TransportFailure(.setup, "dial tcp: address \(place.port): invalid port")
+        guard let port = UInt16(server.port) else {
+            throw TransportFailure(.setup, "dial tcp: address \(server.port): invalid port")
         }
-        let addresses = try await streamDialer.addresses(of: place.host, until: end)
+        let addresses = try await streamDialer.addresses(of: server.host, until: end)
         let loop = try streamDialer.loop()
         do {
             return try await ClientBootstrap(group: loop)
                 .resolver(KnownAddresses(addresses: addresses, loop: loop))
                 .connectTimeout(.nanoseconds(max(1, (end - SystemClock.steady()).nanoseconds)))
-                .connect(host: place.host, port: Int(port)) { channel in
+                .connect(host: server.host, port: Int(port)) { channel in
                     channel.eventLoop.makeCompletedFuture { try prepare(channel) }.map { channel }
                 }
         } catch {
             throw MailFailures.connecting(
-                error, host: place.host, port: place.port, preferred: addresses.first)
+                error, host: server.host, port: server.port, preferred: addresses.first)
         }
     }
 }

@@ -56,19 +56,19 @@ extension Result<IncomingResponse, TransportFailure> {
     func acceptedJSON(of method: String, at now: Timestamp) throws(AckChannelFailure) -> JSONValue {
         let response: IncomingResponse
         switch self {
-        case .success(let answer): response = answer
+        case .success(let received): response = received
         case .failure(let failure): throw AckChannelFailure("\(method): \(failure.redactedText)")
         }
         if let failure = response.bodyFailure { throw AckChannelFailure("\(method): \(failure.cause)") }
         let json = try? JSONValue(parsing: response.body)
         if let json, response.status == 200, json["ok"]?.bool == true { return json }
-        let words = json?["error"]?.string ?? json?["description"]?.string ?? "unreadable response"
+        let message = json?["error"]?.string ?? json?["description"]?.string ?? "unreadable response"
         let seconds = Swift.min(json?["parameters"]?["retry_after"]?.integer ?? 0, 3_600)
         // Slack may send `Retry-After` with status 200, but `DeliveryAttempt.pause` reads that header only
         // for 429 and 503. So pass it the headers with status 429.
         let limited = IncomingResponse(status: 429, headers: response.headers)
         throw AckChannelFailure(
-            "\(method): status \(response.status): \(words)",
+            "\(method): status \(response.status): \(message)",
             retryAfter: Swift.max(
                 DeliveryAttempt.pause(limited, at: now), .seconds(Int64(Swift.max(seconds, 0)))))
     }

@@ -4,7 +4,7 @@
 /// built-in template that is added to AMServer therefore needs no change here.
 enum AlertmanagerNames {
     /// Go's functions, followed by the ones that Alertmanager adds.
-    static let functions = words(
+    static let functions = nameSet(
         """
         and call eq ge gt html index js le len lt ne not or print printf println slice urlquery
         addDuration append base64decode base64encode date dict humanizeDuration join list match mustToDate now
@@ -13,16 +13,16 @@ enum AlertmanagerNames {
         """)
 
     /// The fields and methods of a template's data (`.`), of a list of alerts, and of an alert.
-    static let fields = words(
+    static let fields = nameSet(
         """
         Alerts CommonAnnotations CommonLabels ExternalURL GroupLabels NotificationReason Receiver RouteLabels
         Firing Resolved
         Annotations EndsAt Fingerprint GeneratorURL Labels StartsAt Status
         """)
 
-    static let templates = words(
+    static let templates = nameSet(
         "__alertmanager __alertmanagerURL __description __subject __text_alert_list __text_alert_list_markdown"
-    ).union(defaults.flatMap { kind, names in words(names).map { "\(kind).default.\($0)" } })
+    ).union(defaults.flatMap { kind, names in nameSet(names).map { "\(kind).default.\($0)" } })
 
     private static let defaults = [
         "discord": "content message title",
@@ -43,7 +43,7 @@ enum AlertmanagerNames {
         "wechat": "agent_id message to_party to_tag to_user",
     ]
 
-    private static func words(_ text: String) -> Set<String> {
+    private static func nameSet(_ text: String) -> Set<String> {
         Set(text.split(whereSeparator: \.isWhitespace).map { String($0) })
     }
 }

@@ -16,7 +16,7 @@ package struct CheckConfigRun {
         /// Parses an IP address of the access file.
         let address: @Sendable (String) -> IPAddress?
         /// Returns whether a path is a directory, or nil if it does not exist.
-        let isFolder: (String) -> Bool?
+        let isDirectory: (String) -> Bool?
         /// All of standard input, or nil if it cannot be read to its end.
         let standardInput: () -> [UInt8]?
         /// Whether there is a standard input other than the file at this path, and whether it is a regular file
@@ -25,7 +25,7 @@ package struct CheckConfigRun {
 
         package init(
             files: FileAccess, zones: ZoneDatabase, year: Int,
-            address: @escaping @Sendable (String) -> IPAddress?, isFolder: @escaping (String) -> Bool?,
+            address: @escaping @Sendable (String) -> IPAddress?, isDirectory: @escaping (String) -> Bool?,
             standardInput: @escaping () -> [UInt8]?,
             standardInputStatus: @escaping (String) -> (isPresent: Bool, isUnreadFile: Bool)
         ) {
@@ -33,7 +33,7 @@ package struct CheckConfigRun {
             self.zones = zones
             self.year = year
             self.address = address
-            self.isFolder = isFolder
+            self.isDirectory = isDirectory
             self.standardInput = standardInput
             self.standardInputStatus = standardInputStatus
         }
@@ -92,7 +92,7 @@ package struct CheckConfigRun {
 
     private func check(_ paths: [String], warn: (String) -> Void) throws(Failure) -> [CheckedConfig] {
         for path in paths {
-            switch environment.isFolder(path) {
+            switch environment.isDirectory(path) {
             case nil: throw Failure(text: "path '\(path)' does not exist")
             case true?: throw Failure(text: "'\(path)' is a directory")
             case false?: break

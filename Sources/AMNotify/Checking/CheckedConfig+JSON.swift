@@ -19,7 +19,7 @@ extension CheckedConfig {
         var members: [(String, JSONValue)] = [("path", .string(path)), ("ok", .bool(!isFailed))]
         if let rejection {
             members.append(
-                ("error", .object([("text", .string(rejection.text))] + Self.json(rejection.place))))
+                ("error", .object([("text", .string(rejection.text))] + Self.json(rejection.location))))
         }
         if let found {
             members.append(
@@ -41,39 +41,39 @@ extension CheckedConfig {
         return .object(members)
     }
 
-    private static func json(_ place: SourceLocation?) -> [(String, JSONValue)] {
-        guard let place else { return [] }
-        let file: [(String, JSONValue)] = place.file.map { [("file", .string($0))] } ?? []
-        return file + [("line", .number("\(place.line)")), ("column", .number("\(place.column)"))]
+    private static func json(_ location: SourceLocation?) -> [(String, JSONValue)] {
+        guard let location else { return [] }
+        let file: [(String, JSONValue)] = location.file.map { [("file", .string($0))] } ?? []
+        return file + [("line", .number("\(location.line)")), ("column", .number("\(location.column)"))]
     }
 
     private static func json(_ finding: ReviewFinding) -> JSONValue {
         var members: [(String, JSONValue)] = [
-            ("severity", .string(finding.severity.word)), ("code", .string(finding.code)),
+            ("severity", .string(finding.severity.name)), ("code", .string(finding.code)),
             ("path", .string(finding.path.description)),
         ]
-        members += json(finding.place)
+        members += json(finding.location)
         members.append(("message", .string(finding.message)))
         if !finding.suggestion.isEmpty { members.append(("suggestion", .string(finding.suggestion))) }
         return .object(members)
     }
 
     private static func json(_ key: OwnKey) -> JSONValue {
-        .object(json(key.place) + [("key", .string(key.name)), ("type", .string(key.typeName))])
+        .object(json(key.location) + [("key", .string(key.name)), ("type", .string(key.typeName))])
     }
 
     private static func json(_ input: OwnInput) -> JSONValue {
-        .object(json(input.place) + [("kind", .string(input.kind.rawValue))])
+        .object(json(input.location) + [("kind", .string(input.kind.rawValue))])
     }
 
     private static func json(_ own: OwnName) -> JSONValue {
-        .object(json(own.place) + [("kind", .string(own.kind.rawValue)), ("name", .string(own.name))])
+        .object(json(own.location) + [("kind", .string(own.kind.rawValue)), ("name", .string(own.name))])
     }
 
-    private static func json(_ route: PlacedTimetable) -> JSONValue {
+    private static func json(_ route: RouteTimetable) -> JSONValue {
         .object(
             [("path", .string(route.path.description)), ("receiver", .string(route.receiver))]
-                + json(route.place) + [
+                + json(route.location) + [
                     ("group_wait", .string(route.timetable.first.prometheusText)),
                     ("group_interval", .string(route.timetable.change.prometheusText)),
                     ("repeat_interval", .string(route.timetable.written.prometheusText)),

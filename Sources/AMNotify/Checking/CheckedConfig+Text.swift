@@ -31,7 +31,7 @@ extension CheckedConfig {
     package var explanation: String {
         var text = ""
         for finding in findings {
-            text += line(finding.place, finding.severity, finding.message, code: finding.code)
+            text += line(finding.location, finding.severity, finding.message, code: finding.code)
             if !finding.suggestion.isEmpty { text += "    \(finding.suggestion)\n" }
         }
         if rejection != nil { return text + "\n" }
@@ -40,28 +40,28 @@ extension CheckedConfig {
     }
 
     private func line(
-        _ place: SourceLocation?, _ severity: ReviewFinding.Severity, _ message: String, code: String
+        _ location: SourceLocation?, _ severity: ReviewFinding.Severity, _ message: String, code: String
     ) -> String {
-        let position = place.map { ":\($0.line):\($0.column)" } ?? ""
-        return "\(place?.file ?? path)\(position): \(severity.word): \(message) [\(code)]\n"
+        let position = location.map { ":\($0.line):\($0.column)" } ?? ""
+        return "\(location?.file ?? path)\(position): \(severity.name): \(message) [\(code)]\n"
     }
 
     /// When the routes send notifications. Routes with the same times share a line.
     private var timetables: String {
-        var groups: [(timetable: Timetable, routes: [PlacedTimetable])] = []
-        var places: [Timetable: Int] = [:]
+        var groups: [(timetable: Timetable, routes: [RouteTimetable])] = []
+        var groupIndexes: [Timetable: Int] = [:]
         for route in routes {
-            if let index = places[route.timetable] {
+            if let index = groupIndexes[route.timetable] {
                 groups[index].routes.append(route)
             } else {
-                places[route.timetable] = groups.count
+                groupIndexes[route.timetable] = groups.count
                 groups.append((route.timetable, [route]))
             }
         }
         var text = "Timetable:\n"
         for group in groups {
             let named = group.routes.prefix(3).map { route in
-                "\(route.path)" + (route.place.map { " (\($0.words))" } ?? "")
+                "\(route.path)" + (route.location.map { " (\($0.shortText))" } ?? "")
             }
             let more = group.routes.count - named.count
             let names = named.joined(separator: ", ") + (more > 0 ? " and \(more) more" : "")
@@ -74,14 +74,14 @@ extension CheckedConfig {
     /// lacks.
     package var incompatibilities: String {
         var text = ""
-        func add(_ place: SourceLocation, _ words: String) {
-            text += "\(place.file ?? path):\(place.line):\(place.column): \(words)\n"
+        func add(_ location: SourceLocation, _ message: String) {
+            text += "\(location.file ?? path):\(location.line):\(location.column): \(message)\n"
         }
-        for input in ownInputs { add(input.place, input.reason) }
-        for key in ownKeys { add(key.place, "Alertmanager refuses this: \(key.reason)") }
+        for input in ownInputs { add(input.location, input.reason) }
+        for key in ownKeys { add(key.location, "Alertmanager refuses this: \(key.reason)") }
         for own in ownNames {
             let name = "\(own.kind.rawValue) \(Quote.quote(own.name))"
-            add(own.place, "Alertmanager cannot render this: it has no \(name)")
+            add(own.location, "Alertmanager cannot render this: it has no \(name)")
         }
         return text.isEmpty ? "" : text + "\n"
     }

@@ -8,7 +8,7 @@ package struct CheckedConfig: Sendable {
         /// Alertmanager's error message.
         package var text: String
         /// The source location of the error, if known.
-        package var place: SourceLocation?
+        package var location: SourceLocation?
     }
 
     /// The numbers that the report prints.
@@ -20,9 +20,9 @@ package struct CheckedConfig: Sendable {
     }
 
     /// A route and the times of its notifications.
-    package struct PlacedTimetable: Sendable, Equatable {
+    package struct RouteTimetable: Sendable, Equatable {
         package var path: ConfigPath
-        package var place: SourceLocation?
+        package var location: SourceLocation?
         package var receiver: String
         package var timetable: Timetable
     }
@@ -47,7 +47,7 @@ package struct CheckedConfig: Sendable {
     /// The problems and hints, in file order. Empty unless `ConfigCheck.Options.explains` is set.
     package var findings: [ReviewFinding] = []
     /// All routes, each before its children. Empty unless `ConfigCheck.Options.explains` is set.
-    package var routes: [PlacedTimetable] = []
+    package var routes: [RouteTimetable] = []
 
     init(path: String, rejection: LoadError) {
         self.path = path

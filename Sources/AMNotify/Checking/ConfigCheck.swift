@@ -103,7 +103,8 @@ package struct ConfigCheck: Sendable {
     private func refused(_ error: ConfigError, _ sources: ConfigSources, _ path: String) -> CheckedConfig {
         let findings = sources.findings(about: error)
         var checked = CheckedConfig(
-            path: path, rejection: CheckedConfig.LoadError(text: error.text, place: findings.first?.place))
+            path: path,
+            rejection: CheckedConfig.LoadError(text: error.text, location: findings.first?.location))
         if options.explains { checked.findings = findings }
         return checked
     }
@@ -139,10 +140,10 @@ package struct ConfigCheck: Sendable {
                     suggestion: "Write \" in their place."))
         }
         findings += GroupLabelCheck(files: texts.compactMap { $0?.text }).findings(configuration)
-        checked.findings = configuration.placed(findings)
-        checked.routes = configuration.placedRoutes.map { path, route in
-            CheckedConfig.PlacedTimetable(
-                path: path, place: configuration.places.nearest(to: path), receiver: route.receiver,
+        checked.findings = configuration.located(findings)
+        checked.routes = configuration.routesWithPaths.map { path, route in
+            CheckedConfig.RouteTimetable(
+                path: path, location: configuration.locations.nearest(to: path), receiver: route.receiver,
                 timetable: Timetable(route))
         }
     }
@@ -151,10 +152,10 @@ package struct ConfigCheck: Sendable {
     /// Unreadable files are skipped here, because `Configuration.review` reports them.
     private func secretTemplates(
         _ configuration: Configuration<any Integration>
-    ) -> [(text: String, place: SourceLocation)] {
-        configuration.placedFiles.compactMap { file, place in
+    ) -> [(text: String, location: SourceLocation)] {
+        configuration.filesWithLocations.compactMap { file, location in
             guard let bytes = try? files.read(file), bytes.contains(UInt8(ascii: "{")) else { return nil }
-            return (GoUTF8.string(bytes), place)
+            return (GoUTF8.string(bytes), location)
         }
     }
 

@@ -37,7 +37,8 @@ package struct EscapingCheck {
                     "an annotation with # or & would cut the query of this url",
                     suggestion: "Pass it through urlquery: {{ .CommonAnnotations.summary | urlquery }}.")
             }
-            let type = configuration.places.text(at: ConfigPath(Array(steps[..<4])).key("content_type")) ?? ""
+            let type =
+                configuration.locations.text(at: ConfigPath(Array(steps[..<4])).key("content_type")) ?? ""
             let (key, subject) =
                 steps[4] == .key(SlackBlocks.key) ? (SlackBlocks.key, "these blocks") : ("body", "this body")
             guard type.isEmpty || WebhookBody.isJSON(type), holds(key, breaksJSON) else { return nil }
@@ -46,7 +47,7 @@ package struct EscapingCheck {
                 "an alert with a quote or a line end would make \(subject) invalid JSON",
                 suggestion: "Let toJson write the quotes: {{ .CommonAnnotations.summary | toJson }}.")
         }
-        return configuration.placed(findings)
+        return configuration.located(findings)
     }
 
     private func breaksJSON(_ source: String) -> Bool {

@@ -16,7 +16,7 @@ struct GroupLabelCheck {
     }
 
     /// A route and its `group_by`. `names` is nil if the route groups by all labels.
-    private struct Place {
+    private struct RouteGrouping {
         var path: ConfigPath
         var names: [String]?
     }
@@ -24,15 +24,15 @@ struct GroupLabelCheck {
     /// Returns one finding for each template and each label that it uses although a route does not group by
     /// it.
     func findings<Integration>(_ configuration: Configuration<Integration>) -> [ReviewFinding] {
-        var routes: [String: [Place]] = [:]
-        var byPath: [ConfigPath: Place] = [:]
-        for (path, route) in configuration.placedRoutes {
+        var routes: [String: [RouteGrouping]] = [:]
+        var byPath: [ConfigPath: RouteGrouping] = [:]
+        for (path, route) in configuration.routesWithPaths {
             let names: [String]? = if case .names(let names) = route.groupBy { names } else { nil }
-            let place = Place(path: path, names: names)
+            let grouping = RouteGrouping(path: path, names: names)
             for name in route.receiverNames(configuration.settings.schedules) {
-                routes[name, default: []].append(place)
+                routes[name, default: []].append(grouping)
             }
-            byPath[path] = place
+            byPath[path] = grouping
         }
         var labels: [String: [String]] = [:]
         var findings: [ReviewFinding] = []
@@ -40,17 +40,17 @@ struct GroupLabelCheck {
             let wanted = labels[template.text] ?? self.labels(of: template.text)
             labels[template.text] = wanted
             guard !wanted.isEmpty else { continue }
-            let places =
-                Self.places(of: template.path, configuration, routes)
+            let groupings =
+                Self.groupings(of: template.path, configuration, routes)
                 ?? byPath[ConfigPath(template.path.steps.dropLast(2))].map { [$0] } ?? []
             for label in wanted {
-                let without = places.filter { !($0.names?.contains(label) ?? true) }
+                let without = groupings.filter { !($0.names?.contains(label) ?? true) }
                 guard let first = without.first else { continue }
-                let line = configuration.places.nearest(to: first.path).map { " (\($0.words))" }
+                let line = configuration.locations.nearest(to: first.path).map { " (\($0.shortText))" }
                 findings.append(
                     Self.finding(
                         template, label, route: "\(first.path)\(line ?? "")", others: without.count - 1,
-                        isEverywhere: without.count == places.count))
+                        isEverywhere: without.count == groupings.count))
             }
         }
         return findings
@@ -59,9 +59,9 @@ struct GroupLabelCheck {
     /// Returns the routes that lead to the receiver whose template is at `path`.
     /// - Returns: Nil if the template is one of a route's `labels`. The caller then checks only that route,
     ///   and not the child routes that inherit the label.
-    private static func places<Integration>(
-        of path: ConfigPath, _ configuration: Configuration<Integration>, _ routes: [String: [Place]]
-    ) -> [Place]? {
+    private static func groupings<Integration>(
+        of path: ConfigPath, _ configuration: Configuration<Integration>, _ routes: [String: [RouteGrouping]]
+    ) -> [RouteGrouping]? {
         guard path.steps.count > 1, path.steps[0] == .key("receivers"),
             case .index(let index) = path.steps[1],
             configuration.receivers.indices.contains(index)

@@ -6,7 +6,7 @@ internal import AMText
 struct OwnName: Sendable, Hashable {
     let kind: TemplateNames.Use.Kind
     let name: String
-    let place: SourceLocation
+    let location: SourceLocation
 }
 
 /// Finds the functions, fields and built-in templates in a user's templates that only AMServer has.
@@ -27,28 +27,28 @@ struct OwnNameCheck {
     private let builtIn: TemplateSet
     private var definedInFiles: Set<String> = []
     /// The names used by each template, with a function that converts a position in it to a source location.
-    private var texts: [(names: TemplateNames, place: (Int) -> SourceLocation)] = []
+    private var texts: [(names: TemplateNames, locate: (Int) -> SourceLocation)] = []
 
     /// Skips templates that cannot be parsed. `TemplateCheck` and `TemplateLoading` report them.
     /// - Parameter secrets: The contents of files such as `url_file`, each with the location of its setting.
     init<Integration>(
         _ configuration: Configuration<Integration>, files: [(path: String, text: String)],
-        secrets: [(text: String, place: SourceLocation)], zones: ZoneDatabase
+        secrets: [(text: String, location: SourceLocation)], zones: ZoneDatabase
     ) {
         builtIn = BuiltInTemplates.set(zones: zones)
-        for (text, place) in Self.writtenTemplates(of: configuration) + secrets {
+        for (text, location) in Self.writtenTemplates(of: configuration) + secrets {
             guard let names = try? TemplateNames(in: text, functions: builtIn.functions) else { continue }
-            texts.append((names, { _ in place }))
+            texts.append((names, { _ in location }))
         }
         for (path, text) in files {
             guard let names = try? TemplateNames(in: text, functions: builtIn.functions) else { continue }
             let source = TemplateSource(name: path, bytes: Array(text.utf8))
-            let place = { (position: Int) -> SourceLocation in
-                let (line, column) = source.place(of: position)
+            let locate = { (position: Int) -> SourceLocation in
+                let (line, column) = source.location(of: position)
                 return SourceLocation(file: path, line: line, column: column + 1)
             }
             definedInFiles.formUnion(names.defined)
-            texts.append((names, place))
+            texts.append((names, locate))
         }
     }
 
@@ -64,7 +64,7 @@ struct OwnNameCheck {
         }
         let calledWithMaps = Set(arguments.filter { $0.value.allSatisfy { Self.isMap($0, []) } }.keys)
         var found: Set<OwnName> = []
-        for (names, place) in texts {
+        for (names, locate) in texts {
             for use in names.uses {
                 let isOwn =
                     switch use.kind {
@@ -74,10 +74,12 @@ struct OwnNameCheck {
                             && !names.origins(of: use).allSatisfy { Self.isMap($0, calledWithMaps) }
                     case .template: ownTemplates.contains(use.name) && !names.defined.contains(use.name)
                     }
-                if isOwn { found.insert(OwnName(kind: use.kind, name: use.name, place: place(use.position))) }
+                if isOwn {
+                    found.insert(OwnName(kind: use.kind, name: use.name, location: locate(use.position)))
+                }
             }
         }
-        return found.sorted { ($0.place, $0.name) < ($1.place, $1.name) }
+        return found.sorted { ($0.location, $0.name) < ($1.location, $1.name) }
     }
 
     private static func isMap(_ origin: TemplateNames.Origin, _ calledWithMaps: Set<String>) -> Bool {
@@ -92,15 +94,17 @@ struct OwnNameCheck {
     /// own.
     private static func writtenTemplates<Integration>(
         of configuration: Configuration<Integration>
-    ) -> [(text: String, place: SourceLocation)] {
-        let places = configuration.places
+    ) -> [(text: String, location: SourceLocation)] {
+        let locations = configuration.locations
         let templates = configuration.templateTexts
         // If the file has nothing at a template's path, search the file for the template's text. The setting
         // may be inherited from `global`, or be an email header whose name is written in another case.
-        let elsewhere = places.paths(ofTexts: Set(templates.map(\.text)))
+        let elsewhere = locations.paths(ofTexts: Set(templates.map(\.text)))
         return templates.compactMap { template in
-            let place = places.place(of: template.path) ?? elsewhere[template.text].flatMap(places.place(of:))
-            return place.map { (template.text, $0) }
+            let location =
+                locations.location(of: template.path)
+                ?? elsewhere[template.text].flatMap(locations.location(of:))
+            return location.map { (template.text, $0) }
         }
     }
 }

@@ -19,13 +19,14 @@ struct PayloadCheck {
             // Check only the values of a payload. Its keys are templates too, but always stay strings.
             guard steps.count > 4, steps[2] == .key("webhook_configs"), steps[4] == .key("payload"),
                 steps.last != .key(template.text),
-                configuration.places.place(of: ConfigPath(Array(steps[..<4])).key("payload_as_text")) == nil
+                configuration.locations.location(of: ConfigPath(Array(steps[..<4])).key("payload_as_text"))
+                    == nil
             else { return nil }
             let verdict = known[template.text] ?? judge(PayloadString(source: template.text))
             known[template.text] = .some(verdict)
-            return verdict.map { severity, words in
+            return verdict.map { severity, message in
                 ReviewFinding(
-                    severity, "payload-read-as-yaml", at: template.path, "\(template.path) \(words)",
+                    severity, "payload-read-as-yaml", at: template.path, "\(template.path) \(message)",
                     suggestion: Self.suggestion)
             }
         }

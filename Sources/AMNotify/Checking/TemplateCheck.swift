@@ -40,9 +40,9 @@ package struct TemplateCheck: Sendable {
         /// Nil if the template belongs to a route.
         package let receiver: String?
         /// The source location of the template, or else of the nearest enclosing setting.
-        package let place: SourceLocation?
+        package let location: SourceLocation?
         /// What is wrong. Errors of the template engine keep their text.
-        package let words: String
+        package let message: String
         /// How to fix the problem. May be empty.
         package let suggestion: String
     }
@@ -61,7 +61,7 @@ package struct TemplateCheck: Sendable {
 
     private struct Result {
         var sort: Fault.Sort
-        var words: String
+        var message: String
         var suggestion = ""
     }
 
@@ -90,7 +90,7 @@ package struct TemplateCheck: Sendable {
                 Fault(
                     sort: result.sort, template: template,
                     receiver: Self.receiver(of: template.path, in: configuration),
-                    place: configuration.places.nearest(to: template.path), words: result.words,
+                    location: configuration.locations.nearest(to: template.path), message: result.message,
                     suggestion: result.suggestion))
         }
         return faults
@@ -106,18 +106,18 @@ package struct TemplateCheck: Sendable {
         if let missing = compiled.undefinedReferences.first {
             guard isComplete else { return nil }
             let names = compiled.undefinedReferences.map { Quote.quote($0) }
-            let words =
+            let message =
                 names.count == 1
                 ? "template \(names[0]) is not defined"
                 : "templates \(names.joined(separator: ", ")) are not defined"
             return Result(
-                sort: .undefined, words: words, suggestion: isAdvised ? suggestion(for: missing) : "")
+                sort: .undefined, message: message, suggestion: isAdvised ? suggestion(for: missing) : "")
         }
-        if let failure = compiled.failure { return Result(sort: .broken, words: failure.message) }
+        if let failure = compiled.failure { return Result(sort: .broken, message: failure.message) }
         if !samples.isEmpty, let name = compiled.calledWithoutData.first {
             return Result(
                 sort: .withoutData,
-                words: "template \(Quote.quote(name)) is called without the dot: it receives no alert data",
+                message: "template \(Quote.quote(name)) is called without the dot: it receives no alert data",
                 suggestion: "Write {{ template \(Quote.quote(name)) . }}")
         }
         for sample in samples {
@@ -126,7 +126,7 @@ package struct TemplateCheck: Sendable {
                     .pointer(sample.data), at: SampleNotification.moment, limits: SampleNotification.limits)
             } catch {
                 return Result(
-                    sort: .failing, words: "\(error.message) (with \(sample.name))",
+                    sort: .failing, message: "\(error.message) (with \(sample.name))",
                     suggestion: "The message would go out with plain facts in its place, or not at all.")
             }
         }
@@ -165,7 +165,7 @@ extension TemplateCheck.Fault {
             case .withoutData: (.warning, "template-without-dot")
             }
         return ReviewFinding(
-            severity, code, at: template.path, "\(template.path): \(words)", suggestion: suggestion)
+            severity, code, at: template.path, "\(template.path): \(message)", suggestion: suggestion)
     }
 
     /// The warning that is logged at startup or on reload.
@@ -173,9 +173,9 @@ extension TemplateCheck.Fault {
         var fields: [LogField] = []
         if let receiver { fields.append(LogField("receiver", receiver)) }
         fields.append(LogField("field", template.path.description))
-        if let file = place?.file { fields.append(LogField("file", file)) }
-        if let place { fields.append(LogField("line", .int(place.line))) }
-        fields.append(LogField("err", words))
+        if let file = location?.file { fields.append(LogField("file", file)) }
+        if let location { fields.append(LogField("line", .int(location.line))) }
+        fields.append(LogField("err", message))
         return LogLine(
             .warn, "A template is faulty, so notifications may be incomplete; run amtool check-config",
             component: "configuration",
@@ -184,7 +184,7 @@ extension TemplateCheck.Fault {
 
     /// The error message with which loading the configuration fails in strict mode.
     package var rejection: String {
-        let line = place.map { "\($0.words): " } ?? ""
-        return "\(line)\(template.path): \(words)"
+        let line = location.map { "\($0.shortText): " } ?? ""
+        return "\(line)\(template.path): \(message)"
     }
 }

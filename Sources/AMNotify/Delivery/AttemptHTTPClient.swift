@@ -51,10 +51,10 @@ struct AttemptHTTPClient {
         to method: String, _ url: String, _ body: [UInt8], _ extra: [HTTPFields.Field] = [],
         as type: String? = "application/json"
     ) async throws(DeliveryFailure) -> IncomingResponse {
-        let words = timeoutText
+        let message = timeoutText
         switch await send(method, url, body, extra, as: type) {
-        case .success(let answer): return answer
-        case .failure(let failure): throw failure.delivery(ownLimit: words)
+        case .success(let response): return response
+        case .failure(let failure): throw failure.delivery(ownLimit: message)
         }
     }
 

@@ -80,14 +80,14 @@ package enum DeliveryAttempt {
             ending.statusRequest?.request.owner = "status of " + owner
             return ending
         } catch {
-            let (failure, answer) = (
-                last.droppedBodyFailure(of: integration) ?? timeout?.explaining(error) ?? error, last.answer
+            let (failure, response) = (
+                last.droppedBodyFailure(of: integration) ?? timeout?.explaining(error) ?? error, last.response
             )
             let text = collector.hide(failure.text)
             let result = DeliveryOutcome.Result.failed(
                 text: failure.maxTextLength.map { Truncate.runes(text, $0).text } ?? text,
-                retry: failure.mayRetry || answer.status == 429, reason: failure.reason)
-            let wait = answer.retryAfter > .zero ? answer.retryAfter : failure.retryAfter
+                retry: failure.mayRetry || response.status == 429, reason: failure.reason)
+            let wait = response.retryAfter > .zero ? response.retryAfter : failure.retryAfter
             var ending = Ending(result: result, retryAfter: wait)
             ending.hasReachedSome = failure.hasReachedSome
             return ending
@@ -96,14 +96,14 @@ package enum DeliveryAttempt {
 
     /// Returns the retry delay that a response asks for, or zero if there is none.
     /// - Parameter now: When the response arrived. Needed if `Retry-After` is a date.
-    static func pause(_ answer: IncomingResponse, at now: Timestamp) -> GoDuration {
-        guard answer.status == 429 || answer.status == 503 else { return .zero }
+    static func pause(_ response: IncomingResponse, at now: Timestamp) -> GoDuration {
+        guard response.status == 429 || response.status == 503 else { return .zero }
         // Prefer Discord's own header, which is always in seconds, with a fraction. Discord's `Retry-After`
         // may be in milliseconds.
-        if let text = answer.headers["X-RateLimit-Reset-After"], let seconds = Double(text), seconds >= 0 {
+        if let text = response.headers["X-RateLimit-Reset-After"], let seconds = Double(text), seconds >= 0 {
             return min(GoDuration(nanoseconds: Int64(min(seconds, 3_600) * 1e9)), maxPause)
         }
-        guard let text = answer.headers["Retry-After"]?.trimmingWhiteSpace(), !text.isEmpty
+        guard let text = response.headers["Retry-After"]?.trimmingWhiteSpace(), !text.isEmpty
         else { return .zero }
         if text.utf8.allSatisfy({ $0 >= 0x30 && $0 <= 0x39 }) {
             // A number with more than nine digits could overflow, and exceeds `maxPause` anyway.
@@ -135,15 +135,15 @@ private final class LastResponse: Sendable {
             mayRetry: false)
     }
 
-    var answer: (status: Int, retryAfter: GoDuration) { kept.withLock { $0 } }
+    var response: (status: Int, retryAfter: GoDuration) { kept.withLock { $0 } }
 
     func note(_ outcome: Result<IncomingResponse, TransportFailure>, at now: Timestamp) {
-        let answer =
+        let latest =
             switch outcome {
             case .success(let response): (response.status, DeliveryAttempt.pause(response, at: now))
             case .failure: (0, GoDuration.zero)
             }
-        kept.withLock { $0 = answer }
+        kept.withLock { $0 = latest }
         if case .success(let response) = outcome, response.followsDroppedBody, response.status / 100 == 2 {
             hasLostBody.store(true, ordering: .relaxed)
         }

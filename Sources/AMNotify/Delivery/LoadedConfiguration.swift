@@ -58,16 +58,17 @@ package final class LoadedConfiguration: Sendable {
         for (position, receiver) in configuration.receivers.enumerated() where wanted.contains(receiver.name)
         {
             do throws(ConfigError) {
-                for (place, ready) in try receiver.build(resources).enumerated() {
-                    settings.receivers[position].integrations[place].settingsHash = ready.settingsHash
+                for (entryIndex, ready) in try receiver.build(resources).enumerated() {
+                    settings.receivers[position].integrations[entryIndex].settingsHash = ready.settingsHash
                     let (kind, index) = (ready.reference.kind, ready.reference.index)
                     let id = IntegrationID(receiver: receiver.name, kind: kind, index: index)
                     integrations[id] = ready.integration
                     ackSources.add(ready.integration, as: id)
                 }
             } catch {
-                let place = configuration.places.place(of: ConfigPath().key("receivers").index(position))
-                let start = place.flatMap { $0.file == nil ? nil : "\($0.words): " } ?? ""
+                let location = configuration.locations.location(
+                    of: ConfigPath().key("receivers").index(position))
+                let start = location.flatMap { $0.file == nil ? nil : "\($0.shortText): " } ?? ""
                 throw ReceiverError(receiver: receiver.name, text: start + error.text)
             }
         }

@@ -29,9 +29,9 @@ enum SecretURL {
         var texts: [String] = []
         if !segments.allSatisfy(commonWords.contains) { texts += [url.escapedPath, url.path] }
         if !url.rawQuery.isEmpty { texts.append(url.requestTarget) }
-        for (place, segment) in segments.enumerated() {
+        for (index, segment) in segments.enumerated() {
             let decoded = URLEscape.decodePathSegment(segment) ?? segment
-            texts += forms(segment, decoded, after: place == segments.count - 1 ? "" : "/")
+            texts += forms(segment, decoded, after: index == segments.count - 1 ? "" : "/")
         }
         for parameter in url.rawQuery.split(separator: "&") {
             // A parameter without a value may be the token itself.

@@ -61,27 +61,29 @@ package struct StatusInquiry: Sendable {
 
     /// Twilio's status strings. `unsent` means that Twilio has not sent the message yet. `taken` means that
     /// somebody picked up the call.
-    private static let words = (unsent: ["accepted", "scheduled", "queued", "sending"], taken: "in-progress")
+    private static let statuses = (
+        unsent: ["accepted", "scheduled", "queued", "sending"], taken: "in-progress"
+    )
 
     /// The outcome after polling has finished, or nil if it is unknown.
     package var result: FinalResult? {
         switch status {
-        case .ended, .pending(Self.words.taken): .arrived
+        case .ended, .pending(Self.statuses.taken): .arrived
         case .failed(let text): .failed(text)
-        case .unanswered(let word): .unanswered(word)
-        case .pending(let word) where Self.words.unsent.contains(word):
-            .failed("still \(word) after \(Self.maxDuration.prometheusText)")
+        case .unanswered(let name): .unanswered(name)
+        case .pending(let name) where Self.statuses.unsent.contains(name):
+            .failed("still \(name) after \(Self.maxDuration.prometheusText)")
         case .pending, .unknown: nil
         }
     }
 
-    package mutating func take(_ answer: MessageStatus, at now: SteadyTime) {
+    package mutating func take(_ reported: MessageStatus, at now: SteadyTime) {
         guard let askedAt = nextAt else { return }
         let next = max(askedAt + Self.interval, now)
         nextAt = next <= end ? next : nil
-        switch (answer, status) {
-        case (.ended, _), (.failed, _), (.unanswered, _): (status, nextAt) = (answer, nil)
-        case (.pending, _), (.unknown, .unknown): status = answer
+        switch (reported, status) {
+        case (.ended, _), (.failed, _), (.unanswered, _): (status, nextAt) = (reported, nil)
+        case (.pending, _), (.unknown, .unknown): status = reported
         case (.unknown, _): break
         }
     }

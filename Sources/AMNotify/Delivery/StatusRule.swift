@@ -5,16 +5,16 @@ internal import AMModel
 /// success, 5xx is retried, everything else is a failure. `DeliveryAttempt` also retries every 429.
 enum StatusRule {
     /// - Throws: `DeliveryFailure` with the body as details.
-    static func check(_ answer: IncomingResponse) throws(DeliveryFailure) {
-        try check(answer, details: String(decoding: answer.body, as: UTF8.self))
+    static func check(_ response: IncomingResponse) throws(DeliveryFailure) {
+        try check(response, details: String(decoding: response.body, as: UTF8.self))
     }
 
     /// - Throws: `DeliveryFailure` with these details, if there are any.
     /// - Parameter alsoRetried: The statuses that are retried besides 5xx.
     static func check(
-        _ answer: IncomingResponse, details: @autoclosure () -> String, alsoRetried: Set<Int> = []
+        _ response: IncomingResponse, details: @autoclosure () -> String, alsoRetried: Set<Int> = []
     ) throws(DeliveryFailure) {
-        let status = answer.status
+        let status = response.status
         guard !(200..<300).contains(status) else { return }
         let details = details()
         throw DeliveryFailure(

@@ -29,7 +29,7 @@ package final class DryRun: Sendable {
     }
 
     /// The usual response. Every integration that inspects the body treats it as a success.
-    private static let answer = IncomingResponse(
+    private static let accepted = IncomingResponse(
         status: 200, headers: HTTPFields([HTTPFields.Field("Content-Type", "application/json")]),
         body: Array(
             #"""
@@ -41,13 +41,13 @@ package final class DryRun: Sendable {
     private static func response(to request: OutgoingRequest) -> IncomingResponse {
         guard request.dialer == SlackSection.kind, let sent = try? JSONValue(parsing: request.body),
             let channel = sent["channel"]?.string
-        else { return answer }
+        else { return accepted }
         var body = JSONObject()
         body.bool("ok", true)
         body.text("channel", channel)
         body.text("ts", "1.000001")
         body.map("message", [("thread_ts", sent["thread_ts"]?.string ?? "")])
-        return IncomingResponse(status: 200, headers: answer.headers, body: body.body())
+        return IncomingResponse(status: 200, headers: accepted.headers, body: body.body())
     }
 
     /// The number of requests and emails.
@@ -125,8 +125,8 @@ extension DryRun {
             let value = isSecret(header.name) ? masked(header.value) : redactor.hide(header.value)
             out += Array("\(header.name): \(value)\n".utf8)
         }
-        if let words = authorization(request.options.authorization) {
-            out += Array("Authorization: \(words)\n".utf8)
+        if let credentials = authorization(request.options.authorization) {
+            out += Array("Authorization: \(credentials)\n".utf8)
         }
         for setting in request.options.headers {
             for value in setting.values {
@@ -188,7 +188,7 @@ extension DryRun {
 
     /// The scheme of an authorization, with the credentials masked.
     private static func masked(_ value: String) -> String {
-        let words = value.split(separator: " ", maxSplits: 1)
-        return words.count > 1 ? "\(words[0]) \(Secret.mask)" : Secret.mask
+        let parts = value.split(separator: " ", maxSplits: 1)
+        return parts.count > 1 ? "\(parts[0]) \(Secret.mask)" : Secret.mask
     }
 }

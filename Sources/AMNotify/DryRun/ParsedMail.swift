@@ -21,7 +21,7 @@ struct ParsedMail {
             guard let colon = line.firstIndex(of: UInt8(ascii: ":")) else { continue }
             let name = String(decoding: line[..<colon], as: UTF8.self)
             let value = Array(line[(colon + 1)...].drop { $0 == 0x20 })
-            headers.append(Header(name: name, value: Self.words(value)))
+            headers.append(Header(name: name, value: Self.decodedValue(value)))
         }
         // A `Content-Type` from the configuration comes before the one that has the boundary.
         let type = headers.last { $0.name == "Content-Type" }?.value ?? ""
@@ -101,7 +101,7 @@ struct ParsedMail {
     }
 
     /// Decodes the value of a header, in which encoded words may stand between plain ones, such as addresses.
-    private static func words(_ value: [UInt8]) -> String {
+    private static func decodedValue(_ value: [UInt8]) -> String {
         let opening = Array("=?utf-8?q?".utf8)
         var out: [UInt8] = []
         var followsEncoded = false

@@ -172,9 +172,9 @@ struct InboundConversion {
             Key(identity: post.events[$0].identity, time: post.events[$0].time)
         }
         // any order, each event is in one list
-        for places in alike.values {
-            let alerts = Set(places.map { Fingerprint(of: post.events[$0].alert.labels) }).sorted()
-            for place in places { post.events[place].firing = alerts }
+        for indexes in alike.values {
+            let alerts = Set(indexes.map { Fingerprint(of: post.events[$0].alert.labels) }).sorted()
+            for index in indexes { post.events[index].firing = alerts }
         }
     }
 

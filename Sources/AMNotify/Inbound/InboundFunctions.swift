@@ -29,12 +29,12 @@ enum InboundFunctions {
     private static let index = replacing("index") {
         (original, arguments, context) throws(TemplateCallError) in
         var item = arguments[0]
-        for place in arguments.dropFirst() {
+        for key in arguments.dropFirst() {
             if item.isEmpty { return context.counted(field: nil) }
-            if case .list(let list) = item, case .int(let number, _) = place, number >= list.elements.count {
+            if case .list(let list) = item, case .int(let number, _) = key, number >= list.elements.count {
                 return .text("")
             }
-            item = context.counted(field: try original([item, place], context))
+            item = context.counted(field: try original([item, key], context))
         }
         return item.isEmpty ? .text("") : item
     }
@@ -44,8 +44,8 @@ enum InboundFunctions {
         arguments, context in
         let elements = if case .list(let list) = arguments[1] { list.elements } else { [arguments[1]] }
         var out: [UInt8] = []
-        for (place, element) in elements.enumerated() where out.count <= context.textLimit {
-            if place > 0 { AlertmanagerFunctions.text(arguments, 0).append(to: &out) }
+        for (index, element) in elements.enumerated() where out.count <= context.textLimit {
+            if index > 0 { AlertmanagerFunctions.text(arguments, 0).append(to: &out) }
             GoFormat.sprint([element], limit: context.textLimit).append(to: &out)
         }
         return .text(TemplateText(out))
@@ -70,14 +70,14 @@ enum InboundFunctions {
     /// strings, so that a missing field equals neither `true` nor `false`.
     private static func comparable(_ pair: [TemplateValue]) -> [TemplateValue]? {
         var (values, texts, hasNumber) = (pair, [String](), false)
-        for (place, value) in pair.enumerated() {
+        for (index, value) in pair.enumerated() {
             switch value {
-            case .bool(let flag): values[place] = .text(String(flag))
+            case .bool(let flag): values[index] = .text(String(flag))
             case .int(let number, _): (texts, hasNumber) = (texts + [String(number)], true)
             case .uint(let number, _): (texts, hasNumber) = (texts + [String(number)], true)
             case .float(let number): (texts, hasNumber) = (texts + [String(number)], true)
             case .string(let text, _): texts.append(text.string)
-            default: if value.isEmpty { values[place] = .text("") }
+            default: if value.isEmpty { values[index] = .text("") }
             }
         }
         guard hasNumber else { return values }

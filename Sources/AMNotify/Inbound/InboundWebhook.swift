@@ -48,8 +48,9 @@ package final class InboundWebhook: InboundConverter {
                     return Template(key: key, name: keys[keys.count - 1], compiled: compiled)
                 }
                 let path = keys.reduce(ConfigPath().key("inbound_webhooks").index(index)) { $0.key($1) }
-                let place = configuration.places.nearest(to: path).map { "\($0.words): " } ?? ""
-                throw ConfigError("\(place)inbound webhook \(Quote.quote(settings.name)): \(key): \(problem)")
+                let prefix = configuration.locations.nearest(to: path).map { "\($0.shortText): " } ?? ""
+                throw ConfigError(
+                    "\(prefix)inbound webhook \(Quote.quote(settings.name)): \(key): \(problem)")
             }
         }
         return all

@@ -24,12 +24,14 @@ enum TeamsCard {
     /// the body: `Webhook message delivery failed with error: Microsoft Teams endpoint returned HTTP error
     /// 429 …`.
     /// - Throws: An error with the body. It is retryable if the body reports 429, 5xx or no status.
-    static func check(_ answer: IncomingResponse) throws(DeliveryFailure) {
-        try StatusRule.check(answer)
-        let text = String(decoding: answer.body, as: UTF8.self).trimmingWhiteSpace()
-        let words = text.lowercased()
-        guard !words.hasPrefix("{"), words.contains("error") || words.contains("failed") else { return }
-        let number = words.firstRange(of: "http error ").map { words[$0.upperBound...].prefix(3) }
+    static func check(_ response: IncomingResponse) throws(DeliveryFailure) {
+        try StatusRule.check(response)
+        let text = String(decoding: response.body, as: UTF8.self).trimmingWhiteSpace()
+        let lowercased = text.lowercased()
+        guard !lowercased.hasPrefix("{"), lowercased.contains("error") || lowercased.contains("failed") else {
+            return
+        }
+        let number = lowercased.firstRange(of: "http error ").map { lowercased[$0.upperBound...].prefix(3) }
         let status = number.flatMap { Int($0) }
         throw DeliveryFailure(
             "error response from Microsoft Teams: \(text)",

@@ -132,8 +132,8 @@ enum AlertmanagerFunctions {
         }
     }
 
-    static func text(_ arguments: [TemplateValue], _ place: Int) -> TemplateText {
-        if case .string(let text, _) = arguments[place] { text } else { "" }
+    static func text(_ arguments: [TemplateValue], _ index: Int) -> TemplateText {
+        if case .string(let text, _) = arguments[index] { text } else { "" }
     }
 
     /// A pattern in backquotes if that is possible.
@@ -163,8 +163,8 @@ enum AlertmanagerFunctions {
         case .nothing, .null: return .text("")
         case .list(let list):
             var out: [UInt8] = []
-            for (place, element) in list.elements.enumerated() {
-                guard place == 0 || separator.append(to: &out, limit: limit),
+            for (index, element) in list.elements.enumerated() {
+                guard index == 0 || separator.append(to: &out, limit: limit),
                     GoFormat.sprint([element], limit: limit).append(to: &out, limit: limit)
                 else { break }
             }
@@ -178,11 +178,11 @@ enum AlertmanagerFunctions {
             throw TemplateCallError("dict requires an even number of arguments")
         }
         var values: [TemplateText: TemplateValue] = [:]
-        for place in stride(from: 0, to: arguments.count, by: 2) {
-            guard case .string(let key, let type) = arguments[place], type === TemplateType.string else {
+        for index in stride(from: 0, to: arguments.count, by: 2) {
+            guard case .string(let key, let type) = arguments[index], type === TemplateType.string else {
                 throw TemplateCallError("dict keys must be strings")
             }
-            values[key] = arguments[place + 1]
+            values[key] = arguments[index + 1]
         }
         let entries = values.keys.sorted().map { TemplateMap.Entry($0, values[$0] ?? .null) }
         return .map(TemplateMap(sorted: entries, .anyMap))

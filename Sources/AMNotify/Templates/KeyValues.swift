@@ -28,11 +28,11 @@ enum KeyValues {
     /// The entries, `alertname` first, the others by the bytes of their names.
     static func sorted(_ value: TemplateValue) -> [TemplateMap.Entry] {
         guard case .map(let map) = value else { return [] }
-        guard let place = map.entries.firstIndex(where: { $0.key == alertname }), place > 0 else {
+        guard let index = map.entries.firstIndex(where: { $0.key == alertname }), index > 0 else {
             return map.entries
         }
         var entries = map.entries
-        entries.insert(entries.remove(at: place), at: 0)
+        entries.insert(entries.remove(at: index), at: 0)
         return entries
     }
 
@@ -76,8 +76,8 @@ enum Strings {
     static func joined(_ texts: [TemplateText], _ separator: TemplateText, limit: Int) -> TemplateText {
         if texts.count == 1 { return texts[0] }
         var out: [UInt8] = []
-        for (place, text) in texts.enumerated() {
-            guard place == 0 || separator.append(to: &out, limit: limit), text.append(to: &out, limit: limit)
+        for (index, text) in texts.enumerated() {
+            guard index == 0 || separator.append(to: &out, limit: limit), text.append(to: &out, limit: limit)
             else { break }
         }
         return TemplateText(out)

@@ -10,20 +10,20 @@ enum MarkdownText {
     static func escape(_ bytes: [UInt8]) -> [UInt8] {
         var out: [UInt8] = []
         out.reserveCapacity(bytes.count + 16)
-        var place = 0
-        while place < bytes.count {
-            if let end = TextURLs.end(ofURLAt: place, in: bytes) {
-                out += withoutMentions(Array(bytes[place..<end]))
-                place = end
+        var offset = 0
+        while offset < bytes.count {
+            if let end = TextURLs.end(ofURLAt: offset, in: bytes) {
+                out += withoutMentions(Array(bytes[offset..<end]))
+                offset = end
                 continue
             }
-            let byte = bytes[place]
-            let before = place > 0 ? bytes[place - 1] : nil
-            let after = place + 1 < bytes.count ? bytes[place + 1] : nil
+            let byte = bytes[offset]
+            let before = offset > 0 ? bytes[offset - 1] : nil
+            let after = offset + 1 < bytes.count ? bytes[offset + 1] : nil
             if needsBackslash(byte, between: before, and: after) { out.append(UInt8(ascii: "\\")) }
             out.append(byte)
             if beginsMention(byte, between: before, and: after) { out += zeroWidthSpace }
-            place += 1
+            offset += 1
         }
         return out
     }
@@ -33,15 +33,17 @@ enum MarkdownText {
     static func inert(_ bytes: [UInt8]) -> [UInt8] {
         var out: [UInt8] = []
         var endOfLastURL = 0
-        for (place, byte) in bytes.enumerated() {
-            if place >= endOfLastURL, let end = TextURLs.end(ofURLAt: place, in: bytes) { endOfLastURL = end }
+        for (offset, byte) in bytes.enumerated() {
+            if offset >= endOfLastURL, let end = TextURLs.end(ofURLAt: offset, in: bytes) {
+                endOfLastURL = end
+            }
             out.append(byte)
-            let rest = bytes[(place + 1)...]
+            let rest = bytes[(offset + 1)...]
             let isBroken =
                 switch byte {
                 case UInt8(ascii: "<"): rest.first != 0x20
                 // `[text](address)`, `[text][name]` and `[name]: address`, but not the port in `[::1]:9093`.
-                case UInt8(ascii: "]") where place >= endOfLastURL:
+                case UInt8(ascii: "]") where offset >= endOfLastURL:
                     rest.starts(with: ":".utf8)
                         ? rest.dropFirst().first.map { !(0x30...0x39).contains($0) } ?? true
                         : rest.first.map("([".utf8.contains) ?? false
@@ -50,8 +52,8 @@ enum MarkdownText {
                 // An `@` directly after a non-ASCII character may start a mention too, because Chinese has no
                 // spaces between words.
                 case UInt8(ascii: "@"):
-                    place >= endOfLastURL
-                        && (place == 0 || bytes[place - 1] >= 0x80 || !isWord(bytes[place - 1]))
+                    offset >= endOfLastURL
+                        && (offset == 0 || bytes[offset - 1] >= 0x80 || !isWord(bytes[offset - 1]))
                 default: false
                 }
             if isBroken { out += zeroWidthSpace }
@@ -63,12 +65,14 @@ enum MarkdownText {
     static func withEntities(_ bytes: [UInt8]) -> [UInt8] {
         var out: [UInt8] = []
         var endOfLastURL = 0
-        for (place, byte) in bytes.enumerated() {
-            if place >= endOfLastURL, let end = TextURLs.end(ofURLAt: place, in: bytes) { endOfLastURL = end }
-            let before = place > 0 ? bytes[place - 1] : nil
-            let after = place + 1 < bytes.count ? bytes[place + 1] : nil
+        for (offset, byte) in bytes.enumerated() {
+            if offset >= endOfLastURL, let end = TextURLs.end(ofURLAt: offset, in: bytes) {
+                endOfLastURL = end
+            }
+            let before = offset > 0 ? bytes[offset - 1] : nil
+            let after = offset + 1 < bytes.count ? bytes[offset + 1] : nil
             let isMarkup = "&<[]".utf8.contains(byte) || needsBackslash(byte, between: before, and: after)
-            if isMarkup && place >= endOfLastURL { out += "&#\(byte);".utf8 } else { out.append(byte) }
+            if isMarkup && offset >= endOfLastURL { out += "&#\(byte);".utf8 } else { out.append(byte) }
         }
         return out
     }
@@ -78,10 +82,10 @@ enum MarkdownText {
         guard bytes.contains(UInt8(ascii: "@")) else { return bytes }
         let groups = ["all", "channel", "everyone", "here"].map { Array($0.utf8) }
         var out: [UInt8] = []
-        for (place, byte) in bytes.enumerated() {
+        for (offset, byte) in bytes.enumerated() {
             out.append(byte)
-            guard byte == UInt8(ascii: "@"), place == 0 || !isWord(bytes[place - 1]) else { continue }
-            let name = bytes[(place + 1)...].prefix(while: isWord)
+            guard byte == UInt8(ascii: "@"), offset == 0 || !isWord(bytes[offset - 1]) else { continue }
+            let name = bytes[(offset + 1)...].prefix(while: isWord)
             if groups.contains(where: name.elementsEqual) { out += zeroWidthSpace }
         }
         return out

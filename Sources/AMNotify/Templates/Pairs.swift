@@ -22,8 +22,8 @@ enum Pairs {
     /// Formats the pairs as `a=b, c=d`.
     static func text(_ entries: [TemplateMap.Entry]) -> TemplateText {
         var out: [UInt8] = []
-        for (place, entry) in entries.enumerated() {
-            if place > 0 { out.append(contentsOf: ", ".utf8) }
+        for (index, entry) in entries.enumerated() {
+            if index > 0 { out.append(contentsOf: ", ".utf8) }
             entry.key.append(to: &out)
             out.append(UInt8(ascii: "="))
             if case .string(let text, _) = entry.value { text.append(to: &out) }

@@ -69,8 +69,8 @@ package struct Rendering: Sendable {
 
 extension Rendering {
     /// Logs a warning under the integration's name.
-    package func warn(_ words: String, _ fields: [LogField] = []) {
-        context.log(.warn, words, notification, fields)
+    package func warn(_ message: String, _ fields: [LogField] = []) {
+        context.log(.warn, message, notification, fields)
     }
 
     /// The text with at most `limit` Unicode scalars. Warns if it has to be cut.

@@ -53,7 +53,7 @@ extension TemplateData.Subject {
     /// alert has only just started.
     fileprivate func firingFor(at now: Timestamp) -> String {
         let latest = alerts.lazy.filter { $0.state == .firing }.max { $0.startsAt < $1.startsAt }
-        return latest.flatMap(AlertAge(at: now, reason: reason, groupingDelay: groupingDelay).words) ?? ""
+        return latest.flatMap(AlertAge(at: now, reason: reason, groupingDelay: groupingDelay).text) ?? ""
     }
 
     /// The URL of the form for a new silence, with the labels that the firing alerts share.

@@ -61,12 +61,12 @@ package enum TextMarkup: Sendable, Equatable {
     private static func jira(_ bytes: [UInt8]) -> [UInt8] {
         var out: [UInt8] = []
         var encoded = 0..<0
-        for (place, byte) in bytes.enumerated() {
-            if place >= encoded.upperBound, let end = TextURLs.end(ofURLAt: place, in: bytes) {
-                let afterScheme = bytes[place..<end].dropFirst("https://".utf8.count)
+        for (offset, byte) in bytes.enumerated() {
+            if offset >= encoded.upperBound, let end = TextURLs.end(ofURLAt: offset, in: bytes) {
+                let afterScheme = bytes[offset..<end].dropFirst("https://".utf8.count)
                 encoded = (afterScheme.firstIndex(where: "/?#".utf8.contains) ?? end)..<end
             }
-            if encoded.contains(place), #"{}[]|"\"#.utf8.contains(byte) {
+            if encoded.contains(offset), #"{}[]|"\"#.utf8.contains(byte) {
                 out += "%\(String(byte, radix: 16, uppercase: true))".utf8
             } else {
                 if "{[".utf8.contains(byte) { out.append(UInt8(ascii: "\\")) }

@@ -19,8 +19,8 @@ extension YAMLValue {
         case .uint(let value): JSONWriter.integer(value, to: &out)
         case .float(let value):
             guard value.isFinite else {
-                let words = value.isNaN ? "NaN" : value < 0 ? "-Inf" : "+Inf"
-                throw TextFailure("json: unsupported value: \(words)")
+                let name = value.isNaN ? "NaN" : value < 0 ? "-Inf" : "+Inf"
+                throw TextFailure("json: unsupported value: \(name)")
             }
             JSONWriter.number(value, to: &out)
         case .text(let text): JSONWriter.string(text, to: &out)

@@ -31,7 +31,7 @@ struct AckChannelContext: Sendable {
     func ask(_ request: OutgoingRequest) async -> Outcome { await send(request, as: "presses of \(name)") }
 
     /// Sends the reply to a button press.
-    func answer(_ request: OutgoingRequest) async -> Outcome { await send(request, as: "answers of \(name)") }
+    func reply(_ request: OutgoingRequest) async -> Outcome { await send(request, as: "answers of \(name)") }
 
     func reportHealthy() { monitor.succeeded(handle) }
 
@@ -43,7 +43,7 @@ struct AckChannelContext: Sendable {
 
     /// Logs that the reply to a press could not be sent. The press remains valid, but the user does not see
     /// its result.
-    func answerFailed(_ cause: String) {
+    func replyFailed(_ cause: String) {
         let cause = Truncate.runes(connection.hidingSecrets(in: cause), AckChannelHealth.maxCauseLength).text
         let fields = [LogField("integration", name), LogField("err", cause)]
         log(LogLine(.warn, "Failed to respond to a button press", fields))

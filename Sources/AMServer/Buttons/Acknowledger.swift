@@ -37,7 +37,7 @@ struct Acknowledger: Sendable {
 
     private func perform(_ decision: ButtonPress.Decision?) async -> PressResult {
         switch decision {
-        case .answer(let result): result
+        case .respond(let result): result
         case .submit(let draft): await submit(draft)
         case nil: Self.busy
         }

@@ -93,15 +93,15 @@ private struct Rounds {
 
     private func outcome(of request: ReceiptRequest) async -> ReceiptPollSchedule.Outcome {
         guard let (receipts, channel) = sources[request.receipt.integration] else { return .over }
-        let answer = await receipts.send(request, over: engine.integrationContext)
-        if case .failed(let cause, let retryAfter) = answer {
+        let outcome = await receipts.send(request, over: engine.integrationContext)
+        if case .failed(let cause, let retryAfter) = outcome {
             // Each receipt has its own backoff, so that a failing receipt does not delay the others.
             if !Task.isCancelled { monitor.failed(channel, cause) }
             return .failed(retryAfter: retryAfter)
         }
         monitor.succeeded(channel)
-        guard answer == .pressed, case .read(let receipt) = request else {
-            return answer == .over ? .over : .answered
+        guard outcome == .pressed, case .read(let receipt) = request else {
+            return outcome == .over ? .over : .responded
         }
         let result = await acknowledger.acknowledge(receipt)
         if result.kind == .refused {

@@ -80,8 +80,8 @@ final class SlackListener: Sendable {
     }
 
     private func connect(_ number: Int) async throws(AckChannelFailure) -> WebSocket {
-        let answer = await context.ask(button.addressRequest)
-        let url = try button.address(in: answer, at: SystemClock.wall()).get()
+        let outcome = await context.ask(button.addressRequest)
+        let url = try button.address(in: outcome, at: SystemClock.wall()).get()
         do throws(TransportFailure) {
             return try await sockets.connect(to: url, context.connection.client) { [self] event in
                 switch event {
@@ -111,15 +111,15 @@ final class SlackListener: Sendable {
                 await earlier?.value
                 let result = await context.acknowledger.acknowledge(press.press)
                 handle(.acknowledged)
-                Tasks.start { await self.answer(press, result) }
+                Tasks.start { await self.reply(press, result) }
             }
         }
     }
 
-    private func answer(_ press: SlackPress, _ result: PressResult) async {
-        guard let request = button.answer(to: press, result) else {
-            return context.answerFailed("the press has no response_url with https://")
+    private func reply(_ press: SlackPress, _ result: PressResult) async {
+        guard let request = button.reply(to: press, result) else {
+            return context.replyFailed("the press has no response_url with https://")
         }
-        SlackButton.failure(ofAnswer: await context.answer(request)).map(context.answerFailed)
+        SlackButton.failure(ofReply: await context.reply(request)).map(context.replyFailed)
     }
 }

@@ -29,15 +29,15 @@ struct TelegramListener {
     }
 
     private func round(_ poll: inout TelegramPoll) async throws(AckChannelFailure) {
-        let answer = await context.ask(poll.request)
-        for update in try poll.updates(in: answer, at: SystemClock.wall()) {
+        let polled = await context.ask(poll.request)
+        for update in try poll.updates(in: polled, at: SystemClock.wall()) {
             var result: PressResult?
             if let press = update.press { result = await context.acknowledger.acknowledge(press) }
             guard let request = try poll.finish(update, result) else { continue }
             // A reply that hangs must not delay the next press.
             Tasks.start { [context] in
-                let outcome = await context.answer(request)
-                TelegramPoll.failure(ofAnswer: outcome, at: SystemClock.wall()).map(context.answerFailed)
+                let outcome = await context.reply(request)
+                TelegramPoll.failure(ofReply: outcome, at: SystemClock.wall()).map(context.replyFailed)
             }
         }
     }

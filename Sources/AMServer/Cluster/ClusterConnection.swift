@@ -93,8 +93,8 @@ final class ClusterConnection: Sendable {
             return true
         }
         guard isAccepted else {
-            let words = "Dropped a peer's state because the queue is full; a later sync will resend it"
-            log(LogLine(.warn, words, component: "cluster", [LogField("bytes", .int(bytes.count))]))
+            let message = "Dropped a peer's state because the queue is full; a later sync will resend it"
+            log(LogLine(.warn, message, component: "cluster", [LogField("bytes", .int(bytes.count))]))
             inbox.submit(.mesh(PeerState(), isJoin: isJoin))
             return
         }

@@ -12,8 +12,8 @@ final class InstallationStorage: Sendable {
     /// The newest ID, until it is written.
     private let unwritten = ConditionLock<UInt64?>(nil)
 
-    init(folder: String, log: @escaping @Sendable (LogLine) -> Void) {
-        file = InstallationFile(directory: folder)
+    init(directory: String, log: @escaping @Sendable (LogLine) -> Void) {
+        file = InstallationFile(directory: directory)
         self.log = log
     }
 

@@ -55,8 +55,8 @@ struct BackupCommand {
             let backup = try Backup(of: options.storagePath)
             let report =
                 try options.writesArchive
-                ? backup.write(toArchive: output, using: temporaryPlaces)
-                : backup.write(toFolder: options.target)
+                ? backup.write(toArchive: output, using: temporaryDirectories)
+                : backup.write(toDirectory: options.target)
             let summary = """
                 backed up \(report.alerts) alerts, \(report.silences) silences and \
                 \(report.hasHistory ? "the" : "no") history (\(report.bytes) bytes) to \
@@ -78,7 +78,7 @@ struct BackupCommand {
 
     /// The candidate directories for the temporary copy. In a container, only the storage directory may be
     /// writable.
-    private var temporaryPlaces: [String] {
+    private var temporaryDirectories: [String] {
         guard options.temporaryPath.isEmpty else { return [options.temporaryPath] }
         let usual = getenv("TMPDIR").map { String(cString: $0) } ?? ""
         return [usual.isEmpty ? "/tmp" : usual, options.storagePath]

@@ -13,7 +13,7 @@ extension CheckConfigRun.Environment {
             files: .system, zones: zones,
             year: CivilTime(SystemClock.now().wall).date.year,
             address: { IPAddress(literal: $0) },
-            isFolder: { path in
+            isDirectory: { path in
                 var status = stat()
                 guard stat(path, &status) == 0 else { return nil }
                 return status.st_mode & S_IFMT == S_IFDIR

@@ -110,12 +110,12 @@ struct ExportStateCommand {
         _ all: [Record], _ key: (Record) -> Key, _ time: (Record) -> Timestamp
     ) -> [Record] {
         var kept: [Record] = []
-        var places: [Key: Int] = [:]
+        var indexes: [Key: Int] = [:]
         for record in all {
-            if let place = places[key(record)] {
-                if time(kept[place]) < time(record) { kept[place] = record }
+            if let index = indexes[key(record)] {
+                if time(kept[index]) < time(record) { kept[index] = record }
             } else {
-                places[key(record)] = kept.count
+                indexes[key(record)] = kept.count
                 kept.append(record)
             }
         }

@@ -9,7 +9,7 @@ import AMText
 /// `amserver test-receiver`: sends a test alert to a receiver, through the integrations that the
 /// configuration gives it, or shows what would be sent.
 struct TestReceiverCommand {
-    typealias Answer = CheckConfigCommand.CommandResult
+    typealias Report = CheckConfigCommand.CommandResult
 
     struct Options {
         var configFile = ""
@@ -97,15 +97,15 @@ struct TestReceiverCommand {
     }
 
     /// Sends the notifications and reports the outcomes.
-    func run() -> Answer {
+    func run() -> Report {
         do throws(StartFailure) {
             return try notified()
         } catch {
-            return Answer(problem: error.text, code: 2)
+            return Report(problem: error.text, code: 2)
         }
     }
 
-    private func notified() throws(StartFailure) -> Answer {
+    private func notified() throws(StartFailure) -> Report {
         guard options.timeout > .zero else { throw StartFailure("--timeout must not be negative") }
         let external = try ExternalURL.determine(options.externalURL, listen: ":9093").url
         let ackBaseURL = try ExternalURL.baseOfLinks(options.ackURL, external: external)
@@ -127,7 +127,7 @@ struct TestReceiverCommand {
         var context = environment.context(external)
         context.ackBaseURL = ackBaseURL
         let outcomes = send(runs, by: loaded, in: context, until: end)
-        return answer(runs, outcomes, inquire(runs, in: context, until: end))
+        return report(runs, outcomes, inquire(runs, in: context, until: end))
     }
 }
 
@@ -136,10 +136,10 @@ extension TestReceiverCommand {
     private static func labels(_ texts: [String], of flag: String) throws(StartFailure) -> [Label] {
         var labels: [Label] = []
         for text in texts {
-            guard let place = text.firstIndex(of: "="), place > text.startIndex else {
+            guard let separator = text.firstIndex(of: "="), separator > text.startIndex else {
                 throw StartFailure("--\(flag) wants NAME=VALUE, not \(Quote.quote(text))")
             }
-            labels.append(Label(String(text[..<place]), String(text[text.index(after: place)...])))
+            labels.append(Label(String(text[..<separator]), String(text[text.index(after: separator)...])))
         }
         return labels
     }
@@ -276,14 +276,14 @@ extension TestReceiverCommand {
         return StatusInquiries.wait(for: questions, over: context, atMost: limit)
     }
 
-    private func answer(
+    private func report(
         _ runs: [Run], _ outcomes: [DeliveryOutcome?], _ statuses: [DeliveryID: MessageStatus]
-    ) -> Answer {
-        var answer = Answer()
+    ) -> Report {
+        var report = Report()
         for (run, outcome) in zip(runs, outcomes) {
             let name = Self.name(run.notification.integration)
             guard run.isReported else {
-                answer.out += Array("\(name): nothing is sent, send_resolved is false\n".utf8)
+                report.out += Array("\(name): nothing is sent, send_resolved is false\n".utf8)
                 continue
             }
             var failure = "no outcome within \(options.timeout)"
@@ -296,30 +296,30 @@ extension TestReceiverCommand {
                 failure = retry ? "\(text) (the server would try again\(pause))" : text
             case nil: break
             }
-            if !isTaken || outcome?.unreached != nil { answer.code = 1 }
+            if !isTaken || outcome?.unreached != nil { report.code = 1 }
             if let dryRun = run.dryRun {
-                answer.out += Self.shown(dryRun, name, isTaken ? nil : failure)
+                report.out += Self.shown(dryRun, name, isTaken ? nil : failure)
             } else {
                 let success = outcome?.unreached.map { "partly accepted: \($0)" } ?? "accepted"
-                answer.out += Array("\(name): \(isTaken ? success : "failed: \(failure)")\n".utf8)
+                report.out += Array("\(name): \(isTaken ? success : "failed: \(failure)")\n".utf8)
             }
             if let error = run.blocksError.withLock({ $0 }) {
-                answer.code = 1
-                answer.out += Array(
+                report.code = 1
+                report.out += Array(
                     "\(name): the blocks failed, so the ordinary message is used: \(error)\n".utf8)
             }
             guard let status = statuses[run.notification.id] else { continue }
-            if case .failed = status { answer.code = 1 }
-            if case .unanswered = status { answer.code = 1 }
-            answer.out += Array("\(name): \(Self.words(status))\n".utf8)
+            if case .failed = status { report.code = 1 }
+            if case .unanswered = status { report.code = 1 }
+            report.out += Array("\(name): \(Self.text(status))\n".utf8)
         }
-        return answer
+        return report
     }
 
-    private static func words(_ status: MessageStatus) -> String {
+    private static func text(_ status: MessageStatus) -> String {
         switch status {
-        case .pending(let word): "its status is still \(word)"
-        case .ended(let word): "its status is \(word)"
+        case .pending(let name): "its status is still \(name)"
+        case .ended(let name): "its status is \(name)"
         case .failed(let cause), .unanswered(let cause): "did not arrive: \(cause)"
         case .unknown(let cause): "its status is not known: \(cause)"
         }
@@ -338,9 +338,9 @@ extension TestReceiverCommand {
                 "\(name): later requests depend on the responses, which were simulated\n".utf8)
         }
         if let failure {
-            let words =
+            let message =
                 count > 0 ? "would fail with these simulated responses" : "failed before anything was sent"
-            out += Array("\(name): \(words): \(dryRun.redacted(failure))\n".utf8)
+            out += Array("\(name): \(message): \(dryRun.redacted(failure))\n".utf8)
         }
         return out
     }

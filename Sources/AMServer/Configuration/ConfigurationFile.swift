@@ -56,7 +56,7 @@ struct ConfigurationFile: Sendable {
             if isReload { logProgress("Completed loading of configuration file") }
             return loaded
         } catch {
-            let words =
+            let message =
                 switch error.step {
                 case .reading: "Loading configuration file failed"
                 case .applying: "one or more config change subscribers failed to apply new config"
@@ -64,7 +64,7 @@ struct ConfigurationFile: Sendable {
             // Skip read errors at startup: they are logged when the process exits.
             if isReload || error.step == .applying {
                 let fields = [LogField("file", options.configFile), LogField("err", error.text)]
-                log(LogLine(.error, words, component: "configuration", fields))
+                log(LogLine(.error, message, component: "configuration", fields))
             }
             throw error
         }
@@ -72,15 +72,15 @@ struct ConfigurationFile: Sendable {
 
     private func build(isReload: Bool) throws(LoadFailure) -> LoadedConfiguration {
         let configuration = try read()
-        if let line = configuration.folderLine { log(line) }
+        if let line = configuration.directoryLine { log(line) }
         for line in configuration.warnings { log(line) }
         let templates = TemplateCache(try loadTemplates(configuration))
         try checkTemplates(configuration, templates)
         let inboundWebhooks = try inboundWebhooks(of: configuration)
         let used = Set(configuration.usedReceivers)
         for receiver in configuration.receivers where !used.contains(receiver.name) {
-            let words = "skipping creation of receiver not referenced by any route"
-            log(LogLine(.info, words, component: "configuration", [LogField("receiver", receiver.name)]))
+            let message = "skipping creation of receiver not referenced by any route"
+            log(LogLine(.info, message, component: "configuration", [LogField("receiver", receiver.name)]))
         }
         if options.isShadow { warnOfUnreadable(configuration.namedFiles + [options.ackKeyFile]) }
         let ackKeys = options.isShadow ? try ackKeysOfShadow() : try readAckKeys()
@@ -173,9 +173,9 @@ struct ConfigurationFile: Sendable {
                 _ = try FileAccess.system.read(path)
             } catch {
                 if error.isMissing { continue }
-                let words =
+                let message =
                     "Failed to read a file; the shadow runs without it, but needs it once it is promoted"
-                log(LogLine(.warn, words, component: "configuration", [LogField("err", error.text)]))
+                log(LogLine(.warn, message, component: "configuration", [LogField("err", error.text)]))
             }
         }
     }
@@ -216,9 +216,9 @@ struct ConfigurationFile: Sendable {
     ) throws(LoadFailure) -> TemplateSet {
         do throws(TextFailure) {
             return try templateLoading.load(configuration.templates, files: .system) { path, reason in
-                let words = "A template file is not in Unicode, and is read as Windows-1252"
+                let message = "A template file is not in Unicode, and is read as Windows-1252"
                 let fields = [LogField("file", path), LogField("err", reason.text)]
-                log(LogLine(.warn, words, component: "configuration", fields))
+                log(LogLine(.warn, message, component: "configuration", fields))
             }
         } catch {
             throw LoadFailure(step: .applying, text: "failed to parse templates: \(error.text)")
@@ -238,8 +238,8 @@ struct ConfigurationFile: Sendable {
         for fault in faults { log(fault.logLine) }
     }
 
-    private func logProgress(_ words: String) {
-        log(LogLine(.info, words, component: "configuration", [LogField("file", options.configFile)]))
+    private func logProgress(_ message: String) {
+        log(LogLine(.info, message, component: "configuration", [LogField("file", options.configFile)]))
     }
 }
 

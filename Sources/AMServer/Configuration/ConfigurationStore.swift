@@ -61,8 +61,8 @@ final class ConfigurationStore: Sendable {
     /// The status of a configuration, for API, pages and metrics.
     func status(of generation: Int) -> ConfigurationStatus {
         entries.withLock { entries in
-            let place = entries.lastIndex { $0.generation == generation }
-            return entries[place ?? 0].status
+            let index = entries.lastIndex { $0.generation == generation }
+            return entries[index ?? 0].status
         }
     }
 }

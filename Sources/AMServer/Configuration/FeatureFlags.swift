@@ -17,37 +17,37 @@ struct FeatureFlags {
         var isClassic = false
         var isStrict = false
         for name in list.split(separator: ",", omittingEmptySubsequences: false) where !list.isEmpty {
-            var words: String
+            var message: String
             switch name {
             case "alert-names-in-metrics":
                 namesAlerts = true
-                words = "Alert names in metrics enabled"
+                message = "Alert names in metrics enabled"
             case "receiver-name-in-metrics":
                 namesReceivers = true
-                words = "Experimental receiver name in metrics enabled"
+                message = "Experimental receiver name in metrics enabled"
             case "group-key-in-metrics":
                 namesGroups = true
-                words = "Group keys in metrics enabled"
+                message = "Group keys in metrics enabled"
             case "classic-mode":
                 isClassic = true
-                words = "Classic mode enabled"
+                message = "Classic mode enabled"
             case "utf8-strict-mode":
                 isStrict = true
-                words = "UTF-8 strict mode enabled"
+                message = "UTF-8 strict mode enabled"
             case "auto-gomaxprocs":
-                words = "The feature auto-gomaxprocs does not apply to AMServer and is ignored"
+                message = "The feature auto-gomaxprocs does not apply to AMServer and is ignored"
             case "auto-gomemlimit":
                 checksMemoryRatio = true
-                words = "The feature auto-gomemlimit does not apply to AMServer and is ignored"
+                message = "The feature auto-gomemlimit does not apply to AMServer and is ignored"
             case "event-recorder":
                 recordsEvents = true
-                words = "Experimental event recorder enabled"
+                message = "Experimental event recorder enabled"
             case "muted-alerts-in-nflog":
-                words = "The feature muted-alerts-in-nflog is not implemented and is ignored"
+                message = "The feature muted-alerts-in-nflog is not implemented and is ignored"
             default:
                 throw StartFailure("unknown option '\(name)' for --enable-feature")
             }
-            lines.append(LogLine(.warn, words))
+            lines.append(LogLine(.warn, message))
         }
         if isClassic, isStrict { throw StartFailure("cannot have both classic and UTF-8 modes enabled") }
         dialect = isClassic ? .classic : isStrict ? .utf8 : .fallback

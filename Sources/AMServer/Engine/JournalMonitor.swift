@@ -159,8 +159,8 @@ final class JournalMonitor: Sendable {
         state.change { $0.isClosing = true }
         if writer.stop(until: end) { return true }
         state.withLock { $0.isAbandoned = true }
-        let words = "The disk is not responding; shutting down and losing unsaved changes"
-        log(LogLine(.error, words, component: "journal", [LogField("folder", directory)]))
+        let message = "The disk is not responding; shutting down and losing unsaved changes"
+        log(LogLine(.error, message, component: "journal", [LogField("folder", directory)]))
         return false
     }
 
@@ -212,8 +212,8 @@ final class JournalMonitor: Sendable {
                 // disk works, rewrite the whole state at once, and let the effects wait for that.
                 if !failure.needsWholeState {
                     nextTry = SystemClock.now().steady + retryInterval
-                    let words = "A write to the journal failed: its file will be replaced from memory"
-                    log(LogLine(.error, words, component: "journal", [LogField("err", failure.text)]))
+                    let message = "A write to the journal failed: its file will be replaced from memory"
+                    log(LogLine(.error, message, component: "journal", [LogField("err", failure.text)]))
                 }
                 guard let other = test(stateSize) else {
                     resume()
@@ -251,9 +251,9 @@ final class JournalMonitor: Sendable {
     /// Logs a failure, unless it repeats the last one.
     private func report(_ failure: JournalFailure) {
         guard state.withLock({ exchange(&$0.logged, with: failure.text) }) != failure.text else { return }
-        let words =
+        let message =
             "The journal cannot be written; running from memory and rejecting silences until it recovers"
-        log(LogLine(.error, words, component: "journal", [LogField("err", failure.text)]))
+        log(LogLine(.error, message, component: "journal", [LogField("err", failure.text)]))
     }
 
     /// Makes the engine rewrite its whole state, which recovers from all failures so far.

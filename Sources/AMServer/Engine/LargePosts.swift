@@ -92,7 +92,7 @@ struct LargePost {
     static let partSize = 1024
 
     /// The position of an alert in the request.
-    private struct Place {
+    private struct AlertPosition {
         var fingerprint: Fingerprint
         var position: Int
     }
@@ -100,7 +100,7 @@ struct LargePost {
     private let intake: AlertBatch
     private let request: RequestID
     /// Sorted by fingerprint, then by position.
-    private var places: ContiguousArray<Place> = []
+    private var positions: ContiguousArray<AlertPosition> = []
     /// The number of alerts that were already passed to the engine.
     private var handedOut = 0
     /// The value of `InputQueue.accepted` when the request arrived. It waits until the engine has received
@@ -114,11 +114,11 @@ struct LargePost {
         }
         self.intake = intake
         self.request = request
-        places.reserveCapacity(intake.alerts.count)
+        positions.reserveCapacity(intake.alerts.count)
         for (position, alert) in intake.alerts.enumerated() {
-            places.append(Place(fingerprint: alert.fingerprint, position: position))
+            positions.append(AlertPosition(fingerprint: alert.fingerprint, position: position))
         }
-        places.sort { ($0.fingerprint, $0.position) < ($1.fingerprint, $1.position) }
+        positions.sort { ($0.fingerprint, $0.position) < ($1.fingerprint, $1.position) }
     }
 
     var isDone: Bool { handedOut == intake.alerts.count }
@@ -126,12 +126,13 @@ struct LargePost {
     /// Returns whether the request has this alert in a part that was not passed to the engine yet.
     func isAwaited(_ fingerprint: Fingerprint) -> Bool {
         var low = 0
-        var high = places.count
+        var high = positions.count
         while low < high {
             let middle = (low + high) / 2
-            if places[middle].fingerprint <= fingerprint { low = middle + 1 } else { high = middle }
+            if positions[middle].fingerprint <= fingerprint { low = middle + 1 } else { high = middle }
         }
-        return low > 0 && places[low - 1].fingerprint == fingerprint && places[low - 1].position >= handedOut
+        return low > 0 && positions[low - 1].fingerprint == fingerprint
+            && positions[low - 1].position >= handedOut
     }
 
     mutating func next() -> Input {

@@ -36,11 +36,11 @@ extension RunningEngine {
         reader.historyStats = { [history = events.history] in history?.stats }
         reader.journalWarnings = { [journal, exporter] in journal.warnings + exporter.warnings }
         let (calls, lastSize) = (BoundedCalls(), ConditionLock(0))
-        reader.size = { [folder = services.options.storagePath] in
+        reader.size = { [directory = services.options.storagePath] in
             let size = calls.result {
-                ProcessReader.names(in: folder).reduce(0) { sum, name in
+                ProcessReader.names(in: directory).reduce(0) { sum, name in
                     var status = stat()
-                    return stat(folder + "/" + name, &status) == 0 ? sum + status.st_size : sum
+                    return stat(directory + "/" + name, &status) == 0 ? sum + status.st_size : sum
                 }
             }
             return lastSize.withLock { last in

@@ -66,9 +66,9 @@ final class RunningEngine: Sendable {
         events = EventConsumers(services, cluster?.settings, configuration)
 
         var options = EngineOptions(services, cluster: cluster?.settings, events: events.scope)
-        installation = InstallationStorage(folder: database.directory, log: log)
+        installation = InstallationStorage(directory: database.directory, log: log)
         if cluster != nil, !database.hangs { options.installation = installation.load() }
-        shadowStorage = ShadowStorage(folder: database.directory, log: log)
+        shadowStorage = ShadowStorage(directory: database.directory, log: log)
         shadowStorage.prepare(&options, services.options, hangs: database.hangs)
         let value = Self.restore(options, configuration.settings, from: database, log: log)
         exporter = SnapshotExporter(

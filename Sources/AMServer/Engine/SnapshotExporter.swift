@@ -29,7 +29,7 @@ final class SnapshotExporter: Sendable {
     }
 
     private let state: ConditionLock<State>
-    private let folder: SnapshotFiles
+    private let directory: SnapshotFiles
     /// A shadow does not touch the files, because it may share the directory with a running Alertmanager.
     private let isShadow: Bool
     private let inbox: Inbox
@@ -39,11 +39,11 @@ final class SnapshotExporter: Sendable {
 
     /// `files` are the stamps of the files that this server wrote or read last.
     init(
-        _ folder: SnapshotFiles, files: SnapshotFileStamps, _ inbox: Inbox, retryInterval: GoDuration,
+        _ directory: SnapshotFiles, files: SnapshotFileStamps, _ inbox: Inbox, retryInterval: GoDuration,
         isShadow: Bool = false, log: @escaping @Sendable (LogLine) -> Void
     ) {
         state = ConditionLock(State(files: files))
-        self.folder = folder
+        self.directory = directory
         self.isShadow = isShadow
         self.inbox = inbox
         self.retryInterval = retryInterval
@@ -97,7 +97,7 @@ final class SnapshotExporter: Sendable {
             state.isImporting = true
             return state.files
         }
-        let found = folder.read(known: known, at: SystemClock.now().wall)
+        let found = directory.read(known: known, at: SystemClock.now().wall)
         if let found, !found.names.isEmpty || found.files != known { submit(found) }
         let unread = found?.unread ?? []
         let (before, needsThread) = state.change { state in
@@ -106,9 +106,9 @@ final class SnapshotExporter: Sendable {
             return (exchange(&state.unread, with: unread), !unread.isEmpty && !state.isRetrying)
         }
         for failure in unread where !before.contains(failure) {
-            let words = "Failed to read a state file; leaving it in place, will retry"
+            let message = "Failed to read a state file; leaving it in place, will retry"
             let fields = [LogField("file", failure.name), LogField("err", failure.text)]
-            log(LogLine(.error, words, component: failure.name, fields))
+            log(LogLine(.error, message, component: failure.name, fields))
         }
         if needsThread { SystemThread.detached { [self] in retryImport() } }
     }
@@ -144,11 +144,11 @@ final class SnapshotExporter: Sendable {
         var fields = [LogField("file", damage.name), LogField("err", damage.text)]
         if let aside = damage.aside { fields.append(LogField("kept_as", aside)) }
         fields += [LogField("kept_records", .int(damage.kept)), LogField("lost", .int(damage.lost))]
-        let words =
+        let message =
             damage.aside == nil
             ? "Failed to read a state file completely, and failed to rename it"
             : "Renamed a damaged state file; its unreadable entries are lost"
-        return LogLine(.error, words, component: damage.name, fields)
+        return LogLine(.error, message, component: damage.name, fields)
     }
 
     private func run() {
@@ -156,11 +156,11 @@ final class SnapshotExporter: Sendable {
         while let snapshot = next() {
             var files = state.withLock { $0.files }
             write(SnapshotFiles.entriesName, &files.entries, \.entries) { () throws(SnapshotFiles.Failure) in
-                try folder.write(snapshot.entries)
+                try directory.write(snapshot.entries)
             }
             write(SnapshotFiles.silencesName, &files.silences, \.silences) {
                 () throws(SnapshotFiles.Failure) in
-                try folder.write(snapshot.silences)
+                try directory.write(snapshot.silences)
             }
             state.withLock { $0.files = files }
             let isReported = inbox.submit(.stateFiles(files))
@@ -173,9 +173,9 @@ final class SnapshotExporter: Sendable {
         .Failure)
     {
         let now = SystemClock.now().wall
-        guard let aside = try folder.setAsideUnknown(name, known: known, at: now) else { return }
-        let words = "Renamed a state file that another program wrote, to avoid overwriting it"
-        log(LogLine(.warn, words, component: name, [LogField("file", name), LogField("kept_as", aside)]))
+        guard let aside = try directory.setAsideUnknown(name, known: known, at: now) else { return }
+        let message = "Renamed a state file that another program wrote, to avoid overwriting it"
+        log(LogLine(.warn, message, component: name, [LogField("file", name), LogField("kept_as", aside)]))
     }
 
     private func next() -> ClusterSnapshot? {

@@ -17,7 +17,7 @@ struct EventConsumers: Sendable {
         let options = services.options
         if options.history.retention > .zero {
             history = History(
-                folder: options.storagePath, node: cluster?.gossip.name.description ?? "", options.history,
+                directory: options.storagePath, node: cluster?.gossip.name.description ?? "", options.history,
                 log: services.log)
         }
         if services.features.recordsEvents, let client = services.clients?.http {

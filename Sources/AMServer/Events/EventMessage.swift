@@ -36,7 +36,7 @@ struct EventMessage {
             case .bool(let bool): out.boolIfTrue(name, bool)
             case .uint32(let number): if number != 0 { out.integer(name, number) }
             case .uint64(let number): if number != 0 { out.text(name, String(number)) }
-            case .enumeration(let number, let word): if number != 0 { out.text(name, word) }
+            case .enumeration(let number, let valueName): if number != 0 { out.text(name, valueName) }
             case .time(let time):
                 out.text(name, time.rfc3339(fractionDigits: Self.digits(of: Int64(time.nanoseconds))))
             case .duration(let duration):

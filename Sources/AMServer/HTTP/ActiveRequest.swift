@@ -69,7 +69,7 @@ final class ActiveRequest: Sendable {
         let seconds = (SystemClock.now().steady - begun).inSeconds
         handler.record(
             route,
-            HTTPMetrics.AnsweredRequest(
+            HTTPMetrics.CompletedRequest(
                 method: method, status: status, seconds: seconds, bytes: bytes,
                 wasRejected: state.withLock { $0.wasRejected }))
     }

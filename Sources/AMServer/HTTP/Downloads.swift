@@ -19,28 +19,29 @@ final class Downloads: Sendable {
     }
 
     private struct State {
-        /// In order of arrival. The first `places` downloads have a slot, and the others wait for one.
+        /// In order of arrival. The first `slotCount` downloads have a slot, and the others wait for one.
         var downloads: [Download] = []
         var lastNumber = 0
         var isWatched = false
     }
 
     /// The number of slots.
-    static let places = 64
+    static let slotCount = 64
     /// A client that reads no chunk for this long counts as stalled.
     static let patience = GoDuration.seconds(5)
 
-    private let places: Int
+    private let slotCount: Int
     private let clock: @Sendable () -> SteadyTime
     private let startThread: @Sendable (@escaping ThreadPool.Job) -> Void
     private let state = Mutex(State())
 
     /// - Parameter startThread: Runs the closure that calls `abortStalled` regularly.
     init(
-        places: Int = Downloads.places, clock: @escaping @Sendable () -> SteadyTime = SystemClock.steady,
+        slotCount: Int = Downloads.slotCount,
+        clock: @escaping @Sendable () -> SteadyTime = SystemClock.steady,
         startThread: @escaping @Sendable (@escaping ThreadPool.Job) -> Void = { SystemThread.detached($0) }
     ) {
-        self.places = places
+        self.slotCount = slotCount
         self.clock = clock
         self.startThread = startThread
     }
@@ -53,11 +54,11 @@ final class Downloads: Sendable {
         let now = clock()
         let (number, needsWatch) = state.withLock { state -> (Int, Bool) in
             state.lastNumber += 1
-            let hasPlace = state.downloads.count < places
+            let hasSlot = state.downloads.count < slotCount
             state.downloads.append(
                 Download(
-                    number: state.lastNumber, progressAt: now, permit: hasPlace ? nil : permit, abort: abort))
-            return (state.lastNumber, !hasPlace && !exchange(&state.isWatched, with: true))
+                    number: state.lastNumber, progressAt: now, permit: hasSlot ? nil : permit, abort: abort))
+            return (state.lastNumber, !hasSlot && !exchange(&state.isWatched, with: true))
         }
         if needsWatch { startThread { [self] in watch() } }
         let entry = Permit { [self] in remove(number) }
@@ -81,8 +82,8 @@ final class Downloads: Sendable {
         _ = state.withLock { state -> [Permit?] in
             guard let index = state.downloads.firstIndex(where: { $0.number == number }) else { return [] }
             let ended = state.downloads.remove(at: index)
-            guard state.downloads.count >= places else { return [ended.permit] }
-            return [ended.permit, state.downloads[places - 1].permit.take()]
+            guard state.downloads.count >= slotCount else { return [ended.permit] }
+            return [ended.permit, state.downloads[slotCount - 1].permit.take()]
         }
     }
 
@@ -93,7 +94,7 @@ final class Downloads: Sendable {
         let stalled = state.withLock { state -> [Download] in
             let stalled = state.downloads.filter { now - $0.progressAt >= Self.patience }
                 .sorted { ($0.progressAt, $0.number) < ($1.progressAt, $1.number) }
-            return Array(stalled.prefix(max(state.downloads.count - places, 0)))
+            return Array(stalled.prefix(max(state.downloads.count - slotCount, 0)))
         }
         for download in stalled {
             download.abort()
@@ -109,7 +110,7 @@ final class Downloads: Sendable {
             abortStalled()
             _ = timer.wait(until: SystemClock.steady() + .milliseconds(250)) { _ -> Bool? in nil }
             isWatched = state.withLock { state in
-                state.isWatched = state.downloads.count > places
+                state.isWatched = state.downloads.count > slotCount
                 return state.isWatched
             }
         }

@@ -22,8 +22,8 @@ enum ExternalURL {
         }
         guard url.scheme == "http" || url.scheme == "https" else {
             let quoted = Quote.quote(text)
-            let words = "invalid \(Quote.quote(url.scheme)) scheme, only 'http' and 'https' are supported"
-            throw StartFailure("failed to determine external URL: \(quoted): \(words)")
+            let message = "invalid \(Quote.quote(url.scheme)) scheme, only 'http' and 'https' are supported"
+            throw StartFailure("failed to determine external URL: \(quoted): \(message)")
         }
         var path = url.path
         while path.hasSuffix("/") { path.removeLast() }

@@ -89,13 +89,15 @@ final class RequestHandler: @unchecked Sendable {
         _ responder: HTTPResponder
     ) {
         switch decision {
-        case .denied(let answer):
+        case .denied(let response):
             if match.isFromSender {
                 let now = SystemClock.now().steady
-                let line = lock.inside { metrics.rejectedPosts.note(request, rejectedWith: answer, at: now) }
+                let line = lock.inside {
+                    metrics.rejectedPosts.note(request, rejectedWith: response, at: now)
+                }
                 if let line { log(line) }
             }
-            responder.respond(answer)
+            responder.respond(response)
         case .allowed(let caller, let security): admit(request, of: caller, match, responder, security)
         case .slow(let gate, let question):
             passwords.run { [self] in
@@ -149,7 +151,7 @@ final class RequestHandler: @unchecked Sendable {
     private func enqueue(
         _ active: ActiveRequest, _ request: HTTPRequest, _ finish: @escaping @Sendable (HTTPResponse) -> Void
     ) {
-        if case .answer(let ready) = active.route.action { return finish(ready) }
+        if case .respond(let ready) = active.route.action { return finish(ready) }
         let isAccepted = queue.submit { [self] permit in
             active.hold(permit)
             perform(active.route.action, request, finish)
@@ -161,7 +163,7 @@ final class RequestHandler: @unchecked Sendable {
         _ action: WebAction, _ request: HTTPRequest, _ finish: @escaping @Sendable (HTTPResponse) -> Void
     ) {
         switch action {
-        case .answer(let response): finish(response)
+        case .respond(let response): finish(response)
         case .read(let make): read { finish(make($0)) }
         case .decode(let next):
             let decode: @Sendable () -> Void = { [self] in
@@ -172,11 +174,11 @@ final class RequestHandler: @unchecked Sendable {
             decoders.run { [self] in perform(next(engine.context(of: engine.views.bareView)), request, finish)
             }
         case .inspect(let next): read { [self] in perform(next($0), request, finish) }
-        case .input(let make, let answer):
-            if !engine.inbox.submit(make, reply: { finish(answer($0)) }) {
+        case .input(let make, let makeResponse):
+            if !engine.inbox.submit(make, reply: { finish(makeResponse($0)) }) {
                 finish(ServerResponses.overloaded)
             }
-        case .reload(let user, let answer): reloader.request(by: user) { finish(answer($0)) }
+        case .reload(let user, let makeResponse): reloader.request(by: user) { finish(makeResponse($0)) }
         case .scrape(let make):
             lock.inside { metrics.scrapesInFlight += 1 }
             read { [self] reading in
@@ -208,7 +210,7 @@ final class RequestHandler: @unchecked Sendable {
         return ScrapeFacts(process: ProcessReader.snapshot(), server: server, http: http, limit: entered)
     }
 
-    func record(_ route: WebRoute, _ answered: HTTPMetrics.AnsweredRequest) {
-        lock.inside { metrics.record(route, answered) }
+    func record(_ route: WebRoute, _ completed: HTTPMetrics.CompletedRequest) {
+        lock.inside { metrics.record(route, completed) }
     }
 }

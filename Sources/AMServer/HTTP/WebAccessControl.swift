@@ -210,7 +210,7 @@ final class WebAccessControl: @unchecked Sendable {
     ) -> Decision {
         switch gate.decide(request, needing: access, cache) {
         case .allowed(let caller): .allowed(caller, gate.security)
-        case .denied(let answer): .denied(answer)
+        case .denied(let response): .denied(response)
         case .needsBcrypt(let question): .slow(gate, question)
         }
     }

@@ -47,7 +47,7 @@ extension HTTPServerConfiguration {
         limits.setBodies(flag: options.maxBodyBytes, memory: MemoryLimit.ofProcess())
         if let timeout = RequestTimeout(options.webTimeout) {
             let milliseconds = options.webTimeout.nanoseconds / 1_000_000
-            limits.answerMilliseconds = max(1, Int(milliseconds))
+            limits.responseMilliseconds = max(1, Int(milliseconds))
             timeoutResponse = { timeout.response }
         }
         if accessControl.usesTLS { tls = { accessControl.tls() } }

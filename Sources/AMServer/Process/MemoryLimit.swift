@@ -32,10 +32,10 @@ enum MemoryLimit {
             guard fields.count == 3 else { continue }
             let isUnified = fields[1].isEmpty
             guard isUnified || fields[1].split(separator: ",").contains("memory") else { continue }
-            var folder = isUnified ? "/sys/fs/cgroup" : "/sys/fs/cgroup/memory"
+            var directory = isUnified ? "/sys/fs/cgroup" : "/sys/fs/cgroup/memory"
             for name in fields[2].split(separator: "/") {
-                folder += "/" + name
-                files += (isUnified ? unified : ["/memory.limit_in_bytes"]).map { folder + $0 }
+                directory += "/" + name
+                files += (isUnified ? unified : ["/memory.limit_in_bytes"]).map { directory + $0 }
             }
         }
         // Without a limit, cgroup v2 has "max", and v1 has a number close to `Int64.max`.

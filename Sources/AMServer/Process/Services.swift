@@ -46,14 +46,14 @@ final class Services: Sendable {
         guard let clients else { return }
         clients.prepare()
         if budget.restrictsRequests {
-            let words =
+            let message =
                 "The limit on open files is low, so a slow receiver can delay notifications. "
                 + "Raise it to \(DescriptorBudget.recommended) (LimitNOFILE, ulimit -n)"
             let fields = [
                 LogField("limit", "\(DescriptorBudget.allowed)"),
                 LogField("requests_at_a_time", "\(budget.requests)"),
             ]
-            log(LogLine(.warn, words, fields))
+            log(LogLine(.warn, message, fields))
         }
     }
 }

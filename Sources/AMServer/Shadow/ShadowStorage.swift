@@ -20,8 +20,8 @@ final class ShadowStorage: Sendable {
     private let file: ShadowFile
     private let log: @Sendable (LogLine) -> Void
 
-    init(folder: String, log: @escaping @Sendable (LogLine) -> Void) {
-        (file, self.log) = (ShadowFile(directory: folder), log)
+    init(directory: String, log: @escaping @Sendable (LogLine) -> Void) {
+        (file, self.log) = (ShadowFile(directory: directory), log)
     }
 
     /// Sets in the engine's options whether this server is a shadow, or was one in its previous run.

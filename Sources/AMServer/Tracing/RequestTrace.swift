@@ -75,12 +75,12 @@ struct RequestTrace: Sendable {
         switch action {
         case .read(let make): return .read { context in asStep(of: parent) { make(context) } }
         case .decode(let next): return .decode { context in traced(asStep(of: parent) { next(context) }) }
-        case .input(let make, let answer):
+        case .input(let make, let makeResponse):
             let change = ConditionLock<TraceSpan?>(nil)
             return .input({ id in change.withLock { Self.traced(make(id), in: parent, change: &$0) } }) {
                 reply in
                 if let span = change.withLock({ $0 }) { exporter.finish(span) }
-                return answer(reply)
+                return makeResponse(reply)
             }
         default: return action
         }

@@ -6,7 +6,7 @@ extension Checkers {
     /// Records that a node confirmed a silence to a client.
     mutating func recordConfirmed(_ silence: Silence, on machine: Int) {
         machines[machine].silences[silence.id] = silence
-        machines[machine].answeredVersions[silence.id] = silence.updatedAt
+        machines[machine].confirmedVersions[silence.id] = silence.updatedAt
     }
 
     /// Records that a node confirmed the expiry of a silence to a client.
@@ -146,8 +146,8 @@ extension Checkers {
                 continue
             }
             machines[machine].silences[id]?.updatedAt = found.updatedAt
-            let answered = machines[machine].answeredVersions[id] ?? .zero
-            if found.updatedAt < max(answered, disk.silences[id]?.updatedAt ?? .zero) {
+            let confirmed = machines[machine].confirmedVersions[id] ?? .zero
+            if found.updatedAt < max(confirmed, disk.silences[id]?.updatedAt ?? .zero) {
                 fault("an older version of a silence came back at \(second): \(id)")
             }
         }

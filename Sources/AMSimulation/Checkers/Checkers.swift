@@ -60,7 +60,7 @@ package struct Checkers: Sendable {
         var silences: [String: Silence] = [:]
         /// The last version of each silence that was confirmed to a client. Later ones may not be on disk
         /// yet.
-        var answeredVersions: [String: Timestamp] = [:]
+        var confirmedVersions: [String: Timestamp] = [:]
         /// The current version of each silence, and when the node got it, by its own clock.
         var learned: [String: (version: Timestamp, at: Timestamp)] = [:]
         var alerts: [Fingerprint: Timestamp] = [:]

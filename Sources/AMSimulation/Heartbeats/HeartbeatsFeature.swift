@@ -24,7 +24,7 @@ final class HeartbeatsFeature: Feature {
         site.world.known.formUnion(plan.heartbeats.map { Fingerprint(of: $0.alertLabels) })
         for (at, action) in plan.actions { site.schedule(at: at) { self.perform(action, site) } }
         site.schedule(every: 10, from: 20) { [self] in
-            for machine in site.world.clusterNodes.filter(site.answers) {
+            for machine in site.world.clusterNodes.filter(site.isResponsive) {
                 checks.sightings.append(
                     .init(second: site.second, machine: machine, firing: site.world.firing(machine)))
             }
@@ -38,7 +38,7 @@ final class HeartbeatsFeature: Feature {
     }
 
     private func perform(_ action: HeartbeatPlan.Action, _ site: Site) {
-        let (now, reachable) = (site.second, site.world.clusterNodes.filter(site.answers))
+        let (now, reachable) = (site.second, site.world.clusterNodes.filter(site.isResponsive))
         let anyNode = reachable.isEmpty ? [] : [random.pick(reachable)]
         let firing = [Posted(HeartbeatPlan.watchdog, from: 0, until: now + Prometheus.alertLife)]
         switch action {

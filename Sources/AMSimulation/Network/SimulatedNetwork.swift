@@ -4,9 +4,9 @@ internal import AMGossip
 
 /// Events of the simulated network.
 enum NetworkEvent {
-    case packet(from: SimulatedNetwork.Place, to: Endpoint, [UInt8])
+    case packet(from: SimulatedNetwork.Source, to: Endpoint, [UInt8])
     /// A connection attempt arrives, with the first bytes of its stream.
-    case connect(SimulatedNetwork.DialKey, from: SimulatedNetwork.Place, to: Endpoint, [UInt8])
+    case connect(SimulatedNetwork.DialKey, from: SimulatedNetwork.Source, to: Endpoint, [UInt8])
     /// A part of a stream arrives.
     case piece(connection: UInt64, toDialler: Bool, ArraySlice<UInt8>, isLast: Bool)
     /// A dialled stream ends without a message.
@@ -16,7 +16,7 @@ enum NetworkEvent {
 /// The network between the machines: partitions and open streams.
 struct SimulatedNetwork {
     /// The source of a packet.
-    struct Place: Hashable {
+    struct Source: Hashable {
         var machine: Int
         var endpoint: Endpoint
     }
@@ -34,7 +34,7 @@ struct SimulatedNetwork {
     struct Connection {
         var dialler: DialKey
         var acceptor: ProcessID
-        var awaitsAnswer: Bool
+        var awaitsReply: Bool
         /// Reads the message to the acceptor, then the response to the dialler.
         var reader: StreamReader
         /// Whether the acceptor has got its message.
@@ -88,15 +88,15 @@ struct NameService {
 
     /// Resolves peer names. Returns each endpoint once, in the order of the names.
     func look(_ question: PeerLookup, fails: Bool) -> PeerAddresses {
-        var answer = PeerAddresses(purpose: question.purpose, endpoints: [])
+        var resolved = PeerAddresses(purpose: question.purpose, endpoints: [])
         for peer in question.peers {
             let literal = literals.first { $0.description == peer }
             guard let found = literal.map({ [$0] }) ?? (fails ? nil : records[peer]) else {
-                answer.failures.append(.init(peer: peer, text: "lookup \(peer): server misbehaving"))
+                resolved.failures.append(.init(peer: peer, text: "lookup \(peer): server misbehaving"))
                 continue
             }
-            for one in found where !answer.endpoints.contains(one) { answer.endpoints.append(one) }
+            for one in found where !resolved.endpoints.contains(one) { resolved.endpoints.append(one) }
         }
-        return answer
+        return resolved
     }
 }

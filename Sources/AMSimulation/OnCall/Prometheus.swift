@@ -64,7 +64,7 @@ final class Prometheus {
         }
         guard !posted.isEmpty else { return }
         let isBalanced = site.plan.cluster.senderRoute == .anyNode
-        let nodes = site.world.clusterNodes.filter { !isBalanced || site.answers($0) }
+        let nodes = site.world.clusterNodes.filter { !isBalanced || site.isResponsive($0) }
         for machine in isBalanced && !nodes.isEmpty ? [random.pick(nodes)] : nodes
         where site.world.haveFaultsEnded || !random.chance(site.world.faultPlan.lostPosts) {
             site.world.post(posted, to: machine, after: Self.latency)

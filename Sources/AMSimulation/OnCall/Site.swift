@@ -54,14 +54,14 @@ final class Site {
     // MARK: People and clients
 
     /// Whether a machine runs AMServer and accepts requests.
-    func answers(_ machine: Int) -> Bool {
+    func isResponsive(_ machine: Int) -> Bool {
         machine != plan.original && world.machines[machine].node != nil
             && world.machines[machine].standstill == nil && !world.machines[machine].isStopping
     }
 
     /// The nodes to which a load balancer would send users.
     var readyMachines: [Int] {
-        world.clusterNodes.filter { answers($0) && world.view($0)?.cluster?.isReady ?? true }
+        world.clusterNodes.filter { isResponsive($0) && world.view($0)?.cluster?.isReady ?? true }
     }
 
     func anyReadyMachine() -> Int? { readyMachines.randomElement(using: &random) }

@@ -248,7 +248,7 @@ extension TroublePlan {
 
     /// Whether the sending node abandoned a message, or stopped before it could log it or inform its peers.
     func wasInFlight(_ message: ReceivedNotification) -> Bool {
-        !message.isAnswered
+        !message.hasResponse
             || restarts.contains {
                 $0.machine == message.machine && abs($0.span.lowerBound - message.second) < race + 0.3
             }

@@ -111,8 +111,8 @@ struct TroublePlan {
         cluster.peers = random.pick([.service, .hosts])
         cluster.sharesAlerts = random.chance(0.7)
         cluster.probeInterval = 10
-        let (isBalanced, place) = (random.chance(0.3), random.pick(Array(0..<cluster.nodes)))
-        if switches.contains(.mixed), cluster.nodes > 1 { original = place }
+        let (isBalanced, node) = (random.chance(0.3), random.pick(Array(0..<cluster.nodes)))
+        if switches.contains(.mixed), cluster.nodes > 1 { original = node }
         // Use no load balancer with partitions, because a partitioned node could not know that its alerts
         // still fire.
         if isBalanced, sharesAlerts, !switches.contains(.partitions) { cluster.senderRoute = .anyNode }

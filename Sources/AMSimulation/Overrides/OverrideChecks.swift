@@ -7,7 +7,7 @@ struct OverrideChecks {
     /// The time in which a change reaches all nodes that run.
     static let lag = 2.0
     /// The maximum response time of a receiver.
-    private static let answerTime = 0.1
+    private static let responseTime = 0.1
 
     private(set) var faults: [String] = []
     private let plan: OverridePlan
@@ -110,7 +110,7 @@ struct OverrideChecks {
                 // Also accept a page that this person got for the other schedule just before the handover. If
                 // it was still in flight, it counts for both schedules.
                 let isPaged = pages.contains {
-                    (edge - Self.answerTime...span.upperBound).contains($0.second)
+                    (edge - Self.responseTime...span.upperBound).contains($0.second)
                         && $0.notification.receiver == participants[1]
                 }
                 return isPaged ? nil : "\(participants[1]) was not paged at the handover of \(edge)"

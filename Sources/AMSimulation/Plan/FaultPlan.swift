@@ -27,9 +27,9 @@ package struct FaultPlan: Sendable, Equatable {
     package var serverErrors = 0.0
     package var rejections = 0.0
     package var hangs = 0.0
-    package var lostAnswers = 0.0
+    package var lostResponses = 0.0
     /// The maximum response time of a receiver.
-    package var slowestAnswer = 0.2
+    package var slowestResponse = 0.2
     /// The probability that a POST request is lost.
     package var lostPosts = 0.0
 
@@ -53,8 +53,8 @@ package struct FaultPlan: Sendable, Equatable {
         serverErrors = maybe(0.3)
         rejections = maybe(0.1)
         hangs = maybe(0.1)
-        lostAnswers = maybe(0.1)
-        slowestAnswer = random.fraction() < 0.8 ? 0.2 : 15
+        lostResponses = maybe(0.1)
+        slowestResponse = random.fraction() < 0.8 ? 0.2 : 15
         lostPosts = maybe(0.2)
     }
 }

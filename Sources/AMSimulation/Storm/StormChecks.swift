@@ -115,7 +115,7 @@ struct StormChecks {
         // A rejection at first counts as the failure of that one message. The other queued messages count as
         // failed only when the bot has accepted nothing for `rejectionTimeout`.
         let patience =
-            run.outages[0].kind == .refuses ? Limits().rejectionTimeout : Limits().unansweredAttempt
+            run.outages[0].kind == .refuses ? Limits().rejectionTimeout : Limits().responseTimeout
         let due =
             StormFeature.phases.storm + Self.firstFlush + patience.inSeconds + StormFeature.fallbackAfter
         // Skip the check after a restart, because the node that takes over starts the step's timer only when

@@ -141,9 +141,11 @@ struct PagedGroup {
                 $0.second <= at && $0.notification.receiver == press.message.notification.receiver
             }
             // A user who got no resolution for the previous period still sees the alert as firing.
-            let lastWord = got.flatMap(\.notification.alerts).last { $0.fingerprint == firing.fingerprint }
+            let lastReported = got.flatMap(\.notification.alerts).last {
+                $0.fingerprint == firing.fingerprint
+            }
             let isOpen =
-                lastWord?.isResolved == false && firing.span.lowerBound < press.message.second && at < end
+                lastReported?.isResolved == false && firing.span.lowerBound < press.message.second && at < end
             guard isOpen || got.contains(where: { firing.alert(in: $0)?.isResolved == false }) else {
                 continue
             }

@@ -146,8 +146,8 @@ extension World {
         entry.receiverValues = entry.receiverValues.map { pair in
             guard pair.key == "amserver_escalation", case .text(let text) = pair.value else { return pair }
             // Only the fourth word may differ, which is the start of the timer.
-            let words = text.split(separator: " ").enumerated().filter { $0.offset != 3 }.map(\.element)
-            return LogEntry.ReceiverPair(key: pair.key, value: .text(words.joined(separator: " ")))
+            let fields = text.split(separator: " ").enumerated().filter { $0.offset != 3 }.map(\.element)
+            return LogEntry.ReceiverPair(key: pair.key, value: .text(fields.joined(separator: " ")))
         }
         return entry
     }

@@ -32,7 +32,7 @@ extension World {
     }
 
     private mutating func travel(_ notification: Notification, _ process: ProcessID, _ now: Now) {
-        let latency = 0.001 + randomSource.fraction() * (haveFaultsEnded ? 0.2 : faultPlan.slowestAnswer)
+        let latency = 0.001 + randomSource.fraction() * (haveFaultsEnded ? 0.2 : faultPlan.slowestResponse)
         if keepsNotifications {
             attempts.append(
                 ReceivedNotification(second: second, machine: process.machine, notification: notification))
@@ -56,7 +56,7 @@ extension World {
         if draw < limit { return fail(notification, process, latency, retry: false) }
         limit += faultPlan.hangs
         if draw < limit { return }
-        limit += faultPlan.lostAnswers
+        limit += faultPlan.lostResponses
         // A response after the deadline counts as lost.
         let isInTime = now.steady + GoDuration(nanoseconds: Int64(latency * 1e9)) < notification.deadline
         let getsResponse = draw >= limit && isInTime
@@ -100,7 +100,7 @@ extension World {
             notifications.append(
                 ReceivedNotification(
                     second: second, machine: process.machine, notification: notification,
-                    isAnswered: getsResponse && !isCancelled, process: process))
+                    hasResponse: getsResponse && !isCancelled, process: process))
         }
         if isStrict, !checkers.isOnCallRun { checkTruth(notification, from: process.machine) }
         // Count the response as lost in two more cases. First, the node is paused: it cannot inform its
@@ -108,9 +108,9 @@ extension World {
         // is then cancelled, but `cancelled` shows that only after the next disk write.
         let machine = machines[process.machine]
         let isMoved = workload.moves && notification.generation != machine.node?.value.generation
-        let isAnswerReceived = getsResponse && !isCancelled && machine.standstill == nil && !isMoved
+        let isResponseReceived = getsResponse && !isCancelled && machine.standstill == nil && !isMoved
         checkers.accepted(
-            notification, from: process, at: second, getsResponse: isAnswerReceived,
+            notification, from: process, at: second, getsResponse: isResponseReceived,
             crossingWindow: isStrict ? (isCluster ? raceWindow : 0) : nil)
     }
 

@@ -231,7 +231,7 @@ extension World {
         ask(machine, .endOfSilence(workloadIndex: i)) { .expireSilence(id: id, $0) }
     }
 
-    mutating func answered(_ id: RequestID, _ reply: Reply) {
+    mutating func replyArrives(_ id: RequestID, _ reply: Reply) {
         guard let (process, asked) = requests.removeValue(forKey: id) else { return }
         digest.add(UInt64(time))
         switch (asked, reply) {

@@ -8,7 +8,7 @@ extension World {
         switch action {
         case .send(let to, let bytes): send(bytes, to, process)
         case .dial(let dial): self.dial(dial, process)
-        case .answer(let answer): write(answer)
+        case .reply(let reply): write(reply)
         case .close(let id): close(id)
         case .askState, .deliver, .deliverState, .notice, .log:
             checkers.fault("an internal action of the gossip left the engine at \(second)")
@@ -47,7 +47,7 @@ extension World {
         digest.add(UInt64(bytes.count) ^ UInt64(time))
         for byte in bytes.prefix(48) { digest.add(UInt64(byte)) }
         let copies = !haveFaultsEnded && randomSource.fraction() < network.duplication ? 2 : 1
-        let from = SimulatedNetwork.Place(
+        let from = SimulatedNetwork.Source(
             machine: process.machine, endpoint: machines[process.machine].endpoint)
         for _ in 0..<copies {
             if !haveFaultsEnded, randomSource.fraction() < network.loss { continue }
@@ -59,7 +59,7 @@ extension World {
         }
     }
 
-    private mutating func packetArrives(_ from: SimulatedNetwork.Place, _ to: Endpoint, _ bytes: [UInt8]) {
+    private mutating func packetArrives(_ from: SimulatedNetwork.Source, _ to: Endpoint, _ bytes: [UInt8]) {
         guard let process = runningProcess(to), !connections.isCut(from: from.machine, to: process.machine)
         else {
             return
@@ -75,7 +75,7 @@ extension World {
         let bytes = dial.bytes
         if case .user = dial.message { messageBytes += bytes.count }
         digest.add(UInt64(bytes.count) ^ UInt64(time))
-        let from = SimulatedNetwork.Place(
+        let from = SimulatedNetwork.Source(
             machine: process.machine, endpoint: machines[process.machine].endpoint)
         if neverGossips(process.machine), case .user = dial.message {
             return after(latency(), .network(.end(key, .written)))
@@ -86,13 +86,13 @@ extension World {
         var delay = 3 * latency()
         while !haveFaultsEnded, randomSource.fraction() < network.loss, delay < timeout { delay += 0.3 }
         after(delay, .network(.connect(key, from: from, to: dial.to, bytes)))
-        if !dial.awaitsAnswer { connections.oneWay.insert(key) }
+        if !dial.awaitsReply { connections.oneWay.insert(key) }
     }
 
     private mutating func connect(
-        _ key: SimulatedNetwork.DialKey, _ from: SimulatedNetwork.Place, _ to: Endpoint, _ bytes: [UInt8]
+        _ key: SimulatedNetwork.DialKey, _ from: SimulatedNetwork.Source, _ to: Endpoint, _ bytes: [UInt8]
     ) {
-        let expectsAnswer = connections.oneWay.remove(key) == nil
+        let expectsReply = connections.oneWay.remove(key) == nil
         guard connections.open.contains(key), isRunning(key.process) else { return }
         guard let process = runningProcess(to) else {
             // A machine without a process refuses the connection. An unused address does not answer.
@@ -107,10 +107,10 @@ extension World {
         let label = Array(plan.cluster.label(isStranger: machines[process.machine].isInOtherCluster).utf8)
         let connection = connections.add(
             SimulatedNetwork.Connection(
-                dialler: key, acceptor: process, awaitsAnswer: expectsAnswer,
+                dialler: key, acceptor: process, awaitsReply: expectsReply,
                 reader: .accepting(label: label)))
         let last = stream(bytes, connection, toDialler: false)
-        if !expectsAnswer { after(last + latency(), .network(.end(key, .written))) }
+        if !expectsReply { after(last + latency(), .network(.end(key, .written))) }
     }
 
     /// Sends bytes in parts of random sizes. Returns the time until the last part arrives, in seconds.
@@ -180,15 +180,15 @@ extension World {
         turn(connection.acceptor.machine, [.gossip(.ended(.accepted(number), .failed(reason)))])
     }
 
-    private mutating func write(_ answer: StreamReply) {
-        guard case .accepted(let number) = answer.id, connections.connections[number] != nil else { return }
-        let bytes = answer.bytes
+    private mutating func write(_ reply: StreamReply) {
+        guard case .accepted(let number) = reply.id, connections.connections[number] != nil else { return }
+        let bytes = reply.bytes
         _ = stream(bytes, number, toDialler: true)
     }
 
     private mutating func close(_ id: StreamID) {
         guard case .accepted(let number) = id,
-            let connection = connections.connections.removeValue(forKey: number), connection.awaitsAnswer
+            let connection = connections.connections.removeValue(forKey: number), connection.awaitsReply
         else { return }
         after(latency(), .network(.end(connection.dialler, .failed("EOF"))))
     }

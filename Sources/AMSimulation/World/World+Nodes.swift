@@ -91,7 +91,7 @@ extension World {
         cancelled[process] = nil
         breakStreams(of: process)
         // The node may not have logged its last notifications, or not have gossiped them.
-        let underWay = faultPlan.slowestAnswer + faultPlan.slowestCommit + raceWindow
+        let underWay = faultPlan.slowestResponse + faultPlan.slowestCommit + raceWindow
         checkers.excuse(notifiedBy: machine, since: machines[machine].writtenAt - underWay)
     }
 
@@ -117,8 +117,8 @@ extension World {
 
     mutating func lookUp(_ lookup: PeerLookup, _ process: ProcessID) {
         let fails = !haveFaultsEnded && randomSource.fraction() < network.failedLookups
-        let answer = names.look(lookup, fails: fails)
-        after(0.002 + randomSource.fraction() * (fails ? 5 : 0.1), .input(process, .lookedUp(answer)))
+        let resolved = names.look(lookup, fails: fails)
+        after(0.002 + randomSource.fraction() * (fails ? 5 : 0.1), .input(process, .lookedUp(resolved)))
     }
 
     /// Checks that the snapshot files for Alertmanager have all records.
@@ -159,8 +159,8 @@ extension World {
         let machine = clusterNodes.upperBound
         guard !haveFaultsEnded, machine < machines.count else { return }
         crash(machine)
-        if let place = names.left.popLast(), !machines.contains(where: { $0.endpoint == place }) {
-            machines[machine].endpoint = place
+        if let endpoint = names.left.popLast(), !machines.contains(where: { $0.endpoint == endpoint }) {
+            machines[machine].endpoint = endpoint
         }
         restart(machine)
     }

@@ -69,7 +69,7 @@ extension World {
         case .log(let line): "log \(line.level) \(line.message) \(line.fields.map { "\($0)" })"
         case .gossip(.send(let to, let bytes)): "send \(bytes.count) to \(to)"
         case .gossip(.dial(let dial)): "dial \(dial.to) for \(summary(dial.message))"
-        case .gossip(.answer(let answer)): "answer \(answer.id) with \(summary(answer.message))"
+        case .gossip(.reply(let streamReply)): "answer \(streamReply.id) with \(summary(streamReply.message))"
         case .gossip(let action): "\(action)"
         case .lookUp(let question): "look up \(question.peers) to \(question.purpose)"
         case .encodeState(let state):

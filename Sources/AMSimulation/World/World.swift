@@ -209,8 +209,8 @@ package struct World {
         if mean > 0, !haveFaultsEnded { after(mean * (0.2 + 1.6 * randomSource.fraction()), event) }
     }
 
-    mutating func trace(_ words: @autoclosure () -> String) {
-        if isTraced { trace.append("\(second): \(words())") }
+    mutating func trace(_ text: @autoclosure () -> String) {
+        if isTraced { trace.append("\(second): \(text())") }
     }
 
     /// Runs a turn of a node and performs its effects.
@@ -258,14 +258,14 @@ package struct World {
     private mutating func perform(_ effect: Effect, _ process: ProcessID) {
         trace("effect of \(process.machine): \(Self.summary(effect))")
         switch effect {
-        case .reply(let id, let reply): answered(id, reply)
+        case .reply(let id, let reply): replyArrives(id, reply)
         case .deliver(let notification): deliver(notification, process)
         case .cancel(let id):
             cancelled[process, default: []].insert(id)
             // A paused node cancels an attempt long after it has arrived.
             for i in notifications.indices
             where notifications[i].process == process && notifications[i].notification.id == id {
-                notifications[i].isAnswered = false
+                notifications[i].hasResponse = false
             }
         case .gossip(let action): perform(action, process)
         case .lookUp(let question): lookUp(question, process)
@@ -320,7 +320,7 @@ package struct ReceivedNotification: Sendable {
     package var machine: Int
     package var notification: Notification
     /// Whether its node was still waiting when the response came.
-    var isAnswered = true
+    var hasResponse = true
     /// Each process numbers its notifications from 1.
     var process: ProcessID?
 
@@ -331,7 +331,7 @@ package struct ReceivedNotification: Sendable {
 
     /// Whether its node abandoned this notification and then sent `other`, which reached the receiver first.
     func wasOvertaken(by other: ReceivedNotification) -> Bool {
-        !isAnswered && machine == other.machine && notification.id < other.notification.id
+        !hasResponse && machine == other.machine && notification.id < other.notification.id
             && notification.flushedAt <= other.notification.flushedAt
     }
 

@@ -23,7 +23,7 @@ package struct Backup {
     ]
     private static let temporaryPrefix = BackupHold.name + "-"
 
-    private let source: StorageFolder
+    private let source: StorageDirectory
     /// The `stat` of the journal file. The copies get the same owner.
     private let journal: stat
     /// Called with the path of a file after each piece of it was copied.
@@ -31,7 +31,7 @@ package struct Backup {
 
     /// - Throws: If the directory has no journal that this process can read.
     package init(of storagePath: String) throws(FileFailure) {
-        source = StorageFolder(storagePath)
+        source = StorageDirectory(storagePath)
         let path = source.path + "/" + SQLiteJournal.fileName
         var file = try BackupFile.existing(path)
         if file == nil { file = try BackupFile.existing(source.path + "/" + SQLiteJournal.newName) }
@@ -40,16 +40,16 @@ package struct Backup {
     }
 
     /// Writes a new directory on which a server can start.
-    package func write(toFolder given: String) throws(FileFailure) -> Report {
-        let target = StorageFolder(given).path
+    package func write(toDirectory given: String) throws(FileFailure) -> Report {
+        let target = StorageDirectory(given).path
         let parent = target.lastIndex(of: "/").map { String(target[...$0]) } ?? "."
         try validateTarget(target, in: parent)
-        let copy = try Self.makeFolder(target + ".incomplete-")
+        let copy = try Self.makeDirectory(target + ".incomplete-")
         defer { Self.remove(copy) }
         var report = try make(in: copy)
         let paths: [String] = Self.names.filter(copy.has).map { copy.path + "/" + $0 } + [copy.path]
         if let failure = JournalOwner(journal).adopt(paths) { report.warnings.append(failure.text) }
-        do throws(JournalFailure) { try Self.rename(copy, to: target, in: StorageFolder(parent)) } catch {
+        do throws(JournalFailure) { try Self.rename(copy, to: target, in: StorageDirectory(parent)) } catch {
             throw FileFailure(error.text)
         }
         return report
@@ -57,14 +57,14 @@ package struct Backup {
 
     /// Renames a complete copy to the target, and fsyncs the rename.
     private static func rename(
-        _ copy: StorageFolder, to target: String, in parent: StorageFolder
+        _ copy: StorageDirectory, to target: String, in parent: StorageDirectory
     ) throws(JournalFailure) {
         func name(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
         try copy.synchronize()
         // The rename fails if a file or a non-empty directory was created at the target in the meantime.
         try parent.rename(name(copy.path), to: name(target))
         do throws(JournalFailure) { try parent.synchronize() } catch {
-            remove(StorageFolder(target))
+            remove(StorageDirectory(target))
             throw error
         }
     }
@@ -72,11 +72,11 @@ package struct Backup {
     /// Writes the backup as a compressed tar archive.
     /// - Parameter places: Candidate directories for the temporary copy. The first writable one with enough
     ///   space is used.
-    package func write(toArchive descriptor: CInt, using places: [String]) throws(FileFailure) -> Report {
+    package func write(toArchive descriptor: CInt, using parents: [String]) throws(FileFailure) -> Report {
         var files: [(name: String, file: BackupFile)] = []
         let report: Report
         do {
-            let copy = try temporaryFolder(in: places)
+            let copy = try temporaryDirectory(in: parents)
             // Open files stay readable after removal, and nothing is left behind if the process dies while
             // sending.
             defer { Self.remove(copy) }
@@ -91,7 +91,7 @@ package struct Backup {
         return report
     }
 
-    private func make(in copy: StorageFolder) throws(FileFailure) -> Report {
+    private func make(in copy: StorageDirectory) throws(FileFailure) -> Report {
         try StorageCopy(from: source, to: copy, progress: progress).run()
         var report = try BackupCheck(source: source, copy: copy).run()
         report.hasHistory = copy.has(HistoryFile.name)
@@ -125,21 +125,23 @@ package struct Backup {
         }
     }
 
-    // MARK: The folder of the copy
+    // MARK: The directory of the copy
 
-    private func temporaryFolder(in places: [String]) throws(FileFailure) -> StorageFolder {
+    private func temporaryDirectory(in parents: [String]) throws(FileFailure) -> StorageDirectory {
         let size = Self.names.reduce(0) { $0 + (source.size(of: $1) ?? 0) }
         // Require twice the size, to leave space for the write-ahead logs and for a server on the same
         // volume.
         let needed = 2 * size + 8 << 20
         var causes: [String] = []
-        for place in places {
-            Self.removeAbandoned(in: place)
-            if let room = FileCalls.freeBytes(at: place), room < needed {
-                causes.append("\(place) has \(room >> 20) MiB free, and \(needed >> 20) MiB are needed")
+        for parent in parents {
+            Self.removeAbandoned(in: parent)
+            if let room = FileCalls.freeBytes(at: parent), room < needed {
+                causes.append("\(parent) has \(room >> 20) MiB free, and \(needed >> 20) MiB are needed")
                 continue
             }
-            do throws(FileFailure) { return try Self.makeFolder(place + "/" + Self.temporaryPrefix) } catch {
+            do throws(FileFailure) {
+                return try Self.makeDirectory(parent + "/" + Self.temporaryPrefix)
+            } catch {
                 causes.append(error.text)
             }
         }
@@ -147,25 +149,25 @@ package struct Backup {
     }
 
     /// Removes this user's temporary copies that are more than an hour old. Killed backups leave them behind.
-    private static func removeAbandoned(in place: String) {
-        for name in FileCalls.names(in: place) where name.hasPrefix(temporaryPrefix) {
+    private static func removeAbandoned(in parent: String) {
+        for name in FileCalls.names(in: parent) where name.hasPrefix(temporaryPrefix) {
             var status = stat()
-            guard lstat(place + "/" + name, &status) == 0, status.st_mode & S_IFMT == S_IFDIR,
+            guard lstat(parent + "/" + name, &status) == 0, status.st_mode & S_IFMT == S_IFDIR,
                 status.st_uid == geteuid(), Int64(status.st_mtim.tv_sec) < SystemClock.wall().seconds - 3600
             else { continue }
-            remove(StorageFolder(place + "/" + name))
+            remove(StorageDirectory(parent + "/" + name))
         }
     }
 
     /// A new directory that only this user can enter.
-    private static func makeFolder(_ prefix: String) throws(FileFailure) -> StorageFolder {
+    private static func makeDirectory(_ prefix: String) throws(FileFailure) -> StorageDirectory {
         var template = Array((prefix + "XXXXXX").utf8CString)
         guard mkdtemp(&template) != nil else { throw FileFailure("mkdir", prefix + "*") }
-        return StorageFolder(
+        return StorageDirectory(
             String(decoding: template.dropLast().map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self))
     }
 
-    private static func remove(_ copy: StorageFolder) {
+    private static func remove(_ copy: StorageDirectory) {
         copy.remove(FileCalls.names(in: copy.path))
         rmdir(copy.path)
     }

@@ -4,8 +4,8 @@ import CSQLite
 
 /// Merges each copied database with its write-ahead log, and verifies it by reading everything.
 struct BackupCheck {
-    let source: StorageFolder
-    let copy: StorageFolder
+    let source: StorageDirectory
+    let copy: StorageDirectory
 
     func run() throws(FileFailure) -> Backup.Report {
         var report = Backup.Report()

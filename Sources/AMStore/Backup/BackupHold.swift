@@ -12,17 +12,17 @@ struct BackupHold {
 
     private let path: String
 
-    init(in folder: String) { path = folder + "/" + Self.name }
+    init(in directory: String) { path = directory + "/" + Self.name }
 
     /// Returns whether a database should postpone its checkpoint. The hold is ignored once the write-ahead
     /// log is larger than the free disk space, because the journal matters more than its backup.
-    static func isInForce(in folder: String, for database: String) -> Bool {
+    static func isInForce(in directory: String, for database: String) -> Bool {
         var (hold, log) = (stat(), stat())
-        guard lstat(folder + "/" + name, &hold) == 0 else { return false }
+        guard lstat(directory + "/" + name, &hold) == 0 else { return false }
         let now = SystemClock.wall().seconds
         guard (now - lifetime...now + lifetime).contains(Int64(hold.st_mtim.tv_sec)) else { return false }
-        guard stat(folder + "/" + database + "-wal", &log) == 0 else { return false }
-        return log.st_size < FileCalls.freeBytes(at: folder) ?? .max
+        guard stat(directory + "/" + database + "-wal", &log) == 0 else { return false }
+        return log.st_size < FileCalls.freeBytes(at: directory) ?? .max
     }
 
     /// Starts or extends the hold.

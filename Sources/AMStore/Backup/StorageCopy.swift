@@ -27,14 +27,14 @@ final class StorageCopy {
         }
     }
 
-    private let source: StorageFolder
-    private let target: StorageFolder
+    private let source: StorageDirectory
+    private let target: StorageDirectory
     private let hold: BackupHold
     private var holdFailure: FileFailure?
     /// Called with the path of a file after each piece of it.
     private let progress: (String) -> Void
 
-    init(from source: StorageFolder, to target: StorageFolder, progress: @escaping (String) -> Void) {
+    init(from source: StorageDirectory, to target: StorageDirectory, progress: @escaping (String) -> Void) {
         self.source = source
         self.target = target
         self.progress = progress

@@ -22,11 +22,11 @@ package struct HistoryOptions: Sendable {
 /// Stores events in `history.db` and serves queries about them. One dedicated thread accesses the file, and
 /// submitting events never blocks.
 package final class History: Sendable {
-    private typealias Answer = ConditionLock<Result<HistoryPage, HistoryFailure>?>
+    private typealias ResultSlot = ConditionLock<Result<HistoryPage, HistoryFailure>?>
 
     private struct Work {
         var queue = HistoryQueue()
-        var queries: [(query: HistoryQuery, answer: Answer)] = []
+        var queries: [(query: HistoryQuery, slot: ResultSlot)] = []
         var isLast = false
 
         var isUrgent: Bool { isLast || !queries.isEmpty || queue.isWorthWriting }
@@ -58,14 +58,16 @@ package final class History: Sendable {
     /// Starts the thread. The file is opened when it is first needed.
     /// - Parameter node: The name of this node in its cluster, or empty.
     package init(
-        folder: String, node: String, _ options: HistoryOptions, log: @escaping @Sendable (LogLine) -> Void
+        directory: String, node: String, _ options: HistoryOptions, log: @escaping @Sendable (LogLine) -> Void
     ) {
         self.log = log
         patience = options.patience
         state.withLock { $0.stats.retention = options.retention }
         SystemThread.detached { [self] in
             SystemThread.blockSignals()
-            run(HistoryStorage(folder: StorageFolder(folder), node: node, options: options, log: log))
+            run(
+                HistoryStorage(directory: StorageDirectory(directory), node: node, options: options, log: log)
+            )
             state.change { $0.isClosed = true }
         }
     }
@@ -90,17 +92,17 @@ package final class History: Sendable {
 
     /// Reads one page. It sees all events that were submitted before.
     package func page(_ query: HistoryQuery) -> Result<HistoryPage, HistoryFailure> {
-        let answer = Answer(nil)
+        let slot = ResultSlot(nil)
         let rejection: HistoryFailure? = state.change { state in
             if state.work.isLast { return HistoryFailure("the server is stopping") }
             if state.hangs { return Self.stuck }
-            state.work.queries.append((query, answer))
+            state.work.queries.append((query, slot))
             return nil
         }
         if let rejection { return .failure(rejection) }
-        if let result = answer.wait(until: SystemClock.steady() + patience, { $0 }) { return result }
+        if let result = slot.wait(until: SystemClock.steady() + patience, { $0 }) { return result }
         let late: Result<HistoryPage, HistoryFailure>? = state.withLock { state in
-            if let late = answer.withLock({ $0 }) { return late }
+            if let late = slot.withLock({ $0 }) { return late }
             state.isStuck = true
             return nil
         }
@@ -131,12 +133,12 @@ package final class History: Sendable {
                 let isWritten = storage.write(work.queue.batches)
                 publish(storage, dropped: isWritten ? 0 : work.queue.count)
             }
-            for (query, answer) in work.queries {
+            for (query, slot) in work.queries {
                 let result = storage.page(query, until: SystemClock.steady() + Self.readingTime)
                 // Publish before the result, so that the caller sees current metrics. Publish again after it,
                 // to clear `isStuck` if the query timed out in between.
                 publish(storage, dropped: 0)
-                answer.change { $0 = result }
+                slot.change { $0 = result }
                 publish(storage, dropped: 0)
             }
             if work.isLast { return storage.close() }

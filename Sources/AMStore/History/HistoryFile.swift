@@ -9,7 +9,7 @@ final class HistoryFile {
     /// because the journal's commits wait for the same disk meanwhile.
     private static let logPages = 128
 
-    private let folder: StorageFolder
+    private let directory: StorageDirectory
     private let database: Database
     private let options: HistoryOptions
     private let node: String
@@ -29,12 +29,13 @@ final class HistoryFile {
     /// The IDs of the damaged blocks and alert lists that searches have found.
     private(set) var damaged: Set<Int64> = []
 
-    init(folder: String, node: String, _ options: HistoryOptions) throws(SQLiteFailure) {
-        self.folder = StorageFolder(folder)
+    init(directory: String, node: String, _ options: HistoryOptions) throws(SQLiteFailure) {
+        self.directory = StorageDirectory(directory)
         self.options = options
         self.node = node
-        hasOldLog = (self.folder.size(of: Self.name + "-wal") ?? 0) > 0
-        let (database, version) = try HistorySchema.open(folder + "/" + Self.name, layer: options.fileLayer)
+        hasOldLog = (self.directory.size(of: Self.name + "-wal") ?? 0) > 0
+        let (database, version) = try HistorySchema.open(
+            directory + "/" + Self.name, layer: options.fileLayer)
         self.database = database
         mark = FileMark(database.path)
         replace = try database.prepare(HistoryBlockRow.replace)
@@ -134,7 +135,7 @@ final class HistoryFile {
     ///   That is necessary because the kernel discards dirty pages after a failed fsync.
     func checkpointIfDue() throws(SQLiteFailure) {
         guard hasOldLog || database.logFrames >= Self.logPages,
-            !BackupHold.isInForce(in: folder.path, for: Self.name)
+            !BackupHold.isInForce(in: directory.path, for: Self.name)
         else { return }
         _ = try database.checkpoint()
         hasOldLog = false

@@ -17,19 +17,19 @@ struct HistoryRepair {
     private static let name = HistoryFile.name
     private static let partName = name + ".part"
 
-    private let folder: StorageFolder
+    private let directory: StorageDirectory
 
-    init(_ folder: StorageFolder) { self.folder = folder }
+    init(_ directory: StorageDirectory) { self.directory = directory }
 
     /// The file must not be open.
     func run(at now: Timestamp) throws(SQLiteFailure) -> Outcome {
         do throws(SQLiteFailure) {
-            folder.remove([Self.partName])
+            directory.remove([Self.partName])
             var outcome = try writeNewFile(at: now)
             outcome.aside = try replaceFile(at: now)
             return outcome
         } catch {
-            if folder.has(Self.name) { folder.remove([Self.partName]) }
+            if directory.has(Self.name) { directory.remove([Self.partName]) }
             throw error
         }
     }
@@ -37,8 +37,8 @@ struct HistoryRepair {
     /// Completes a repair that a crash interrupted. The new file is known to be complete if the old one is
     /// gone.
     func finishInterrupted() throws(SQLiteFailure) {
-        guard folder.has(Self.partName) else { return }
-        guard folder.lacks(Self.name) else { return folder.remove([Self.partName]) }
+        guard directory.has(Self.partName) else { return }
+        guard directory.lacks(Self.name) else { return directory.remove([Self.partName]) }
         try rename(Self.partName, to: Self.name)
     }
 
@@ -66,7 +66,7 @@ struct HistoryRepair {
 
     private func writeNewFile(at now: Timestamp) throws(SQLiteFailure) -> Outcome {
         // Leave at least half of the free space to the journal.
-        var room = (FileCalls.freeBytes(at: folder.path) ?? .max) / 2
+        var room = (FileCalls.freeBytes(at: directory.path) ?? .max) / 2
         let new = try Database(path: path(Self.partName), vfs: HistorySchema.layerWithoutLocks)
         try new.run("\(HistorySchema.ofNewFile); PRAGMA journal_mode = MEMORY; \(HistorySchema.ofConnection)")
         try new.run("BEGIN; \(HistorySchema.tables)")
@@ -108,7 +108,7 @@ struct HistoryRepair {
     /// Opens the damaged file, or returns nil if none of it can be read.
     private func openDamaged() throws(SQLiteFailure) -> Database? {
         padIfTruncated()
-        let hasLog = (folder.size(of: Self.name + "-wal") ?? 0) > 0
+        let hasLog = (directory.size(of: Self.name + "-wal") ?? 0) > 0
         return try Self.unlessDamaged { () throws(SQLiteFailure) -> Database in
             let layer = HistorySchema.layerWithoutLocks
             let old = try Database(reading: path(Self.name), hasLog: hasLog, vfs: layer)
@@ -215,25 +215,25 @@ struct HistoryRepair {
     /// need its space.
     /// - Returns: The new name of the damaged file, or nil if it was deleted.
     private func replaceFile(at now: Timestamp) throws(SQLiteFailure) -> String? {
-        folder.remove(FileCalls.names(in: folder.path).filter { $0.hasPrefix(Self.name + ".damaged-") })
-        let aside = AsideName.free(for: Self.name, at: now, isTaken: folder.has)
-        for ending in ["-wal", ""] where folder.has(Self.name + ending) {
+        directory.remove(FileCalls.names(in: directory.path).filter { $0.hasPrefix(Self.name + ".damaged-") })
+        let aside = AsideName.free(for: Self.name, at: now, isTaken: directory.has)
+        for ending in ["-wal", ""] where directory.has(Self.name + ending) {
             try rename(Self.name + ending, to: aside + ending)
         }
         try rename(Self.partName, to: Self.name)
-        if (FileCalls.freeBytes(at: folder.path) ?? .max) >= HistoryBounds.reserve { return aside }
-        folder.remove([aside, aside + "-wal"])
+        if (FileCalls.freeBytes(at: directory.path) ?? .max) >= HistoryBounds.reserve { return aside }
+        directory.remove([aside, aside + "-wal"])
         return nil
     }
 
     private func rename(_ old: String, to new: String) throws(SQLiteFailure) {
         do throws(JournalFailure) {
-            try folder.rename(old, to: new)
-            try folder.synchronize()
+            try directory.rename(old, to: new)
+            try directory.synchronize()
         } catch {
             throw SQLiteFailure(code: SQLITE_CANTOPEN, text: error.text)
         }
     }
 
-    private func path(_ name: String) -> String { folder.path + "/" + name }
+    private func path(_ name: String) -> String { directory.path + "/" + name }
 }

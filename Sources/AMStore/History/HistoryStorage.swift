@@ -5,7 +5,7 @@ import AMText
 /// Keeps a usable history file: opens it again after a failure, repairs it if it is damaged, and logs what
 /// goes wrong.
 struct HistoryStorage {
-    private let folder: StorageFolder
+    private let directory: StorageDirectory
     private let node: String
     private let options: HistoryOptions
     private let log: @Sendable (LogLine) -> Void
@@ -22,10 +22,10 @@ struct HistoryStorage {
     private static let pause = GoDuration.minutes(1)
 
     init(
-        folder: StorageFolder, node: String, options: HistoryOptions,
+        directory: StorageDirectory, node: String, options: HistoryOptions,
         log: @escaping @Sendable (LogLine) -> Void
     ) {
-        self.folder = folder
+        self.directory = directory
         self.node = node
         self.options = options
         self.log = log
@@ -35,7 +35,7 @@ struct HistoryStorage {
     /// The current statistics. `dropped` is not set, because `History` counts it.
     var stats: HistoryStats {
         var stats = known
-        stats.bytes = file?.bounds.bytes ?? folder.size(of: HistoryFile.name) ?? 0
+        stats.bytes = file?.bounds.bytes ?? directory.size(of: HistoryFile.name) ?? 0
         return stats
     }
 
@@ -105,8 +105,9 @@ struct HistoryStorage {
             writeLog(.warn, "The history's file was moved or removed while in use")
         }
         do throws(SQLiteFailure) {
-            if file == nil { try HistoryRepair(folder).finishInterrupted() }
-            let open = if let file { file } else { try HistoryFile(folder: folder.path, node: node, options) }
+            if file == nil { try HistoryRepair(directory).finishInterrupted() }
+            let open =
+                if let file { file } else { try HistoryFile(directory: directory.path, node: node, options) }
             file = open
             let value = try body(open)
             known.oldestRecords = open.bounds.oldestRecords
@@ -133,7 +134,7 @@ struct HistoryStorage {
         if failedRepair.take() == nil { known.damaged += 1 }
         var fields = [LogField("file", path), LogField("err", damage.text)]
         do throws(SQLiteFailure) {
-            let outcome = try HistoryRepair(folder).run(at: SystemClock.wall())
+            let outcome = try HistoryRepair(directory).run(at: SystemClock.wall())
             fields += [LogField("kept_blocks", .int(outcome.kept)), LogField("lost", .int(outcome.lost))]
             if let name = outcome.aside { fields.append(LogField("kept_as", name)) }
             writeLog(.error, "The history was damaged; kept the readable records", fields)
@@ -147,7 +148,7 @@ struct HistoryStorage {
         }
     }
 
-    private var path: String { folder.path + "/" + HistoryFile.name }
+    private var path: String { directory.path + "/" + HistoryFile.name }
 
     private func failure(_ error: SQLiteFailure) -> HistoryFailure {
         HistoryFailure("\(path): \(error.text)")

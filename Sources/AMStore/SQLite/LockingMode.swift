@@ -20,14 +20,14 @@ enum LockingMode: CaseIterable {
     /// Returns the first mode that works in a directory. Each is tested on a private file, so a failed lock
     /// means that the volume lacks support, and not that another program holds it.
     /// - Throws: An error that affects every mode, such as a full volume.
-    static func find(in folder: StorageFolder, _ options: JournalOptions) throws(JournalFailure)
+    static func find(in directory: StorageDirectory, _ options: JournalOptions) throws(JournalFailure)
         -> LockingMode
     {
         let names = Database.endings.map { SQLiteJournal.partName + $0 }
-        let path = folder.path + "/" + SQLiteJournal.partName
-        defer { folder.remove(names) }
+        let path = directory.path + "/" + SQLiteJournal.partName
+        defer { directory.remove(names) }
         for mode in allCases {
-            for name in names { try folder.delete(name) }
+            for name in names { try directory.delete(name) }
             do throws(SQLiteFailure) {
                 try mode.commit(toNewFile: path, options)
                 return mode

@@ -65,8 +65,8 @@ struct SQLiteFailure: Error, Equatable {
         }
         // If SQLite cannot open a file for writing, it tries again read-only, and reports only that second
         // error. So check the directory to find the real cause.
-        let folder = String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
-        if access(folder, W_OK) != 0 { return errno }
+        let directory = String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
+        if access(directory, W_OK) != 0 { return errno }
         return primary == SQLITE_READONLY ? EACCES : system
     }
 }

@@ -114,14 +114,14 @@ package final class JournalWriter: Sendable {
     /// succeeds.
     package func probe(
         for size: StateSize = StateSize(),
-        _ answer: @escaping @Sendable (Result<Void, JournalFailure>) -> Void
+        _ completion: @escaping @Sendable (Result<Void, JournalFailure>) -> Void
     ) {
         let isTaken = shared.change { state in
             if state.isStopping { return false }
-            state.add(.probe(size, answer))
+            state.add(.probe(size, completion))
             return true
         }
-        if !isTaken { answer(.failure(Self.stopped)) }
+        if !isTaken { completion(.failure(Self.stopped)) }
     }
 
     private static let stopped = JournalFailure(text: "the journal is closed")

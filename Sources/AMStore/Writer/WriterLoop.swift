@@ -88,7 +88,7 @@ final class WriterLoop {
             switch command {
             case .changes: break
             case .rewrite(let number, let snapshot): rewrite(number, snapshot)
-            case .probe(let size, let answer): probe(size, answer)
+            case .probe(let size, let completion): probe(size, completion)
             case .checkpointFailed: betweenCommits(adoptCheckpointFailure)
             }
         }
@@ -151,7 +151,7 @@ final class WriterLoop {
         }
     }
 
-    private func probe(_ size: StateSize, _ answer: (Result<Void, JournalFailure>) -> Void) {
+    private func probe(_ size: StateSize, _ completion: (Result<Void, JournalFailure>) -> Void) {
         checkpointer.settle()
         betweenCommits(adoptCheckpointFailure)
         var result: Result<Void, JournalFailure> = .success(())
@@ -161,7 +161,7 @@ final class WriterLoop {
             }
         }
         publish()
-        answer(result)
+        completion(result)
     }
 
     private func rewrite(_ number: UInt64, _ snapshot: JournalWriter.Snapshot) {
@@ -175,7 +175,7 @@ final class WriterLoop {
             attempts += 1
             // If the lock file is gone, someone may still be deleting the directory, and the new file with
             // it. Retry in that case.
-        } while !journal.folder.isLocked && !attempted.isSuccess && attempts < Self.maxAttempts
+        } while !journal.storage.isLocked && !attempted.isSuccess && attempts < Self.maxAttempts
         (checkpointedFrames, isRestCheckpointed, hasFreshPages) = (0, false, false)
         if journal.isHealthy { journal.keepReserve() }
         publish()

@@ -44,8 +44,8 @@ package enum GoFormat {
     ) -> TemplateText {
         var out: [UInt8] = []
         run(appending: &out, limit: limit) { printer in
-            for (place, value) in values.enumerated() {
-                if place > 0 { printer.out.append(UInt8(ascii: " ")) }
+            for (index, value) in values.enumerated() {
+                if index > 0 { printer.out.append(UInt8(ascii: " ")) }
                 printer.argument(value, "v")
             }
             printer.out.append(UInt8(ascii: "\n"))

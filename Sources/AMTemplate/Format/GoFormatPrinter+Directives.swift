@@ -20,10 +20,10 @@ extension GoFormatPrinter {
     /// Prints one directive; the reader is after its percent sign.
     private mutating func directive(_ reader: inout GoFormatReader) {
         flags = reader.flags()
-        reader.place()
+        reader.readIndex()
         readWidth(&reader)
         readPrecision(&reader)
-        if !reader.isAfterIndex { reader.place() }
+        if !reader.isAfterIndex { reader.readIndex() }
         guard let verb = reader.verb() else { return put("%!(NOVERB)") }
         if verb == "%" {
             // Width and precision are ignored here.
@@ -65,7 +65,7 @@ extension GoFormatPrinter {
         guard reader.at + 1 < reader.format.count, reader.skip(".") else { return }
         // A precision directly after an index, as in "%[3].2d", is an error.
         if reader.isAfterIndex { reader.isIndexValid = false }
-        reader.place()
+        reader.readIndex()
         if reader.skip("*") {
             // A negative precision counts as not set.
             if let precision = reader.number(), precision >= 0 {
@@ -89,8 +89,8 @@ extension GoFormatPrinter {
     private mutating func extra(_ values: ArraySlice<TemplateValue>) {
         flags = GoFormatFlags()
         put("%!(EXTRA ")
-        for (place, value) in values.enumerated() {
-            if place > 0 { put(", ") }
+        for (index, value) in values.enumerated() {
+            if index > 0 { put(", ") }
             switch value {
             case .nothing, .null: put("<nil>")
             default:

@@ -181,17 +181,17 @@ extension GoFormatPrinter {
         var end = out.count
         var hasPoint = false
         var isSignificant = false
-        scan: for place in start..<out.count {
-            switch Unicode.Scalar(out[place]) {
+        scan: for index in start..<out.count {
+            switch Unicode.Scalar(out[index]) {
             case ".": hasPoint = true
             case "p", "P":
-                end = place
+                end = index
                 break scan
             case "e" where form != "x" && form != "X", "E" where form != "x" && form != "X":
-                end = place
+                end = index
                 break scan
             default:
-                if out[place] != UInt8(ascii: "0") { isSignificant = true }
+                if out[index] != UInt8(ascii: "0") { isSignificant = true }
                 if isSignificant { missing -= 1 }
             }
         }

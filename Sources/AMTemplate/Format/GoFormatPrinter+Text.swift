@@ -77,9 +77,9 @@ extension GoFormatPrinter {
         let digits = Array((isUpper ? "0123456789ABCDEF" : "0123456789abcdef").utf8)
         let start = out.count
         text.withBytes { bytes in
-            for (place, byte) in bytes.prefix(count).enumerated() {
-                if place > 0 && flags.space { put(" ") }
-                if flags.sharp && (place == 0 || flags.space) { isUpper ? put("0X") : put("0x") }
+            for (index, byte) in bytes.prefix(count).enumerated() {
+                if index > 0 && flags.space { put(" ") }
+                if flags.sharp && (index == 0 || flags.space) { isUpper ? put("0X") : put("0x") }
                 out.append(digits[Int(byte >> 4)])
                 out.append(digits[Int(byte & 15)])
             }

@@ -120,8 +120,8 @@ struct GoFormatPrinter {
             if list.isNil { return put("(nil)") }
         }
         put(flags.isGoSyntax ? "{" : "[")
-        for (place, element) in list.elements.enumerated() {
-            if place > 0 { separate() }
+        for (index, element) in list.elements.enumerated() {
+            if index > 0 { separate() }
             member(element, verb, depth: depth + 1)
         }
         put(flags.isGoSyntax ? "}" : "]")
@@ -135,8 +135,8 @@ struct GoFormatPrinter {
         } else {
             put("map[")
         }
-        for (place, entry) in map.entries.enumerated() {
-            if place > 0 { separate() }
+        for (index, entry) in map.entries.enumerated() {
+            if index > 0 { separate() }
             member(.text(entry.key), verb, depth: depth + 1)
             out.append(UInt8(ascii: ":"))
             member(entry.value, verb, depth: depth + 1)
@@ -148,10 +148,10 @@ struct GoFormatPrinter {
         let type = object.type
         if flags.isGoSyntax { out.append(contentsOf: type.name.utf8) }
         put("{")
-        for (place, field) in type.fields.enumerated() {
-            let member = object.field(place)
+        for (index, field) in type.fields.enumerated() {
+            let member = object.field(index)
             if field.isOmitted(member) { continue }
-            if place > 0 { separate() }
+            if index > 0 { separate() }
             if flags.isGoSyntax || flags.namesFields {
                 out.append(contentsOf: field.name.utf8)
                 out.append(UInt8(ascii: ":"))
@@ -193,8 +193,8 @@ struct GoFormatPrinter {
                 return true
             }
             put("{")
-            for (place, element) in list.elements.enumerated() {
-                if place > 0 { separate() }
+            for (index, element) in list.elements.enumerated() {
+                if index > 0 { separate() }
                 value(element, verb, depth: depth + 1)
             }
             put("}")

@@ -53,7 +53,7 @@ struct GoFormatReader {
     }
 
     /// Reads the index of a value, such as `[3]`, if there is one.
-    mutating func place() {
+    mutating func readIndex() {
         isAfterIndex = false
         guard at < format.count, format[at] == UInt8(ascii: "[") else { return }
         isReordered = true

@@ -259,21 +259,21 @@ extension HTMLContext.Element {
 /// All contexts after the error share this object, and callers can add to its text.
 final class HTMLFailure {
     /// The position as `NAME:LINE:COLUMN`; nil if it is not known.
-    let place: String?
-    /// The line to show if `place` is nil, or 0 to show no line.
+    let location: String?
+    /// The line to show if `location` is nil, or 0 to show no line.
     var line: Int
     var text: String
 
-    init(_ text: String, place: String? = nil, line: Int = 0) {
+    init(_ text: String, location: String? = nil, line: Int = 0) {
         self.text = text
-        self.place = place
+        self.location = location
         self.line = line
     }
 
     /// The complete error message for a rendering of the template `name`.
     /// Source: Go html/template error.go Error.Error.
     func message(name: TemplateText) -> String {
-        if let place { return "html/template:\(place): \(text)" }
+        if let location { return "html/template:\(location): \(text)" }
         let shown = name.string
         if line != 0 { return "html/template:\(shown):\(line): \(text)" }
         return shown.utf8.isEmpty ? "html/template: \(text)" : "html/template:\(shown): \(text)"

@@ -10,7 +10,7 @@ extension HTMLEscapePass {
         var next = context.outputContext
         if let name = misplacedEscaper(next, node.pipeline) {
             let failure = HTMLFailure(
-                "predefined escaper \"\(name)\" disallowed in template", place: place(node.position))
+                "predefined escaper \"\(name)\" disallowed in template", location: location(node.position))
             return (HTMLContext(failure: failure), .action(node))
         }
         if next.state == .error { return (next, .action(node)) }
@@ -19,7 +19,7 @@ extension HTMLEscapePass {
             node.write(to: &text)
             let failure = HTMLFailure(
                 GoUTF8.string(text) + " appears in an ambiguous context within a URL",
-                place: place(node.position))
+                location: location(node.position))
             return (HTMLContext(failure: failure), .action(node))
         }
         switch next.delimiter {

@@ -57,7 +57,7 @@ extension HTMLEscapePass {
             for exit in exits where exit.isBreak == isBreak {
                 context = joined(context, exit.context, exit.position, BranchNode.Kind.range.rawValue)
                 guard let failure = context.failure else { continue }
-                failure.line = source.place(of: exit.position).line
+                failure.line = source.location(of: exit.position).line
                 failure.text = "at range loop \(keyword): " + failure.text
                 return context
             }
@@ -74,7 +74,7 @@ extension HTMLEscapePass {
             ?? HTMLContext(
                 failure: HTMLFailure(
                     "{{\(keyword)}} branches end in different contexts: \(a.dump), \(b.dump)",
-                    place: place(position)))
+                    location: location(position)))
     }
 
     private func joined(_ a: HTMLContext, _ b: HTMLContext) -> HTMLContext? {

@@ -133,8 +133,8 @@ struct HTMLEscapePass {
     }
 
     /// A position for error messages: `NAME:LINE:COLUMN`.
-    func place(_ position: Int) -> String {
-        let (line, column) = source.place(of: position)
+    func location(_ position: Int) -> String {
+        let (line, column) = source.location(of: position)
         return "\(source.name):\(line):\(column)"
     }
 
@@ -150,7 +150,7 @@ struct HTMLEscapePass {
         if let known = outputs[derived] { return (known, derived) }
         guard let tree = own[name] ?? shared[name] else {
             let text = name.withBytes { HTMLTransition.quoted($0) }
-            let failure = HTMLFailure("no such template \(text)", place: place(position))
+            let failure = HTMLFailure("no such template \(text)", location: location(position))
             return (HTMLContext(failure: failure), derived)
         }
         if let end = replayCachedWalk(of: derived, from: context) { return (end, derived) }
@@ -180,8 +180,8 @@ struct HTMLEscapePass {
         let (second, isRightNow) = try body(first, tree)
         if isRightNow { return second }
         if first.state == .error { return first }
-        let words = "cannot compute output context for template \(tree.name.string)"
-        return HTMLContext(failure: HTMLFailure(words, place: place(start(of: tree))))
+        let message = "cannot compute output context for template \(tree.name.string)"
+        return HTMLContext(failure: HTMLFailure(message, location: location(start(of: tree))))
     }
 
     /// Walks through the body of a template, assuming that it ends in the context in which it starts.

@@ -32,12 +32,12 @@ extension TemplateLexer {
     static let endOfText = UInt32.max
 
     /// The character at a position and its length; an invalid byte counts as U+FFFD with length 1.
-    private func character(at place: Int) -> (value: UInt32, length: Int) {
-        guard place < bytes.count else { return (Self.endOfText, 0) }
-        if bytes[place] < 0x80 { return (UInt32(bytes[place]), 1) }
+    private func character(at offset: Int) -> (value: UInt32, length: Int) {
+        guard offset < bytes.count else { return (Self.endOfText, 0) }
+        if bytes[offset] < 0x80 { return (UInt32(bytes[offset]), 1) }
         return bytes.withUnsafeBufferPointer { all in
-            let length = GoUTF8.sequenceLength(all, at: place)
-            return length == 0 ? (0xFFFD, 1) : (GoUTF8.scalar(all, at: place, length: length), length)
+            let length = GoUTF8.sequenceLength(all, at: offset)
+            return length == 0 ? (0xFFFD, 1) : (GoUTF8.scalar(all, at: offset, length: length), length)
         }
     }
 
@@ -46,10 +46,10 @@ extension TemplateLexer {
     }
 
     private func isAt(_ text: StaticString, ahead: Int = 0) -> Bool {
-        let place = position + ahead
+        let offset = position + ahead
         let length = text.utf8CodeUnitCount
-        guard place + length <= bytes.count else { return false }
-        for i in 0..<length where bytes[place + i] != text.utf8Start[i] { return false }
+        guard offset + length <= bytes.count else { return false }
+        for i in 0..<length where bytes[offset + i] != text.utf8Start[i] { return false }
         return true
     }
 

@@ -78,8 +78,8 @@ extension TemplateParser {
         return lookahead(current.aheadCount)
     }
 
-    private func lookahead(_ place: Int) -> TemplateToken {
-        switch place {
+    private func lookahead(_ distance: Int) -> TemplateToken {
+        switch distance {
         case 0: current.ahead.0
         case 1: current.ahead.1
         default: current.ahead.2
@@ -120,8 +120,8 @@ extension TemplateParser {
     private func unexpected(_ token: TemplateToken, _ context: String) -> TemplateError {
         guard token.kind == .error else { return error("unexpected \(shown(token)) in \(context)") }
         guard current.actionLine != 0 && current.actionLine != token.line else { return error(token.message) }
-        let words = token.message.hasSuffix(" action") ? "" : " in action"
-        return error("\(token.message)\(words) started at \(source.name):\(current.actionLine)")
+        let suffix = token.message.hasSuffix(" action") ? "" : " in action"
+        return error("\(token.message)\(suffix) started at \(source.name):\(current.actionLine)")
     }
 
     /// The token as errors show it.

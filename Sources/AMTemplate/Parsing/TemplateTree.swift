@@ -39,7 +39,7 @@ package final class TemplateSource: Sendable {
     }
 
     /// Converts a byte offset to a 1-based line and a 0-based column in bytes.
-    package func place(of position: Int) -> (line: Int, column: Int) {
+    package func location(of position: Int) -> (line: Int, column: Int) {
         let before = bytes[..<min(max(position, 0), bytes.count)]
         let newline = UInt8(ascii: "\n")
         var line = 1

@@ -11,19 +11,19 @@ final class LinkedTemplates: Sendable {
     /// Links the programs that `entry` can reach.
     init(_ entry: TemplateProgram, _ others: (TemplateText) -> TemplateProgram?) {
         var programs = [entry]
-        var places: [TemplateText: Int32] = [entry.name: 0]
+        var indexes: [TemplateText: Int32] = [entry.name: 0]
         var links: [[Int32]] = []
         var undefined: Set<TemplateText> = []
         while links.count < programs.count {
             links.append(
                 programs[links.count].tables.callees.map { name in
-                    if let place = places[name] { return place }
+                    if let index = indexes[name] { return index }
                     guard let program = others(name) else {
                         undefined.insert(name)
-                        places[name] = -1
+                        indexes[name] = -1
                         return -1
                     }
-                    places[name] = Int32(programs.count)
+                    indexes[name] = Int32(programs.count)
                     programs.append(program)
                     return Int32(programs.count - 1)
                 })
@@ -37,12 +37,12 @@ final class LinkedTemplates: Sendable {
     /// sorted bytewise.
     var calledWithoutData: [String] {
         var names: Set<String> = []
-        for (place, program) in programs.enumerated() {
+        for (index, program) in programs.enumerated() {
             for site in program.tables.sites {
                 guard case .call(let call) = site.node, call.pipeline == nil,
                     let callee = program.tables.callees.firstIndex(of: call.name)
                 else { continue }
-                let link = links[place][callee]
+                let link = links[index][callee]
                 if link >= 0 && programs[Int(link)].readsData { names.insert(Self.written(call.name)) }
             }
         }

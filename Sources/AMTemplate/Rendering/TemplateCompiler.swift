@@ -64,18 +64,18 @@ extension TemplateCompiler {
     }
 
     private mutating func enter(_ operand: OperandNode) {
-        let place = site(operand)
-        emit(.at(place))
+        let siteIndex = site(operand)
+        emit(.at(siteIndex))
     }
 
     private mutating func fail(_ message: String) {
-        let place = Self.add(message, to: &tables.messages)
-        emit(.fail(place))
+        let index = Self.add(message, to: &tables.messages)
+        emit(.fail(index))
     }
 
     private mutating func constant(_ value: TemplateValue) {
-        let place = Self.add(value, to: &tables.constants)
-        emit(.constant(place))
+        let index = Self.add(value, to: &tables.constants)
+        emit(.constant(index))
     }
 
     private static func shown(_ operand: OperandNode) -> String {
@@ -143,11 +143,11 @@ extension TemplateCompiler {
             }
             emit(.enterTemplate(callee))
         case .breakLoop:
-            let place = emit(.breakLoop(0))
-            loops[loops.count - 1].breaks.append(place)
+            let address = emit(.breakLoop(0))
+            loops[loops.count - 1].breaks.append(address)
         case .continueLoop:
-            let place = emit(.continueLoop(0))
-            loops[loops.count - 1].continues.append(place)
+            let address = emit(.continueLoop(0))
+            loops[loops.count - 1].continues.append(address)
         }
     }
 
@@ -188,7 +188,7 @@ extension TemplateCompiler {
         list(node.list)
         scope.removeSubrange(scoped...)
         let open = loops.removeLast()
-        for place in open.continues { code[place] = .continueLoop(here) }
+        for address in open.continues { code[address] = .continueLoop(here) }
         for slot in open.possiblyUnset { emit(.unset(slot: slot)) }
         code[skip] = .jump(here)
         emit(.nextElement(loop: loop, target: body))
@@ -200,7 +200,7 @@ extension TemplateCompiler {
         } else {
             code[start] = .enterRange(loop: loop, target: here)
         }
-        for place in open.breaks { code[place] = .breakLoop(here) }
+        for address in open.breaks { code[address] = .breakLoop(here) }
     }
 }
 
@@ -245,8 +245,8 @@ extension TemplateCompiler {
         switch first {
         case .function(let name, _):
             enter(first)
-            let place = site(node.position, .command(node))
-            call(name, Array(arguments), hasPipedArgument: hasPipedArgument, site: place)
+            let siteIndex = site(node.position, .command(node))
+            call(name, Array(arguments), hasPipedArgument: hasPipedArgument, site: siteIndex)
         case .field, .chain, .variable:
             access(first, Array(arguments), hasPipedArgument: hasPipedArgument)
         case .pipeline(let inner):
@@ -327,23 +327,23 @@ extension TemplateCompiler {
             hasPipedArgument: hasPipedArgument,
             site: site,
             end: 0)
-        let place = Self.add(member, to: &tables.members)
-        emit(.member(place))
+        let index = Self.add(member, to: &tables.members)
+        emit(.member(index))
         conditionalDepth += 1
         for (i, operand) in arguments.enumerated() {
             let i = Int32(i)
             switch operand {
             case .null, .bool, .string, .number:
                 enter(operand)
-                emit(.constantArgument(operand: Self.add(operand, to: &tables.operands), place: i))
+                emit(.constantArgument(operand: Self.add(operand, to: &tables.operands), index: i))
             default:
                 argument(operand, nil)
                 emit(.fitArgument(i))
             }
         }
         conditionalDepth -= 1
-        emit(.callMember(place))
-        tables.members[Int(place)].end = here
+        emit(.callMember(index))
+        tables.members[Int(index)].end = here
     }
 }
 
@@ -389,11 +389,11 @@ extension TemplateCompiler {
         conditionalDepth -= 1
         if hasPipedArgument {
             let end = emit(.jump(0))
-            for place in exits { code[place] = .decide(isOr: isOr, target: here) }
+            for address in exits { code[address] = .decide(isOr: isOr, target: here) }
             emit(.dropBeneath)
             code[end] = .jump(here)
         } else {
-            for place in exits { code[place] = .decide(isOr: isOr, target: here) }
+            for address in exits { code[address] = .decide(isOr: isOr, target: here) }
         }
     }
 
@@ -423,8 +423,8 @@ extension TemplateCompiler {
     static func constant(
         _ operand: OperandNode, for type: TemplateType
     ) -> Result<TemplateValue, TemplateCallError> {
-        func failure(_ words: String) -> Result<TemplateValue, TemplateCallError> {
-            .failure(TemplateCallError(words))
+        func failure(_ message: String) -> Result<TemplateValue, TemplateCallError> {
+            .failure(TemplateCallError(message))
         }
         if case .null = operand {
             if type.kind == .anything { return .success(.nothing) }

@@ -22,8 +22,8 @@ package struct TemplateParameters: Sendable {
 
     /// The type of the argument at an index.
     @inline(always)
-    func type(at place: Int) -> TemplateType {
-        place < types.count ? types[place] : types[types.count - 1]
+    func type(at index: Int) -> TemplateType {
+        index < types.count ? types[index] : types[types.count - 1]
     }
 }
 

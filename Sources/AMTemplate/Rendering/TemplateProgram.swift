@@ -48,8 +48,8 @@ enum TemplateInstruction {
     case member(Int32)
     /// Converts an argument of the method to the type of its parameter.
     case fitArgument(Int32)
-    /// Pushes a constant as the method's argument number `place`, converted to the type of that parameter.
-    case constantArgument(operand: Int32, place: Int32)
+    /// Pushes a constant as the method's argument number `index`, converted to the type of that parameter.
+    case constantArgument(operand: Int32, index: Int32)
     case callMember(Int32)
     case jump(Int32)
     /// Pops a value and jumps if it is false.
@@ -174,7 +174,7 @@ final class TemplateProgram: Sendable {
         name.withBytes { Quote.append($0, to: &out) }
         guard site >= 0 else { return TemplateError(.execution, "template: \(name.string): \(message)") }
         let found = tables.sites[Int(site)]
-        let (line, column) = source.place(of: found.position)
+        let (line, column) = source.location(of: found.position)
         out.append(contentsOf: " at <".utf8)
         switch found.node {
         case .operand(let node): node.write(to: &out)

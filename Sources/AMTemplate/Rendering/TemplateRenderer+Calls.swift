@@ -19,20 +19,20 @@ extension TemplateRenderer {
     ) throws(TemplateError) -> Boxed {
         guard let type = receiver.value.type else { return receiver }
         switch type.member(name) {
-        case .method(let place):
-            let method = type.methods[place]
+        case .method(let index):
+            let method = type.methods[index]
             if let problem = method.parameters.problem(name.text, count: 0, written: 0)
                 ?? method.unavailableReason
             {
                 throw failure(problem)
             }
             return Boxed(value: try invoke(method, on: receiver.value, [], site))
-        case .field(let place):
+        case .field(let index):
             guard case .object(let object) = receiver.value.pointee else { break }
-            if !type.fields[place].isExported {
+            if !type.fields[index].isExported {
                 throw failure("\(name.text) is an unexported field of struct type \(receiver.typeName)")
             }
-            return Boxed(value: object.field(place))
+            return Boxed(value: object.field(index))
         case nil: break
         }
         if context.isMissingEmpty {
@@ -60,8 +60,8 @@ extension TemplateRenderer {
             counter = Int(member.end)
             return
         }
-        if let type = receiver.type, case .method(let place) = type.member(member.name) {
-            let method = type.methods[place]
+        if let type = receiver.type, case .method(let index) = type.member(member.name) {
+            let method = type.methods[index]
             let count = member.argumentCount + (member.hasPipedArgument ? 1 : 0)
             if let problem = method.parameters.problem(
                 member.name.text, count: count, written: member.argumentCount) ?? method.unavailableReason
@@ -78,8 +78,8 @@ extension TemplateRenderer {
         throw failure("\(member.name.text) has arguments but cannot be invoked as function")
     }
 
-    mutating func parameterType(at place: Int32) -> TemplateType {
-        pending[pending.count - 1].method.parameters.type(at: Int(place))
+    mutating func parameterType(at index: Int32) -> TemplateType {
+        pending[pending.count - 1].method.parameters.type(at: Int(index))
     }
 
     mutating func callMember(_ member: TemplateProgram.Member) throws(TemplateError) {

@@ -33,8 +33,8 @@ extension TemplateRenderer {
             case .int, .uint:
                 var shown: [UInt8] = []
                 GoFormat.append(value, to: &shown)
-                let words = "to iterate over more than one variable"
-                throw failure("can't use \(GoUTF8.string(shown)) \(words)")
+                let message = "to iterate over more than one variable"
+                throw failure("can't use \(GoUTF8.string(shown)) \(message)")
             default: break
             }
         }
@@ -53,25 +53,25 @@ extension TemplateRenderer {
         _ shape: TemplateProgram.Loop, _ target: Int32
     ) throws(TemplateError) {
         let last = loops.count - 1
-        let place = loops[last].next
-        guard place < loops[last].count else {
+        let index = loops[last].next
+        guard index < loops[last].count else {
             dot = loops.removeLast().dot
             return
         }
-        loops[last].next = place + 1
+        loops[last].next = index + 1
         switch loops[last].elements {
-        case .list: dot = Boxed(value: loops[last].list[place], isBoxed: loops[last].isBoxed)
-        case .map: dot = Boxed(value: loops[last].entries[place].value, isBoxed: loops[last].isBoxed)
-        case .signed(let type): dot = Boxed(value: .int(Int64(place), type))
-        case .unsigned(let type): dot = Boxed(value: .uint(UInt64(place), type))
+        case .list: dot = Boxed(value: loops[last].list[index], isBoxed: loops[last].isBoxed)
+        case .map: dot = Boxed(value: loops[last].entries[index].value, isBoxed: loops[last].isBoxed)
+        case .signed(let type): dot = Boxed(value: .int(Int64(index), type))
+        case .unsigned(let type): dot = Boxed(value: .uint(UInt64(index), type))
         }
         counter = Int(target)
         switch shape.variables {
         case .none: return
         case .element(let slot): set(shape.isAssignment ? try visibleSlot(slot) : slot, dot)
         case .both(let keySlot, let slot):
-            var key = TemplateValue.int(Int64(place), .int)
-            if case .map = loops[last].elements { key = .text(loops[last].entries[place].key) }
+            var key = TemplateValue.int(Int64(index), .int)
+            if case .map = loops[last].elements { key = .text(loops[last].entries[index].key) }
             set(shape.isAssignment ? try visibleSlot(keySlot) : keySlot, Boxed(value: key))
             set(shape.isAssignment ? try visibleSlot(slot) : slot, dot)
         }

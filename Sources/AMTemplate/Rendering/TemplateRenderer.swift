@@ -124,8 +124,8 @@ extension TemplateRenderer {
                     out.append(contentsOf: UnsafeBufferPointer(rebasing: $0[Int(start)..<Int(end)]))
                 }
             case .at(let site): self.site = site
-            case .fail(let place): throw failure(program.tables.messages[Int(place)])
-            case .constant(let place): stack.append(program.tables.constants[Int(place)])
+            case .fail(let index): throw failure(program.tables.messages[Int(index)])
+            case .constant(let index): stack.append(program.tables.constants[Int(index)])
             case .dot: stack.append(dot.value)
             case .variable(let slot): stack.append(try content(of: slot).value)
             case .dotFields(let chain, let site):
@@ -157,7 +157,7 @@ extension TemplateRenderer {
             case .print(let site):
                 self.site = site
                 try print(stack.removeLast())
-            case .call(let place): try call(program.tables.calls[Int(place)])
+            case .call(let index): try call(program.tables.calls[Int(index)])
             case .decide(let isOr, let target):
                 if stack[stack.count - 1].isTrue == isOr {
                     counter = Int(target)
@@ -165,18 +165,18 @@ extension TemplateRenderer {
                     stack.removeLast()
                 }
             case .dropBeneath: stack.remove(at: stack.count - 2)
-            case .member(let place): try beginMember(program.tables.members[Int(place)])
-            case .fitArgument(let place):
+            case .member(let index): try beginMember(program.tables.members[Int(index)])
+            case .fitArgument(let index):
                 let value = stack.removeLast()
-                stack.append(try fitted(value, parameterType(at: place)))
-            case .constantArgument(let operand, let place):
+                stack.append(try fitted(value, parameterType(at: index)))
+            case .constantArgument(let operand, let index):
                 switch TemplateCompiler.constant(
-                    program.tables.operands[Int(operand)], for: parameterType(at: place))
+                    program.tables.operands[Int(operand)], for: parameterType(at: index))
                 {
                 case .success(let value): stack.append(value)
                 case .failure(let error): throw failure(error.message)
                 }
-            case .callMember(let place): try callMember(program.tables.members[Int(place)])
+            case .callMember(let index): try callMember(program.tables.members[Int(index)])
             case .jump(let target): counter = Int(target)
             case .jumpUnless(let target):
                 if !stack.removeLast().isTrue { counter = Int(target) }
@@ -225,8 +225,8 @@ extension TemplateRenderer {
     /// - Returns: `false` if the field is not a string.
     private mutating func printField(_ chain: Int32) throws(TemplateError) -> Bool {
         guard case .object(let object) = dot.value, program.tables.chains[Int(chain)].count == 1,
-            let place = object.type.exportedField(program.tables.chains[Int(chain)][0]),
-            case .string(let text, _) = object.field(place)
+            let index = object.type.exportedField(program.tables.chains[Int(chain)][0]),
+            case .string(let text, _) = object.field(index)
         else { return false }
         try checkOutput(adding: text.count)
         text.append(to: &out)

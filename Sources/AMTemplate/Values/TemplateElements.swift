@@ -9,7 +9,7 @@ enum TemplateElements {
             arguments, _ throws(TemplateCallError) in
             var item = arguments[0]
             if isMissing(item) { throw TemplateCallError("index of untyped nil") }
-            for place in arguments.dropFirst() { item = try element(of: item, at: place) }
+            for selector in arguments.dropFirst() { item = try element(of: item, at: selector) }
             return item
         },
         TemplateFunction("slice", TemplateParameters([.anything], variadic: .anything)) {
@@ -43,27 +43,27 @@ enum TemplateElements {
     }
 
     private static func element(
-        of item: TemplateValue, at place: TemplateValue
+        of item: TemplateValue, at selector: TemplateValue
     ) throws(TemplateCallError) -> TemplateValue {
         switch item {
         case .null, .nothing: throw TemplateCallError("index of nil pointer")
         case .string(let text, _):
-            let place = try number(place, upTo: text.count)
-            guard place < text.count else {
+            let index = try number(selector, upTo: text.count)
+            guard index < text.count else {
                 throw TemplateCallError("reflect: string index out of range")
             }
-            return .uint(UInt64(text.withBytes { $0[place] }), .uint8)
+            return .uint(UInt64(text.withBytes { $0[index] }), .uint8)
         case .list(let list):
-            let place = try number(place, upTo: list.elements.count)
-            guard place < list.elements.count else {
+            let index = try number(selector, upTo: list.elements.count)
+            guard index < list.elements.count else {
                 throw TemplateCallError("reflect: slice index out of range")
             }
-            return list.elements[place]
+            return list.elements[index]
         case .map(let map):
-            switch place {
+            switch selector {
             case .string(let key, let type) where type == .string: return map.valueOrZero(key)
             case .nothing, .null: throw TemplateCallError("value is nil; should be of type string")
-            default: throw TemplateCallError("value has type \(place.typeName); should be string")
+            default: throw TemplateCallError("value has type \(selector.typeName); should be string")
             }
         default: throw TemplateCallError("can't index item of type \(typeName(item))")
         }
@@ -71,14 +71,14 @@ enum TemplateElements {
 
     /// Converts a value to an index of a list or string.
     private static func number(
-        _ place: TemplateValue, upTo end: Int
+        _ selector: TemplateValue, upTo end: Int
     ) throws(TemplateCallError) -> Int {
         let number: Int64
-        switch place {
+        switch selector {
         case .int(let value, _): number = value
         case .uint(let value, _): number = Int64(truncatingIfNeeded: value)
         case .nothing, .null: throw TemplateCallError("cannot index slice/array with nil")
-        default: throw TemplateCallError("cannot index slice/array with type \(place.typeName)")
+        default: throw TemplateCallError("cannot index slice/array with type \(selector.typeName)")
         }
         guard number >= 0, number <= end else {
             throw TemplateCallError("index out of range: \(number)")
@@ -87,22 +87,22 @@ enum TemplateElements {
     }
 
     private static func slice(
-        _ item: TemplateValue, _ places: ArraySlice<TemplateValue>
+        _ item: TemplateValue, _ selectors: ArraySlice<TemplateValue>
     ) throws(TemplateCallError) -> TemplateValue {
         if isMissing(item) { throw TemplateCallError("slice of untyped nil") }
-        guard places.count <= 3 else {
-            throw TemplateCallError("too many slice indexes: \(places.count)")
+        guard selectors.count <= 3 else {
+            throw TemplateCallError("too many slice indexes: \(selectors.count)")
         }
         let end: Int
         switch item {
         case .string(let text, _):
-            if places.count == 3 { throw TemplateCallError("cannot 3-index slice a string") }
+            if selectors.count == 3 { throw TemplateCallError("cannot 3-index slice a string") }
             end = text.count
         case .list(let list): end = list.elements.count
         default: throw TemplateCallError("can't slice item of type \(typeName(item))")
         }
         var bounds = [0, end, end]
-        for (i, place) in places.enumerated() { bounds[i] = try number(place, upTo: end) }
+        for (i, selector) in selectors.enumerated() { bounds[i] = try number(selector, upTo: end) }
         for (from, to) in [(bounds[0], bounds[1]), (bounds[1], bounds[2])] where from > to {
             throw TemplateCallError("invalid slice index: \(from) > \(to)")
         }

@@ -61,8 +61,8 @@ package enum TemplateJSON {
             if list.isNil { return out.append(contentsOf: "null".utf8) }
             if let element = list.type.element, element == .uint8 { return appendBase64(list) }
             out.append(UInt8(ascii: "["))
-            for (place, element) in list.elements.enumerated() {
-                if place > 0 { out.append(UInt8(ascii: ",")) }
+            for (index, element) in list.elements.enumerated() {
+                if index > 0 { out.append(UInt8(ascii: ",")) }
                 try append(element, depth: depth + 1)
             }
             out.append(UInt8(ascii: "]"))
@@ -71,8 +71,8 @@ package enum TemplateJSON {
         private mutating func append(_ map: TemplateMap, depth: Int) throws(TemplateCallError) {
             if map.isNil { return out.append(contentsOf: "null".utf8) }
             out.append(UInt8(ascii: "{"))
-            for (place, entry) in map.entries.enumerated() {
-                if place > 0 { out.append(UInt8(ascii: ",")) }
+            for (index, entry) in map.entries.enumerated() {
+                if index > 0 { out.append(UInt8(ascii: ",")) }
                 append(entry.key)
                 out.append(UInt8(ascii: ":"))
                 try append(entry.value, depth: depth + 1)
@@ -83,9 +83,9 @@ package enum TemplateJSON {
         private mutating func append(_ object: any TemplateObject, depth: Int) throws(TemplateCallError) {
             out.append(UInt8(ascii: "{"))
             var isFirst = true
-            for (place, field) in object.type.fields.enumerated() {
+            for (index, field) in object.type.fields.enumerated() {
                 guard let name = field.json else { continue }
-                let member = object.field(place)
+                let member = object.field(index)
                 if field.isOmitted(member) { continue }
                 if !isFirst { out.append(UInt8(ascii: ",")) }
                 isFirst = false
@@ -106,9 +106,9 @@ package enum TemplateJSON {
             for start in stride(from: 0, to: bytes.count, by: 3) {
                 let group = bytes[start...].prefix(3)
                 let bits = group.reduce(0) { $0 << 8 | $1 & 0xFF } << UInt32(24 - 8 * group.count)
-                for place in 0..<4 {
-                    let digit = digits[Int(bits >> UInt32(18 - 6 * place) & 63)]
-                    out.append(place <= group.count ? digit : UInt8(ascii: "="))
+                for index in 0..<4 {
+                    let digit = digits[Int(bits >> UInt32(18 - 6 * index) & 63)]
+                    out.append(index <= group.count ? digit : UInt8(ascii: "="))
                 }
             }
             out.append(UInt8(ascii: "\""))

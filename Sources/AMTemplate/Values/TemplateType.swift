@@ -190,8 +190,8 @@ package struct TemplateType: Sendable {
 
     /// The index of the exported field of this name; nil if there is none or a method has the name.
     func exportedField(_ name: TemplateName) -> Int? {
-        guard case .field(let place) = member(name) else { return nil }
-        return content._withUnsafeGuaranteedRef { $0.fields[place].isExported } ? place : nil
+        guard case .field(let index) = member(name) else { return nil }
+        return content._withUnsafeGuaranteedRef { $0.fields[index].isExported } ? index : nil
     }
 }
 

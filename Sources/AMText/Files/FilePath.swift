@@ -1,12 +1,12 @@
 /// Joins and cleans paths like Go's `path/filepath`.
 package enum FilePath {
     /// Joins a relative path with the directory. Empty and absolute paths stay as they are.
-    package static func join(_ folder: String, _ path: String) -> String {
-        path.isEmpty || path.hasPrefix("/") ? path : clean(folder.isEmpty ? path : folder + "/" + path)
+    package static func join(_ directory: String, _ path: String) -> String {
+        path.isEmpty || path.hasPrefix("/") ? path : clean(directory.isEmpty ? path : directory + "/" + path)
     }
 
     /// The directory that contains the file; `.` for a bare name.
-    package static func folder(of path: String) -> String {
+    package static func directory(of path: String) -> String {
         guard let slash = path.utf8.lastIndex(of: UInt8(ascii: "/")) else { return "." }
         return clean(String(path[...slash]))
     }

@@ -14,100 +14,100 @@ package struct GlobPattern: Sendable {
     package func matches(_ name: String) throws(FileAccess.Failure) -> Bool {
         try checkSyntax()
         let text = Array(name.unicodeScalars)
-        var place = 0
+        var index = 0
         var position = 0
         // The positions of the last `*` in the pattern and in the name. After a mismatch, that `*` consumes
         // one more character and matching resumes.
-        var retry: (place: Int, position: Int)?
-        while position < text.count || place < pattern.count {
-            if place < pattern.count, pattern[place] == "*" {
-                retry = (place, position)
-                place += 1
+        var retry: (index: Int, position: Int)?
+        while position < text.count || index < pattern.count {
+            if index < pattern.count, pattern[index] == "*" {
+                retry = (index, position)
+                index += 1
                 continue
             }
-            if position < text.count, let next = step(place, text[position]) {
-                place = next
+            if position < text.count, let next = step(index, text[position]) {
+                index = next
                 position += 1
                 continue
             }
             guard let last = retry, last.position < text.count, text[last.position] != "/" else {
                 return false
             }
-            retry = (last.place, last.position + 1)
-            place = last.place + 1
+            retry = (last.index, last.position + 1)
+            index = last.index + 1
             position = last.position + 1
         }
         return true
     }
 
-    /// Matches `scalar` against the pattern element at `place`. Returns the position after that element, or
+    /// Matches `scalar` against the pattern element at `index`. Returns the position after that element, or
     /// nil on a mismatch.
-    private func step(_ place: Int, _ scalar: Unicode.Scalar) -> Int? {
-        guard place < pattern.count else { return nil }
-        switch pattern[place] {
-        case "?": return scalar == "/" ? nil : place + 1
-        case "[": return classStep(place, scalar)
-        case "\\": return pattern[place + 1] == scalar ? place + 2 : nil
-        default: return pattern[place] == scalar ? place + 1 : nil
+    private func step(_ index: Int, _ scalar: Unicode.Scalar) -> Int? {
+        guard index < pattern.count else { return nil }
+        switch pattern[index] {
+        case "?": return scalar == "/" ? nil : index + 1
+        case "[": return classStep(index, scalar)
+        case "\\": return pattern[index + 1] == scalar ? index + 2 : nil
+        default: return pattern[index] == scalar ? index + 1 : nil
         }
     }
 
-    private func classStep(_ place: Int, _ scalar: Unicode.Scalar) -> Int? {
-        var place = place + 1
-        let isNegated = pattern[place] == "^"
-        if isNegated { place += 1 }
+    private func classStep(_ index: Int, _ scalar: Unicode.Scalar) -> Int? {
+        var index = index + 1
+        let isNegated = pattern[index] == "^"
+        if isNegated { index += 1 }
         var isIn = false
         var isFirst = true
-        while isFirst || pattern[place] != "]" {
+        while isFirst || pattern[index] != "]" {
             isFirst = false
-            let low = member(&place)
+            let low = member(&index)
             var high = low
-            if pattern[place] == "-" {
-                place += 1
-                high = member(&place)
+            if pattern[index] == "-" {
+                index += 1
+                high = member(&index)
             }
             if low <= scalar && scalar <= high { isIn = true }
         }
-        return isIn != isNegated ? place + 1 : nil
+        return isIn != isNegated ? index + 1 : nil
     }
 
-    private func member(_ place: inout Int) -> Unicode.Scalar {
-        if pattern[place] == "\\" { place += 1 }
-        defer { place += 1 }
-        return pattern[place]
+    private func member(_ index: inout Int) -> Unicode.Scalar {
+        if pattern[index] == "\\" { index += 1 }
+        defer { index += 1 }
+        return pattern[index]
     }
 
     /// Rejects unfinished classes and escapes, so that matching need not check for them.
     private func checkSyntax() throws(FileAccess.Failure) {
-        var place = 0
-        while place < pattern.count {
-            switch pattern[place] {
-            case "\\": place += 2
+        var index = 0
+        while index < pattern.count {
+            switch pattern[index] {
+            case "\\": index += 2
             case "[":
-                guard let end = classEnd(place) else { throw Self.badPattern }
-                place = end
-            default: place += 1
+                guard let end = classEnd(index) else { throw Self.badPattern }
+                index = end
+            default: index += 1
             }
         }
-        if place > pattern.count { throw Self.badPattern }
+        if index > pattern.count { throw Self.badPattern }
     }
 
     /// The position after a class; nil if the class is malformed.
-    private func classEnd(_ place: Int) -> Int? {
-        var place = place + 1
-        if place < pattern.count, pattern[place] == "^" { place += 1 }
+    private func classEnd(_ index: Int) -> Int? {
+        var index = index + 1
+        if index < pattern.count, pattern[index] == "^" { index += 1 }
         var isFirst = true
         func skipMember() -> Bool {
-            guard place < pattern.count, pattern[place] != "-", pattern[place] != "]" else { return false }
-            place += pattern[place] == "\\" ? 2 : 1
-            return place < pattern.count
+            guard index < pattern.count, pattern[index] != "-", pattern[index] != "]" else { return false }
+            index += pattern[index] == "\\" ? 2 : 1
+            return index < pattern.count
         }
         while true {
-            if place < pattern.count, pattern[place] == "]", !isFirst { return place + 1 }
+            if index < pattern.count, pattern[index] == "]", !isFirst { return index + 1 }
             isFirst = false
             guard skipMember() else { return nil }
-            if pattern[place] == "-" {
-                place += 1
+            if pattern[index] == "-" {
+                index += 1
                 guard skipMember() else { return nil }
             }
         }
@@ -119,14 +119,14 @@ extension GlobPattern {
     /// I/O.
     package struct Listing {
         let exists: (_ path: String) -> Bool
-        let names: (_ folder: String) -> [String]?
+        let names: (_ directory: String) -> [String]?
 
         /// Creates a listing from two callbacks.
         /// - Parameters:
         ///   - exists: Whether the path exists, even as a dangling link.
         ///   - names: The names in a directory, in any order; nil if it is not a directory or cannot be read.
         package init(
-            exists: @escaping (_ path: String) -> Bool, names: @escaping (_ folder: String) -> [String]?
+            exists: @escaping (_ path: String) -> Bool, names: @escaping (_ directory: String) -> [String]?
         ) {
             self.exists = exists
             self.names = names
@@ -148,26 +148,26 @@ extension GlobPattern {
         guard hasMeta(pattern) else { return listing.exists(pattern) ? [pattern] : [] }
         let slash = pattern.utf8.lastIndex(of: UInt8(ascii: "/"))
         let last = slash.map { String(pattern[pattern.utf8.index(after: $0)...]) } ?? pattern
-        var folder = slash.map { String(pattern[...$0]) } ?? "."
-        if folder != "/" && folder.hasSuffix("/") { folder.removeLast() }
-        guard hasMeta(folder) else { return try children(of: folder, last, in: listing) }
+        var directory = slash.map { String(pattern[...$0]) } ?? "."
+        if directory != "/" && directory.hasSuffix("/") { directory.removeLast() }
+        guard hasMeta(directory) else { return try children(of: directory, last, in: listing) }
         // If removing the last path component left the pattern unchanged, the recursion would never end.
-        guard folder != pattern else { throw badPattern }
+        guard directory != pattern else { throw badPattern }
         var found: [String] = []
-        for parent in try expanded(folder, in: listing) {
+        for parent in try expanded(directory, in: listing) {
             found += try children(of: parent, last, in: listing)
         }
         return found
     }
 
     private static func children(
-        of folder: String, _ pattern: String, in listing: Listing
+        of directory: String, _ pattern: String, in listing: Listing
     ) throws(FileAccess.Failure) -> [String] {
         let matcher = GlobPattern(pattern)
-        let names = (listing.names(folder) ?? []).sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
+        let names = (listing.names(directory) ?? []).sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
         var found: [String] = []
         for name in names where try matcher.matches(name) {
-            found.append(FilePath.clean(folder + "/" + name))
+            found.append(FilePath.clean(directory + "/" + name))
         }
         return found
     }

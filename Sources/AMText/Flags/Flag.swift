@@ -98,10 +98,10 @@ package struct FlagError: Error, Sendable, Equatable, CustomStringConvertible {
     package var description: String { text }
 
     /// A parser for a flag that accepts one of the given words.
-    package static func oneOf(_ words: [String]) -> (String) throws(FlagError) -> String {
+    package static func oneOf(_ choices: [String]) -> (String) throws(FlagError) -> String {
         { (text) throws(FlagError) in
-            if words.contains(text) { return text }
-            throw FlagError("enum value must be one of \(words.joined(separator: ",")), got '\(text)'")
+            if choices.contains(text) { return text }
+            throw FlagError("enum value must be one of \(choices.joined(separator: ",")), got '\(text)'")
         }
     }
 }

@@ -83,8 +83,8 @@ package struct JSONObject: Sendable {
                 ? a.offset < b.offset
                 : a.element.name.utf8.lexicographicallyPrecedes(b.element.name.utf8)
         }
-        for (place, (_, pair)) in sorted.enumerated() {
-            let next = place + 1 < sorted.count ? sorted[place + 1].element.name : nil
+        for (index, (_, pair)) in sorted.enumerated() {
+            let next = index + 1 < sorted.count ? sorted[index + 1].element.name : nil
             if let next, next.utf8.elementsEqual(pair.name.utf8) { continue }
             text(pair.name, pair.value)
         }
@@ -115,8 +115,8 @@ package struct JSONObject: Sendable {
     ) {
         name(key)
         bytes.append(UInt8(ascii: "["))
-        for (place, value) in values.enumerated() {
-            if place > 0 { bytes.append(UInt8(ascii: ",")) }
+        for (index, value) in values.enumerated() {
+            if index > 0 { bytes.append(UInt8(ascii: ",")) }
             append(value, &bytes)
         }
         bytes.append(UInt8(ascii: "]"))

@@ -136,9 +136,9 @@ private struct PatternAutomaton {
         var waiting = [(0, 0)]
         while let (a, b) = waiting.popLast() {
             if a == end && b == other.end { return true }
-            let place = a * other.count + b
-            if seen[place] { continue }
-            seen[place] = true
+            let pair = a * other.count + b
+            if seen[pair] { continue }
+            seen[pair] = true
             for step in steps[a] {
                 if case .none = step.symbol { waiting.append((step.to, b)) }
                 for second in other.steps[b] where step.symbol.overlaps(second.symbol) {

@@ -55,7 +55,7 @@ extension Regexp {
         while tries > 0 {
             tries -= 1
             var scalars = form.map { $0 ?? 0 }
-            for (place, gap) in gaps.enumerated() { scalars[gap] = fillers[choice[place]] }
+            for (index, gap) in gaps.enumerated() { scalars[gap] = fillers[choice[index]] }
             let text = string(scalars)
             if whole.matches(text) { return text }
             // Advances to the next combination, like an odometer.

@@ -26,12 +26,12 @@ extension GoDuration {
                 at > unitStart
             else { throw TimeError("not a valid duration string: \(Quote.quote(text))") }
             let name = String(decoding: bytes[unitStart..<at], as: UTF8.self)
-            guard let place = prometheusUnits.firstIndex(where: { $0.name == name }) else {
+            guard let index = prometheusUnits.firstIndex(where: { $0.name == name }) else {
                 throw TimeError("unknown unit \(Quote.quote(name)) in duration \(Quote.quote(text))")
             }
-            if place < nextAllowed { throw TimeError("not a valid duration string: \(Quote.quote(text))") }
-            nextAllowed = place + 1
-            let size = UInt64(prometheusUnits[place].nanoseconds)
+            if index < nextAllowed { throw TimeError("not a valid duration string: \(Quote.quote(text))") }
+            nextAllowed = index + 1
+            let size = UInt64(prometheusUnits[index].nanoseconds)
             if value > 1 << 63 / size { throw TimeError("duration out of range") }
             // The new summand is at most 2^63 and the total is below 2^63, so the sum fits.
             total += value * size

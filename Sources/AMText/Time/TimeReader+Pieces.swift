@@ -1,7 +1,9 @@
 extension TimeReader {
-    private func isDigit(_ place: Int) -> Bool { place < text.count && text[place] &- UInt8(ascii: "0") < 10 }
+    private func isDigit(_ offset: Int) -> Bool {
+        offset < text.count && text[offset] &- UInt8(ascii: "0") < 10
+    }
 
-    private func digit(_ place: Int) -> Int { Int(text[place] &- UInt8(ascii: "0")) }
+    private func digit(_ offset: Int) -> Int { Int(text[offset] &- UInt8(ascii: "0")) }
 
     mutating func skipBlank() {
         if at < text.count && text[at] == UInt8(ascii: " ") { at += 1 }
@@ -124,10 +126,10 @@ extension TimeReader {
         guard text.count - at >= length else { throw .mismatch }
         var values = [0, 0, 0]
         for i in 0..<pairs {
-            let place = at + 1 + i * step
-            if i > 0 && form.hasColons && text[place - 1] != UInt8(ascii: ":") { throw .mismatch }
-            guard isDigit(place) && isDigit(place + 1) else { throw .mismatch }
-            values[i] = digit(place) * 10 + digit(place + 1)
+            let offset = at + 1 + i * step
+            if i > 0 && form.hasColons && text[offset - 1] != UInt8(ascii: ":") { throw .mismatch }
+            guard isDigit(offset) && isDigit(offset + 1) else { throw .mismatch }
+            values[i] = digit(offset) * 10 + digit(offset + 1)
         }
         // Go accepts offsets of 24 hours or 60 minutes, because they occur in practice.
         if values[2] > 60 { throw .outOfRange("time zone offset second") }

@@ -66,7 +66,7 @@ private struct TZifReader {
         guard version == 0 || (version >= UInt8(ascii: "2") && version <= UInt8(ascii: "4")) else {
             return nil
         }
-        func count(_ place: Int) -> Int { Int(integer(at: start + 20 + place * 4, size: 4) & 0xFFFF_FFFF) }
+        func count(_ index: Int) -> Int { Int(integer(at: start + 20 + index * 4, size: 4) & 0xFFFF_FFFF) }
         return Head(
             version: version, utFlags: count(0), standardFlags: count(1), leapSeconds: count(2),
             transitions: count(3), kinds: count(4), letters: count(5))
@@ -74,8 +74,8 @@ private struct TZifReader {
 
     /// Reads a block. The caller has compared the block's length with the file's.
     private func block(_ head: Head, at start: Int, timeSize: Int) -> Zone.Table? {
-        let places = start + head.transitions * timeSize
-        let kindsStart = places + head.transitions
+        let kindIndexesStart = start + head.transitions * timeSize
+        let kindsStart = kindIndexesStart + head.transitions
         let letters = kindsStart + head.kinds * 6
         var table = Zone.Table()
         for i in 0..<head.kinds {
@@ -94,7 +94,7 @@ private struct TZifReader {
         table.transitions.reserveCapacity(head.transitions)
         for i in 0..<head.transitions {
             let time = integer(at: start + i * timeSize, size: timeSize)
-            let kind = bytes[places + i]
+            let kind = bytes[kindIndexesStart + i]
             guard Int(kind) < head.kinds else { return nil }
             if let last = table.transitions.last, last >= time { return nil }
             table.transitions.append(time)

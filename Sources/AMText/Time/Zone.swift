@@ -116,9 +116,9 @@ package struct Zone: Sendable {
     private static func firstKind(_ table: Table) -> Int {
         if !table.kindAfterTransition.contains(0) { return 0 }
         if let first = table.kindAfterTransition.first, table.kinds[Int(first)].isDaylightSaving {
-            for place in stride(from: Int(first) - 1, through: 0, by: -1)
-            where !table.kinds[place].isDaylightSaving {
-                return place
+            for index in stride(from: Int(first) - 1, through: 0, by: -1)
+            where !table.kinds[index].isDaylightSaving {
+                return index
             }
         }
         return table.kinds.firstIndex { !$0.isDaylightSaving } ?? 0

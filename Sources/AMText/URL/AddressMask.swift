@@ -12,9 +12,9 @@ package enum AddressMask {
     /// Masks each quoted part of an error message, because it may come from a secret URL. Keeps the name in
     /// `function "name"`, which is not secret, and a single percent escape such as `"%zz"`, which reveals
     /// little.
-    package static func withoutQuotes(_ words: String) -> String {
+    package static func withoutQuotes(_ message: String) -> String {
         var out = ""
-        var rest = Substring(words)
+        var rest = Substring(message)
         while let open = rest.firstIndex(of: "\"") {
             let before = rest[..<open]
             let inside = rest[rest.index(after: open)...]
@@ -52,10 +52,10 @@ package enum AddressMask {
         return "parse \(Quote.quote(shown)): \(reason(error.reason, of: text))"
     }
 
-    /// Returns the error message `words`, with its quoted parts masked if the URL `text` has an `@` and so
+    /// Returns the error `message`, with its quoted parts masked if the URL `text` has an `@` and so
     /// may contain a password.
-    package static func reason(_ words: String, of text: String) -> String {
-        text.utf8.contains(UInt8(ascii: "@")) ? withoutQuotes(words) : words
+    package static func reason(_ message: String, of text: String) -> String {
+        text.utf8.contains(UInt8(ascii: "@")) ? withoutQuotes(message) : message
     }
 
     /// Returns the message of an error about a URL that is entirely secret, with the URL and all quoted parts

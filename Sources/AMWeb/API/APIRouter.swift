@@ -17,12 +17,12 @@ struct APIRouter {
         let handler = handlerLabel(isKnown: !endpoints.isEmpty)
         if CrossOrigin.isPreflight(request) {
             return RouteMatch(.open) { caller in
-                WebRoute(.answer(caller.origin.preflight(request)), handler: handler, isAPI: true)
+                WebRoute(.respond(caller.origin.preflight(request)), handler: handler, isAPI: true)
             }
         }
         guard let endpoint = endpoints.first(where: { $0.method == request.method }) else {
             return RouteMatch(.user(.read)) {
-                marked(WebRoute(.answer(unmatchedResponse(endpoints))), handler, $0.origin)
+                marked(WebRoute(.respond(unmatchedResponse(endpoints))), handler, $0.origin)
             }
         }
         return RouteMatch(endpoint.access) { caller in
@@ -47,7 +47,7 @@ struct APIRouter {
     private func serve(_ endpoint: Endpoint, _ escaped: String, _ caller: Caller) -> WebRoute {
         if request.method == "GET", !MediaType.acceptsJSON(request) {
             let text = "unsupported media type requested, only [application/json] are available"
-            return WebRoute(.answer(Responses.framework(406, text)))
+            return WebRoute(.respond(Responses.framework(406, text)))
         }
         let parameter = URLEscape.decodePathSegment(escaped) ?? escaped
         return endpoint.route(EndpointCall(app, request, target, parameter: parameter, caller: caller))
@@ -57,18 +57,18 @@ struct APIRouter {
     private func unmatchedResponse(_ endpoints: [Endpoint]) -> HTTPResponse {
         if endpoints.isEmpty { return Responses.framework(404, "path \(path) was not found") }
         let allowed = endpoints.map(\.method).sorted(by: >).joined(separator: ",")
-        var answer = Responses.framework(
+        var response = Responses.framework(
             405, "method \(request.method) is not allowed, but [\(allowed)] are")
-        answer.headers.add("Allow", allowed)
-        return answer
+        response.headers.add("Allow", allowed)
+        return response
     }
 
     /// Adds the CORS and cache headers of API v2 to the route's response, and compresses it if possible.
     private func marked(_ route: WebRoute, _ handler: String, _ origin: CrossOrigin) -> WebRoute {
         let hasOrigin = request.headers["Origin"] != nil
         let isGzipWanted = request.method == "GET" && Compression.isWanted(request)
-        let action = route.action.mapAnswer { answer in
-            let marked = origin.mark(answer, hasOrigin: hasOrigin)
+        let action = route.action.mapResponse { response in
+            let marked = origin.mark(response, hasOrigin: hasOrigin)
             return isGzipWanted ? Compression.compress(marked) : marked
         }
         return WebRoute(action, handler: handler, isAPI: true, log: route.log)

@@ -18,8 +18,8 @@ struct BodyError: Error, Sendable, Equatable {
     /// - Parameter field: The path of the field in Go's error message, or nil if that message names no field.
     /// Source: Go encoding/json UnmarshalTypeError.
     init(found: JSONReader.Kind, at field: String? = nil, wanted: String) {
-        let place = field.map { "struct field \($0)" } ?? "value"
-        text = "json: cannot unmarshal \(found.rawValue) into Go \(place) of type \(wanted)"
+        let subject = field.map { "struct field \($0)" } ?? "value"
+        text = "json: cannot unmarshal \(found.rawValue) into Go \(subject) of type \(wanted)"
     }
 }
 
@@ -242,9 +242,9 @@ struct AlertsDecoder: ~Copyable {
         _ field: Field, _ body: Body, _ current: inout Current, into builder: inout AlertBatchBuilder
     ) throws(BodyError) {
         // Alertmanager decodes annotations into an anonymous struct, so its error message has no type name.
-        let place = field == .labels ? "Alert.labels" : ".annotations"
+        let path = field == .labels ? "Alert.labels" : ".annotations"
         guard body[at] == UInt8(ascii: "{") else {
-            let fault = BodyError(found: try skipValue(body), at: place, wanted: "models.LabelSet")
+            let fault = BodyError(found: try skipValue(body), at: path, wanted: "models.LabelSet")
             current.fault = current.fault ?? fault
             return
         }
@@ -258,7 +258,7 @@ struct AlertsDecoder: ~Copyable {
                 let found = try skipValue(body)
                 if found != .null, current.fault == nil {
                     current.fault = BodyError(
-                        found: found, at: "\(place).\(text(in: name))", wanted: "string")
+                        found: found, at: "\(path).\(text(in: name))", wanted: "string")
                 }
             }
             if field == .labels {

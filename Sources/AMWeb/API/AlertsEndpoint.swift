@@ -11,7 +11,7 @@ enum AlertsEndpoint {
             let (view, now) = (context.view, context.now.wall)
             let slots = view.select(query, at: now)
             return revalidation.respond(context, digest: view.digest(of: slots, at: now)) {
-                StreamedBody.answer(AlertList(view, slots, zone: zone, at: now))
+                StreamedBody.response(AlertList(view, slots, zone: zone, at: now))
             }
         }
     }

@@ -30,19 +30,19 @@ enum CrossOrigin: Sendable, Equatable {
 
     /// The response to a preflight request.
     func preflight(_ request: HTTPRequest) -> HTTPResponse {
-        var answer = Responses.empty(204)
-        answer.headers.add(
+        var response = Responses.empty(204)
+        response.headers.add(
             "Vary", "Origin, Access-Control-Request-Method, Access-Control-Request-Headers")
         let method = request.headers["Access-Control-Request-Method"] ?? ""
         let asked = request.headers.values("Access-Control-Request-Headers").joined(separator: ",")
         guard request.headers["Origin"] != nil, methods.contains(method), areHeadersAllowed(asked) else {
-            return answer
+            return response
         }
-        allow(&answer)
-        answer.headers.add("Access-Control-Allow-Methods", method)
-        if !asked.isEmpty { answer.headers.add("Access-Control-Allow-Headers", asked) }
-        if case .matched = self { answer.headers.add("Access-Control-Max-Age", "600") }
-        return answer
+        allow(&response)
+        response.headers.add("Access-Control-Allow-Methods", method)
+        if !asked.isEmpty { response.headers.add("Access-Control-Allow-Headers", asked) }
+        if case .matched = self { response.headers.add("Access-Control-Max-Age", "600") }
+        return response
     }
 
     /// Adds the headers that every response of the API has.

@@ -10,7 +10,7 @@ enum ExplainEndpoint {
         let query = try call.reader.alerts()
         return .read { [zone = call.options.localZone] context in
             let slots = context.view.select(query, at: context.now.wall)
-            return StreamedBody.answer(ExplanationList(context, slots, zone: zone))
+            return StreamedBody.response(ExplanationList(context, slots, zone: zone))
         }
     }
 }
@@ -84,7 +84,7 @@ extension ExplainEndpoint {
         out.map("labels", group.labels.labels.map { ($0.name, $0.value) })
         out.texts("mutedBy", group.mutedBy)
         out.text("receiver", group.receiver)
-        if let state = group.state { out.text("state", word(state)) }
+        if let state = group.state { out.text("state", name(state)) }
         if let participant = group.onCall { out.text("onCall", participant) }
         out.add(forecast, of: group, for: alert)
         out.objects(
@@ -122,15 +122,15 @@ extension ExplainEndpoint {
             out.object("failed", failed)
         }
         if let waiting = group.waiting.first(where: { $0.integration == id }) {
-            var place = JSONObject()
-            place.integer("position", Int64(waiting.position))
-            place.text("since", waiting.since.apiText())
-            out.object("place", place)
+            var queued = JSONObject()
+            queued.integer("position", Int64(waiting.position))
+            queued.text("since", waiting.since.apiText())
+            out.object("place", queued)
         }
         return out
     }
 
-    private static func word(_ state: GroupedAlertState) -> String {
+    private static func name(_ state: GroupedAlertState) -> String {
         switch state {
         case .unprocessed: "unprocessed"
         case .active: "active"

@@ -11,7 +11,7 @@ enum GroupsEndpoint {
             let (view, now) = (context.view, context.now.wall)
             let groups = view.groups(query, muted: muted, at: now)
             return revalidation.respond(context, digest: view.digest(of: groups, at: now)) {
-                StreamedBody.answer(GroupList(context, groups, query.receiver, zone: zone))
+                StreamedBody.response(GroupList(context, groups, query.receiver, zone: zone))
             }
         }
     }

@@ -14,7 +14,7 @@ enum HistoryEndpoint {
 
     static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
         guard let source = call.app.storage.history else {
-            return .answer(Responses.problem(503, "the history is off: --history.retention is 0"))
+            return .respond(Responses.problem(503, "the history is off: --history.retention is 0"))
         }
         let query = try Self.query(&call.reader)
         let isExport =
@@ -25,7 +25,7 @@ enum HistoryEndpoint {
             switch source(query) {
             case .failure(let failure): Responses.problem(503, Self.text(failure))
             case .success(let page) where isExport: Self.export(page, of: query, total: total, source)
-            case .success(let page): Self.answer(page)
+            case .success(let page): Self.response(page)
             }
         }
     }
@@ -73,7 +73,7 @@ enum HistoryEndpoint {
         return query
     }
 
-    private static func answer(_ page: HistoryPage) -> HTTPResponse {
+    private static func response(_ page: HistoryPage) -> HTTPResponse {
         var out = JSONObject()
         out.objects("records", page.records.map(\.json))
         if let next = page.next { out.text("cursor", next.description) }

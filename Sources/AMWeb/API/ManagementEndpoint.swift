@@ -5,7 +5,7 @@ internal import AMCore
 enum ManagementEndpoint {
     /// GET and HEAD /-/healthy.
     static func probe(_ call: inout EndpointCall) -> WebAction {
-        .answer(call.request.method == "HEAD" ? Responses.empty(200) : Responses.plain(200, "OK"))
+        .respond(call.request.method == "HEAD" ? Responses.empty(200) : Responses.plain(200, "OK"))
     }
 
     /// GET and HEAD /-/ready. It uses `decode`, whose view has no alerts and is available without waiting for
@@ -14,7 +14,7 @@ enum ManagementEndpoint {
         let (ready, isHead) = (probe(&call), call.request.method == "HEAD")
         return .decode { context in
             if context.view.hasClusterState { return ready }
-            return .answer(
+            return .respond(
                 isHead ? Responses.empty(503) : Responses.plain(503, "Waiting for the state of the cluster"))
         }
     }

@@ -6,7 +6,7 @@ internal import AMText
 enum PostAlerts {
     static func post(_ call: inout EndpointCall) -> WebAction {
         let (request, options) = (call.request, call.options)
-        if let rejection = RequestBody.problem(request, name: "alerts") { return .answer(rejection) }
+        if let rejection = RequestBody.problem(request, name: "alerts") { return .respond(rejection) }
         return .decode { context in Self.decodeAndSubmit(request.body, options, context) }
     }
 
@@ -19,24 +19,24 @@ enum PostAlerts {
         do throws(BodyError) {
             var decoder = AlertsDecoder()
             guard try decoder.decode(body.span, into: &builder) else {
-                return .answer(Responses.schema(.required(path: "alerts")))
+                return .respond(Responses.schema(.required(path: "alerts")))
             }
             problem = Self.problem(decoder, count: builder.count)
         } catch {
-            return .answer(RequestBody.unreadable("alerts", error))
+            return .respond(RequestBody.unreadable("alerts", error))
         }
         let count = builder.count
-        if let problem, count == 0 { return .answer(problem) }
+        if let problem, count == 0 { return .respond(problem) }
         let now = context.uncorrectedWall
         let offset = Int16(clamping: options.localZone.offset(at: now) / 60)
         let batch = builder.finish(
             now: now, localOffset: offset, resolveTimeout: context.view.settings.resolveTimeout)
-        let places = batch.errorPositions
+        let positions = batch.errorPositions
         return .input({ .alerts(batch, $0) }) { reply in
-            guard case .alerts = reply, !places.isEmpty else { return answer(reply) }
-            let refused = problem ?? answer(reply)
+            guard case .alerts = reply, !positions.isEmpty else { return response(reply) }
+            let refused = problem ?? response(reply)
             return count == 1
-                ? refused : Responses.warning(Self.rejectionSummary(places, of: count), beside: refused)
+                ? refused : Responses.warning(Self.rejectionSummary(positions, of: count), beside: refused)
         }
     }
 
@@ -44,9 +44,10 @@ enum PostAlerts {
     private static let maxListedPositions = 50
 
     /// Lists the positions of the rejected alerts, which Alertmanager's error messages do not include.
-    private static func rejectionSummary(_ places: [Int], of count: Int) -> String {
-        let named = places.prefix(maxListedPositions).map { String($0 + 1) }.joined(separator: ", ")
-        let rest = places.count > maxListedPositions ? " and \(places.count - maxListedPositions) more" : ""
+    private static func rejectionSummary(_ positions: [Int], of count: Int) -> String {
+        let named = positions.prefix(maxListedPositions).map { String($0 + 1) }.joined(separator: ", ")
+        let rest =
+            positions.count > maxListedPositions ? " and \(positions.count - maxListedPositions) more" : ""
         return "Refused of \(count) alerts: \(named)\(rest)"
     }
 
@@ -54,14 +55,14 @@ enum PostAlerts {
     private static func problem(_ decoder: borrowing AlertsDecoder, count: Int) -> HTTPResponse? {
         if let (index, fault) = decoder.valueError {
             // For a single alert, omit the position, so that the message equals Alertmanager's.
-            let place = count > 1 ? " (alert \(index + 1) of \(count))" : ""
-            return RequestBody.unreadable("alerts", BodyError(text: fault.text + place))
+            let suffix = count > 1 ? " (alert \(index + 1) of \(count))" : ""
+            return RequestBody.unreadable("alerts", BodyError(text: fault.text + suffix))
         }
         return decoder.schemaViolation.map(Responses.schema)
     }
 
     @Sendable
-    static func answer(_ reply: Reply) -> HTTPResponse {
+    static func response(_ reply: Reply) -> HTTPResponse {
         switch reply {
         case .alerts(let rejections) where !rejections.isEmpty:
             Responses.problem(400, rejections.joined(separator: "\n"))

@@ -86,27 +86,27 @@ extension SilenceDecoder {
     }
 
     private mutating func labels(_ reader: inout JSONReader) throws(BodyError) {
-        let place = "Silence.annotations"
+        let path = "Silence.annotations"
         if try Self.isNull(&reader) {
             annotations = nil
             return
         }
         var found = annotations ?? []
-        try Self.object(&reader, place, wanted: "models.LabelSet", foldsKeys: false) {
+        try Self.object(&reader, path, wanted: "models.LabelSet", foldsKeys: false) {
             (key, reader) throws(BodyError) in
-            found.append(Label(key, try Self.string(&reader, "\(place).\(key)") ?? ""))
+            found.append(Label(key, try Self.string(&reader, "\(path).\(key)") ?? ""))
         }
         annotations = found
     }
 
     private static func matchers(_ reader: inout JSONReader) throws(BodyError) -> [PostedMatcher]? {
-        let place = "Silence.matchers"
+        let path = "Silence.matchers"
         if try isNull(&reader) { return nil }
-        try expect(.array, &reader, place, wanted: "models.Matchers")
+        try expect(.array, &reader, path, wanted: "models.Matchers")
         var found: [PostedMatcher] = []
         try json { () throws(JSONError) in try reader.enter() }
         while try json({ () throws(JSONError) in try reader.element(first: found.isEmpty) }) {
-            let own = "\(place).\(found.count)"
+            let own = "\(path).\(found.count)"
             if try isNull(&reader) { throw BodyError(found: .null, at: own, wanted: "models.Matcher") }
             found.append(try matcher(&reader, own))
         }
@@ -114,15 +114,15 @@ extension SilenceDecoder {
     }
 
     private static func matcher(
-        _ reader: inout JSONReader, _ place: String
+        _ reader: inout JSONReader, _ path: String
     ) throws(BodyError) -> PostedMatcher {
         var found = PostedMatcher()
-        try object(&reader, place, wanted: "models.Matcher") { (key, reader) throws(BodyError) in
+        try object(&reader, path, wanted: "models.Matcher") { (key, reader) throws(BodyError) in
             switch key {
-            case "name": found.name = try string(&reader, place + ".name")
-            case "value": found.value = try string(&reader, place + ".value")
-            case "isregex": found.isRegex = try bool(&reader, place + ".isRegex")
-            case "isequal": found.isEqual = try bool(&reader, place + ".isEqual") ?? true
+            case "name": found.name = try string(&reader, path + ".name")
+            case "value": found.value = try string(&reader, path + ".value")
+            case "isregex": found.isRegex = try bool(&reader, path + ".isRegex")
+            case "isequal": found.isEqual = try bool(&reader, path + ".isEqual") ?? true
             default: try json { () throws(JSONError) in try reader.skip() }
             }
         }
@@ -130,7 +130,7 @@ extension SilenceDecoder {
     }
 }
 
-// Values. `place` is the path of the field in Go's error message, or nil if that message names no field.
+// Values. `path` names the field in Go's error message, or nil if that message names no field.
 extension SilenceDecoder {
     private static func json<Value>(_ read: () throws(JSONError) -> Value) throws(BodyError) -> Value {
         do throws(JSONError) {
@@ -142,14 +142,14 @@ extension SilenceDecoder {
 
     /// Rejects a value of another kind.
     private static func expect(
-        _ kind: JSONReader.Kind, _ reader: inout JSONReader, _ place: @autoclosure () -> String?,
+        _ kind: JSONReader.Kind, _ reader: inout JSONReader, _ path: @autoclosure () -> String?,
         wanted: String
     ) throws(BodyError) {
         let found = try json { () throws(JSONError) in try reader.kind() }
         if found == kind { return }
         // If the value is invalid JSON, throw the syntax error instead.
         try json { () throws(JSONError) in try reader.skip() }
-        throw BodyError(found: found, at: place(), wanted: wanted)
+        throw BodyError(found: found, at: path(), wanted: wanted)
     }
 
     /// Reads a null, if there is one.
@@ -161,11 +161,11 @@ extension SilenceDecoder {
 
     /// Calls `member` for each key; for null it does nothing. `foldsKeys` converts the keys to lower case.
     private static func object(
-        _ reader: inout JSONReader, _ place: String?, wanted: String, foldsKeys: Bool = true,
+        _ reader: inout JSONReader, _ path: String?, wanted: String, foldsKeys: Bool = true,
         _ member: (String, inout JSONReader) throws(BodyError) -> Void
     ) throws(BodyError) {
         if try isNull(&reader) { return }
-        try expect(.object, &reader, place, wanted: wanted)
+        try expect(.object, &reader, path, wanted: wanted)
         try json { () throws(JSONError) in try reader.enter() }
         var isFirst = true
         while let slice = try json({ () throws(JSONError) in try reader.key(first: isFirst) }) {
@@ -176,18 +176,18 @@ extension SilenceDecoder {
     }
 
     private static func string(
-        _ reader: inout JSONReader, _ place: @autoclosure () -> String?
+        _ reader: inout JSONReader, _ path: @autoclosure () -> String?
     ) throws(BodyError) -> String? {
         if try isNull(&reader) { return nil }
-        try expect(.string, &reader, place(), wanted: "string")
+        try expect(.string, &reader, path(), wanted: "string")
         return reader.text(try json { () throws(JSONError) in try reader.string() })
     }
 
     private static func bool(
-        _ reader: inout JSONReader, _ place: @autoclosure () -> String?
+        _ reader: inout JSONReader, _ path: @autoclosure () -> String?
     ) throws(BodyError) -> Bool? {
         if try isNull(&reader) { return nil }
-        try expect(.bool, &reader, place(), wanted: "bool")
+        try expect(.bool, &reader, path(), wanted: "bool")
         return try json { () throws(JSONError) in try reader.bool() }
     }
 

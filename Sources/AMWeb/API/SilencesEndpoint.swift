@@ -31,7 +31,7 @@ enum SilencesEndpoint {
                 let ignored =
                     overrides == .marked
                     ? IgnoredOverrides(in: context.view, at: context.now.wall).causes : [:]
-                return StreamedBody.answer(
+                return StreamedBody.response(
                     SilenceList(found, ignored: ignored, at: context.now.wall, warns: warns))
             }
         }
@@ -40,7 +40,7 @@ enum SilencesEndpoint {
     /// GET /silence/{id}.
     static func get(_ call: inout EndpointCall) -> WebAction {
         let id = call.parameter
-        guard UUIDText.isValid(id) else { return .answer(invalid(id: id)) }
+        guard UUIDText.isValid(id) else { return .respond(invalid(id: id)) }
         return .read { context in
             guard let silence = context.view.silence(id: id) else { return Responses.empty(404) }
             if silence.matcherSets.count > 1 { return tooManySets(silence) }
@@ -54,7 +54,7 @@ enum SilencesEndpoint {
     /// DELETE /silence/{id}.
     static func delete(_ call: inout EndpointCall) -> WebAction {
         let (id, caller) = (call.parameter, call.caller)
-        guard UUIDText.isValid(id) else { return .answer(invalid(id: id)) }
+        guard UUIDText.isValid(id) else { return .respond(invalid(id: id)) }
         return .input({ .expireSilence(id: id, $0, user: caller.name, permission: caller.silences) }) {
             reply in
             switch reply {
@@ -71,32 +71,32 @@ enum SilencesEndpoint {
     /// POST /silences. The caller's `author`, if there is one, replaces the posted `createdBy`.
     static func post(_ call: inout EndpointCall) -> WebAction {
         let (request, caller) = (call.request, call.caller)
-        if let rejection = RequestBody.problem(request, name: "silence") { return .answer(rejection) }
+        if let rejection = RequestBody.problem(request, name: "silence") { return .respond(rejection) }
         return .decode { context in
             do throws(BodyError) {
                 switch try SilenceDecoder.decode(request.body) {
-                case .refused(let fault): return .answer(Responses.schema(fault))
+                case .refused(let fault): return .respond(Responses.schema(fault))
                 case .draft(var draft):
                     draft.createdBy = caller.author ?? draft.createdBy
                     draft.user = caller.name
                     draft.permission = caller.silences
                     draft.warning = draft.contradiction
                     if let text = draft.requestError(now: context.now.wall) {
-                        return .answer(Responses.problem(400, text))
+                        return .respond(Responses.problem(400, text))
                     }
                     // Clients in Go and C# send the year 1 if `startsAt` is not set.
                     if draft.startsAt.isZero { draft.startsAt = context.now.wall }
                     return submit(draft)
                 }
             } catch {
-                return .answer(RequestBody.unreadable("silence", error))
+                return .respond(RequestBody.unreadable("silence", error))
             }
         }
     }
 
     private static func submit(_ draft: SilenceDraft) -> WebAction {
         guard draft.annotations[SilenceAnnotation.override] != nil else {
-            return .input({ .setSilence(draft, $0) }) { answer($0, warning: draft.warning) }
+            return .input({ .setSilence(draft, $0) }) { response($0, warning: draft.warning) }
         }
         // This silence is an on-call override, and its warning depends on the other overrides. The view that
         // `decode` provides lacks them, so use `inspect` to get a complete view.
@@ -105,20 +105,20 @@ enum SilencesEndpoint {
             let warnings =
                 (try? OverridePreview(draft, in: context.view, at: context.now.wall))?.warnings ?? []
             let warning = warnings.isEmpty ? nil : warnings.joined(separator: " ")
-            return .input({ .setSilence(draft, $0) }) { answer($0, warning: warning) }
+            return .input({ .setSilence(draft, $0) }) { response($0, warning: warning) }
         }
     }
 
     /// - Parameter warning: Sent in the `Warning` header of a successful response.
-    private static func answer(_ reply: Reply, warning: String?) -> HTTPResponse {
+    private static func response(_ reply: Reply, warning: String?) -> HTTPResponse {
         switch reply {
         case .silence(let id):
             var body = Array("{".utf8)
             JSONText.append("silenceID", id, isFirst: true, to: &body)
             body.append(contentsOf: "}\n".utf8)
-            let answer = Responses.json(200, body)
-            return warning.map { Responses.warning($0, beside: answer) } ?? answer
-        case .inMemory(let id, let failure): return answer(.silence(id: id), warning: notKept(failure))
+            let response = Responses.json(200, body)
+            return warning.map { Responses.warning($0, beside: response) } ?? response
+        case .inMemory(let id, let failure): return response(.silence(id: id), warning: notKept(failure))
         case .notFound: return Responses.problem(404, "silence not found")
         case .refused(let text): return Responses.problem(400, text)
         case .forbidden(let text): return Responses.problem(403, text)

@@ -32,15 +32,17 @@ package struct RejectedPosts: Sendable {
 
     /// Records a rejection.
     /// - Returns: A log line, or nil if one was logged within `logInterval`.
-    package mutating func note(_ request: HTTPRequest, rejectedWith answer: HTTPResponse, at now: SteadyTime)
+    package mutating func note(
+        _ request: HTTPRequest, rejectedWith response: HTTPResponse, at now: SteadyTime
+    )
         -> LogLine?
     {
         let rejection = Rejection(
-            at: now, sender: (try? HostPort(request.remote))?.host ?? request.remote, status: answer.status,
-            reason: Self.reason(in: answer))
+            at: now, sender: (try? HostPort(request.remote))?.host ?? request.remote, status: response.status,
+            reason: Self.reason(in: response))
         recent = warnings(at: now).isEmpty ? 1 : recent + 1
         last = rejection
-        counts[answer.status, default: 0] += 1
+        counts[response.status, default: 0] += 1
         if let loggedAt, now < loggedAt + Self.logInterval { return nil }
         loggedAt = now
         return LogLine(
@@ -60,8 +62,8 @@ package struct RejectedPosts: Sendable {
         ]
     }
 
-    private static func reason(in answer: HTTPResponse) -> String {
-        guard case .bytes(let body) = answer.body else { return "" }
+    private static func reason(in response: HTTPResponse) -> String {
+        guard case .bytes(let body) = response.body else { return "" }
         let text = (try? JSONValue(parsing: body))?.string ?? String(decoding: body, as: UTF8.self)
         return Truncate.runes(text.trimmingWhiteSpace(), maxReasonLength).text
     }

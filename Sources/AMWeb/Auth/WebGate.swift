@@ -113,9 +113,9 @@ package struct WebGate: Sendable {
     }
 
     private func deny(_ status: Int, _ text: String, _ origin: CrossOrigin) -> Decision {
-        var answer = origin.mark(Responses.problem(status, text), hasOrigin: true)
-        if status == 401 { answer.headers.add("WWW-Authenticate", "Basic") }
-        return .denied(security.marked(answer))
+        var response = origin.mark(Responses.problem(status, text), hasOrigin: true)
+        if status == 401 { response.headers.add("WWW-Authenticate", "Basic") }
+        return .denied(security.marked(response))
     }
 
     // Authentication.

@@ -57,9 +57,9 @@ package struct WebSecurity: Sendable, Equatable {
     }
 
     var unauthorized: HTTPResponse {
-        var answer = Responses.error(401, "Unauthorized")
-        answer.headers.add("WWW-Authenticate", "Basic")
-        return marked(answer)
+        var response = Responses.error(401, "Unauthorized")
+        response.headers.add("WWW-Authenticate", "Basic")
+        return marked(response)
     }
 
     /// Adds the configured headers to a response. Existing headers stay, except the default

@@ -23,7 +23,7 @@ enum InboundEndpoint {
         return .decode { context in
             guard let target, !target.hasWrongSignature(context) else {
                 let text = "the signature of this URL is wrong; amtool inbound url prints the current one"
-                return .answer(Responses.problem(403, text))
+                return .respond(Responses.problem(403, text))
             }
             return .convert { convertAndSubmit(request, for: target.name, $0) }
         }
@@ -34,15 +34,15 @@ enum InboundEndpoint {
         let (name, base) = (call.query.last("name") ?? "", call.options.ackBaseURL)
         return .decode { context in
             guard context.configuration.inboundWebhooks[name] != nil else {
-                return .answer(Responses.problem(404, unknown(name)))
+                return .respond(Responses.problem(404, unknown(name)))
             }
             guard let keys = context.view.settings.ackKeys else {
-                return .answer(
+                return .respond(
                     Responses.problem(404, "a signed URL needs the server's flag --web.ack-key-file"))
             }
             var out = JSONObject()
             out.text("url", base + signedPath + InboundToken(signing: name, with: keys).text)
-            return .answer(Responses.json(200, out.body()))
+            return .respond(Responses.json(200, out.body()))
         }
     }
 
@@ -50,14 +50,14 @@ enum InboundEndpoint {
         -> WebAction
     {
         guard let webhook = context.configuration.inboundWebhooks[name] else {
-            return .answer(Responses.problem(404, unknown(name)))
+            return .respond(Responses.problem(404, unknown(name)))
         }
         let (query, now) = (RequestTarget(request.target)?.query ?? "", context.uncorrectedWall)
         do throws(InboundFault) {
             let batch = AlertBatch(try webhook.post(from: request.body, query: query, at: now), now: now)
-            return .input({ .alerts(batch, $0) }, answer: PostAlerts.answer)
+            return .input({ .alerts(batch, $0) }, makeResponse: PostAlerts.response)
         } catch {
-            return .answer(Responses.problem(400, error.text))
+            return .respond(Responses.problem(400, error.text))
         }
     }
 

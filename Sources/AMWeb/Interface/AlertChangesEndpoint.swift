@@ -13,11 +13,11 @@ enum AlertChangesEndpoint {
             let until = call.query.last("until").flatMap(live.number),
             let prepared = live.preparedChanges(since: since, until: until)
         {
-            return .answer(prepared.compressed)
+            return .respond(prepared.compressed)
         }
         return .read { context in
             let (revision, changes) = live.changes(since: since, context)
-            return StreamedBody.answer(
+            return StreamedBody.response(
                 RoutedAlertList(changes, matching: query, revision: live.text(revision), context, options))
         }
     }

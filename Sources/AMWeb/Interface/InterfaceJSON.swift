@@ -53,7 +53,7 @@ struct ObjectList: ResponseWriter {
         self.object = { object(elements[$0]) }
     }
 
-    var response: HTTPResponse { StreamedBody.answer(self) }
+    var response: HTTPResponse { StreamedBody.response(self) }
 
     mutating func append(to out: inout [UInt8]) -> Bool {
         out.append(UInt8(ascii: next == 0 ? "[" : ","))
@@ -86,7 +86,8 @@ struct PostedObject {
         _ request: HTTPRequest, name: String,
         _ respond: @escaping @Sendable (PostedObject, ResponseContext) throws(APIError) -> HTTPResponse
     ) -> WebAction {
-        act(on: request, name: name) { (body, context) throws(APIError) in .answer(try respond(body, context))
+        act(on: request, name: name) { (body, context) throws(APIError) in
+            .respond(try respond(body, context))
         }
     }
 
@@ -95,12 +96,12 @@ struct PostedObject {
         on request: HTTPRequest, name: String,
         _ respond: @escaping @Sendable (PostedObject, ResponseContext) throws(APIError) -> WebAction
     ) -> WebAction {
-        if let rejection = problem(request, name: name) { return .answer(rejection) }
+        if let rejection = problem(request, name: name) { return .respond(rejection) }
         return .inspect { context in
             do throws(APIError) {
                 return try respond(try PostedObject(try parse(request.body)), context)
             } catch {
-                return .answer(Responses.problem(400, error.text))
+                return .respond(Responses.problem(400, error.text))
             }
         }
     }

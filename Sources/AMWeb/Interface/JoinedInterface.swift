@@ -11,10 +11,10 @@ struct JoinedInterface: Sendable {
     private static let otherScript = "js/other-pages.js"
 
     let page: InterfaceFile
-    /// By path below `folder`.
+    /// By path below `directory`.
     let files: [String: InterfaceFile]
     /// `assets/DIGEST/`. The digest changes with the files, so browsers may cache them forever.
-    let folder: String
+    let directory: String
 
     private init() {
         let page = InterfaceFile.lines(of: "index.html")
@@ -29,16 +29,16 @@ struct JoinedInterface: Sendable {
         ]
         var digest = ContentDigest()
         for (_, file) in files.sorted(by: { $0.key < $1.key }) { digest.add(file.digest.value) }
-        let folder = "assets/\(String(digest.value, radix: 16))/"
-        self.folder = folder
+        let directory = "assets/\(String(digest.value, radix: 16))/"
+        self.directory = directory
         self.page = InterfaceFile(
             "html",
             lines: page.compactMap { line in
                 if line.hasPrefix("<script ") {
-                    return "<script type=\"module\" src=\"\(folder)\(Self.firstScript)\"></script>"
+                    return "<script type=\"module\" src=\"\(directory)\(Self.firstScript)\"></script>"
                 }
                 if line == links.first {
-                    return "<link rel=\"stylesheet\" href=\"\(folder)\(Self.stylesPath)\">"
+                    return "<link rel=\"stylesheet\" href=\"\(directory)\(Self.stylesPath)\">"
                 }
                 return links.contains(line) ? nil : line
             })

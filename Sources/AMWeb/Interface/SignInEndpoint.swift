@@ -9,10 +9,10 @@ enum SignInEndpoint {
         // If the user is signed in, redirect to the web interface. The browser keeps the `#…` part of the
         // URL, so the user returns to the same screen. The location is relative, so it also works behind a
         // proxy.
-        guard call.caller.isAnonymous else { return .answer(Responses.redirect(302, to: "./", "GET")) }
-        var answer = Responses.problem(
+        guard call.caller.isAnonymous else { return .respond(Responses.redirect(302, to: "./", "GET")) }
+        var response = Responses.problem(
             401, "you are not signed in: this request has no password, no token and no user from a proxy")
-        answer.headers.add("WWW-Authenticate", "Basic")
-        return .answer(answer)
+        response.headers.add("WWW-Authenticate", "Basic")
+        return .respond(response)
     }
 }

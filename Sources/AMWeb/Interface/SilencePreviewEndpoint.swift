@@ -32,7 +32,7 @@ struct SilencePreviewEndpoint {
             addLabels(view.labelCounts(of: slots), of: slots.count, severityLabel, to: &out)
             out.texts("sameAs", silences(with: matchers, context).map(\.id))
             out.textIfAny("warning", SilenceContradiction.warning(about: matchers) ?? "")
-            return StreamedBody.answer(
+            return StreamedBody.response(
                 RoutedAlertList(Array(slots.prefix(limit)), after: out, context, options))
         }
     }

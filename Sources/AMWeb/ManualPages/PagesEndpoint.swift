@@ -16,7 +16,7 @@ enum PagesEndpoint {
         return .inspect { context in
             withRoute(to: target, pageID: caller.pageSender(naming: nil).pageID(forRequest: ""), context) {
                 route in
-                .answer(Responses.json(200, PageWriter(context, for: caller).preview(route).body()))
+                .respond(Responses.json(200, PageWriter(context, for: caller).preview(route).body()))
             }
         }
     }
@@ -79,11 +79,11 @@ enum PagesEndpoint {
             throw APIError(text: "createdBy is required without a login")
         }
         return .inspect { context in
-            guard let page = pages(context).first(where: { $0.id == id }) else { return .answer(notFound) }
+            guard let page = pages(context).first(where: { $0.id == id }) else { return .respond(notFound) }
             guard caller.mayResolve(page, context.view) else {
                 let text =
                     "you may resolve only a page that you sent while signed in, or one that you may acknowledge"
-                return .answer(Responses.problem(403, text))
+                return .respond(Responses.problem(403, text))
             }
             let resolution = Resolution(of: [page.alert], by: caller.senderName(naming: given))
             return .input({ .resolve(resolution, $0) }) { $0 == .done ? Responses.empty(200) : notFound }
@@ -104,8 +104,8 @@ enum PagesEndpoint {
         let (annotations, link) = known.alert.annotationsAndURL
         guard annotations["summary"] == posted.summary, link == posted.link,
             context.view.labels.value(of: ManualPage.targetLabel, in: known.alert.labels) == posted.target
-        else { return .answer(Responses.problem(409, "this requestID was used for a different page")) }
-        return .answer(Responses.json(200, writer.status(known).body()))
+        else { return .respond(Responses.problem(409, "this requestID was used for a different page")) }
+        return .respond(Responses.json(200, writer.status(known).body()))
     }
 
     /// Says why a name is not a target of pages.
@@ -128,12 +128,12 @@ enum PagesEndpoint {
         to target: String, pageID: String, _ context: ResponseContext, _ act: (PageRoute) -> WebAction
     ) -> WebAction {
         guard context.view.routes.implicit.hasTarget(target) else {
-            return .answer(rejection(of: target, context.view.settings))
+            return .respond(rejection(of: target, context.view.settings))
         }
         do throws(PageRoute.Unreachable) {
             return act(try PageRoute(to: target, pageID: pageID, in: context.view, at: context.now.wall))
         } catch {
-            return .answer(Responses.problem(409, error.text))
+            return .respond(Responses.problem(409, error.text))
         }
     }
 }

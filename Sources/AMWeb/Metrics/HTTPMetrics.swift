@@ -29,7 +29,7 @@ package struct HTTPMetrics: Sendable {
     package init() {}
 
     /// One request with its response.
-    package struct AnsweredRequest: Sendable {
+    package struct CompletedRequest: Sendable {
         /// The method as sent.
         package var method: String
         package var status: Int
@@ -47,7 +47,7 @@ package struct HTTPMetrics: Sendable {
         }
     }
 
-    package mutating func record(_ route: WebRoute, _ request: AnsweredRequest) {
+    package mutating func record(_ route: WebRoute, _ request: CompletedRequest) {
         guard let handler = route.handler, route.isAPI || !request.wasRejected else { return }
         let lower = request.method.lowercased()
         let method = Self.methods.contains(lower) ? lower : "unknown"

@@ -34,13 +34,13 @@ struct AckEndpoint {
     }
 
     private func verify(_ context: ResponseContext, isPressed: Bool) -> WebAction {
-        if token == ButtonPress.testToken { return .answer(AckPage.notice(200, .tested)) }
+        if token == ButtonPress.testToken { return .respond(AckPage.notice(200, .tested)) }
         guard !options.interface.isReadOnly, let link = context.view.settings.ackKeys?.link(from: token)
         else {
-            return .answer(AckPage.notice(403, .invalid(.link)))
+            return .respond(AckPage.notice(403, .invalid(.link)))
         }
         guard context.now.wall <= link.sentAt + AckLink.lifetime else {
-            return .answer(AckPage.notice(410, .expired(.link)))
+            return .respond(AckPage.notice(410, .expired(.link)))
         }
         return .inspect { context in
             let now = context.now.wall
@@ -48,10 +48,10 @@ struct AckEndpoint {
                 LinkedAlerts(link, in: context.view, at: now), in: context.view, at: now,
                 externalURL: options.externalURL)
             if let absence = page.linked.absence {
-                return .answer(page.noAlertsPage(absence, isPressed: isPressed))
+                return .respond(page.noAlertsPage(absence, isPressed: isPressed))
             }
             guard isPressed else {
-                return .answer(resolving.map(page.resolveConfirmationPage) ?? page.formPage())
+                return .respond(resolving.map(page.resolveConfirmationPage) ?? page.formPage())
             }
             do throws(APIError) {
                 let form = try form()
@@ -67,7 +67,7 @@ struct AckEndpoint {
                 default: throw APIError(text: "the action is not known")
                 }
             } catch {
-                return .answer(page.formPage(400, problem: error.text))
+                return .respond(page.formPage(400, problem: error.text))
             }
         }
     }
@@ -81,7 +81,7 @@ struct AckEndpoint {
         let request = EscalationRequest(
             page.linked, by: author, seenAt: seenAt, in: view, at: page.now)
         if let obstacle = request.obstacle {
-            return .answer(page.formPage(409, problem: obstacle.rawValue, outcome: "Not escalated"))
+            return .respond(page.formPage(409, problem: obstacle.rawValue, outcome: "Not escalated"))
         }
         return request.submit { failure in
             failure.map { page.formPage(503, problem: $0, outcome: "Not escalated") }

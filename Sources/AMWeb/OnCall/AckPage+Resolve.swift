@@ -36,7 +36,7 @@ extension AckPage {
                 chosen.isEmpty
                 ? "These alerts have ended, or their sender would post them again"
                 : "These are too many alerts"
-            return .answer(
+            return .respond(
                 Self.notice(409, "Not resolved", cause + ". Acknowledge or silence what still fires."))
         }
         let others = linked.labelSets.count - chosen.count + linked.newerCount

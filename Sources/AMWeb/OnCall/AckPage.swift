@@ -71,8 +71,8 @@ struct AckPage {
         return Self.response(409, title, failure + body)
     }
 
-    static func notice(_ status: Int, _ words: AckNotice) -> HTTPResponse {
-        notice(status, words.title, words.advice)
+    static func notice(_ status: Int, _ content: AckNotice) -> HTTPResponse {
+        notice(status, content.title, content.advice)
     }
 
     static func notice(_ status: Int, _ title: String, _ advice: String) -> HTTPResponse {
@@ -90,7 +90,7 @@ struct AckPage {
         return """
             <header><p class="state"><i\(isAcknowledged ? " class=\"held\"" : "") aria-hidden="true">!</i>
             <b class="bad">\(count) \(count == 1 ? "alert" : "alerts") \(state)</b>
-            for \(AckNotice.words(now - (linked.since ?? now))) \(alerts.severity)</p>
+            for \(AckNotice.written(now - (linked.since ?? now))) \(alerts.severity)</p>
             <h1>\(Self.text(title))</h1>\(alerts.summary)</header>
             \(noticeHTML)\(form(author, isAcknowledged: isAcknowledged))\(newer)\(chips)\(alerts.details)
             """
@@ -114,7 +114,7 @@ struct AckPage {
         let choices = [GoDuration.minutes(30), .hours(1), .hours(4), .hours(12)].map { duration in
             """
             <label><input type="radio" name="duration" value="\(duration.prometheusText)"\
-            \(duration == .hours(1) ? " checked" : "")><span>\(AckNotice.words(duration))</span></label>
+            \(duration == .hours(1) ? " checked" : "")><span>\(AckNotice.written(duration))</span></label>
             """
         }
         let escalate = """

@@ -51,13 +51,13 @@ struct AckPageAlerts {
         let all = page.kindsSplitIntoNewAndKnown
         let named = all.prefix(Self.limits.counted - (all.count > Self.limits.counted ? 1 : 0))
         let lines = named.map { kind in
-            let short = AlertPlaces(of: kind, among: all, pageLabels: pageLabels)
+            let short = AlertLocation(of: kind, among: all, pageLabels: pageLabels)
             // The line normally has only the main labels that say where the alerts fire. If it is the only
             // line, there is space for the remaining labels too. Otherwise they appear only below the form.
             let targets = Set(
                 kind.alerts.prefix { $0.labels.isManualPage }.compactMap { $0.labels[ManualPage.targetLabel] }
             )
-            let places =
+            let location =
                 targets.isEmpty
                 ? short.showing(all.count == 1 ? short.furtherLabels : []).phrase
                 : "for " + targets.sorted().joined(separator: ", ")
@@ -66,7 +66,7 @@ struct AckPageAlerts {
             let what =
                 page.hasOneTitle
                 ? "<b>\(kind.alerts.count)</b> \(state)" : title(kind) + (marksNews ? ", new" : "")
-            let parts = [all.count == 1 ? "" : what, AckPage.text(places)].filter { !$0.isEmpty }
+            let parts = [all.count == 1 ? "" : what, AckPage.text(location)].filter { !$0.isEmpty }
             return "<p>\(parts.joined(separator: ": "))</p>"
         }
         return headline + "<div class=\"counts\">"

@@ -15,14 +15,14 @@ enum CalendarEndpoint {
         return .decode { context in
             let settings = context.view.settings
             guard let keys = settings.ackKeys else {
-                return .answer(
+                return .respond(
                     Responses.problem(404, "the URL of a calendar needs the server's flag --web.ack-key-file")
                 )
             }
-            if let text = filter.unknownName(in: settings) { return .answer(Responses.problem(404, text)) }
+            if let text = filter.unknownName(in: settings) { return .respond(Responses.problem(404, text)) }
             var out = JSONObject()
             out.text("url", url(of: filter, base: base, keys))
-            return .answer(Responses.json(200, out.body()))
+            return .respond(Responses.json(200, out.body()))
         }
     }
 
@@ -37,8 +37,8 @@ enum CalendarEndpoint {
             guard name.hasSuffix(suffix),
                 let filter = context.view.settings.ackKeys?.shiftFilter(
                     from: String(name.dropLast(suffix.count)))
-            else { return .answer(Responses.problem(403, "the signature of this calendar's URL is wrong")) }
-            return calendar(filter).mapAnswer { response in
+            else { return .respond(Responses.problem(403, "the signature of this calendar's URL is wrong")) }
+            return calendar(filter).mapResponse { response in
                 var response = response
                 response.headers.add("Cache-Control", "no-store")
                 return response

@@ -23,15 +23,15 @@ enum CallEndpoint {
             guard
                 press.token == ButtonPress.testToken
                     || context.view.settings.ackKeys?.link(from: press.token) != nil
-            else { return .answer(say(AckNotice.invalid(.call).text, status: 403)) }
-            if options.interface.isReadOnly { return .answer(say(readOnly)) }
+            else { return .respond(say(AckNotice.invalid(.call).text, status: 403)) }
+            if options.interface.isReadOnly { return .respond(say(readOnly)) }
             let retryURL = AckLink.callURL(base: options.ackBaseURL, token: press.token)
-            guard let key else { return .answer(say(CallKey.prompt(), thenAsk: retryURL)) }
+            guard let key else { return .respond(say(CallKey.prompt(), thenAsk: retryURL)) }
             return .inspect { context in
                 guard key == .acknowledge else { return escalate(press, context, retryURL) }
                 let sizeLimit = options.interface.maxSilenceBytes
                 switch press.decide(in: context.view, at: context.now.wall, sizeLimit: sizeLimit) {
-                case .answer(let result): return .answer(say(result.notice.text))
+                case .respond(let result): return .respond(say(result.notice.text))
                 case .submit(let draft):
                     return .input({ .setSilence(draft, $0) }) { speak(PressResult($0, to: draft), retryURL) }
                 }
@@ -47,14 +47,14 @@ enum CallEndpoint {
         do throws(PressResult) {
             linked = try press.alerts(in: view, at: now)
         } catch {
-            return .answer(say(error.notice.text))
+            return .respond(say(error.notice.text))
         }
         let request = EscalationRequest(
             linked, by: linked.receiver, seenAt: CallKey.nextStepCutoff(ofCallAt: linked.link.sentAt),
             in: view,
             at: now)
         guard request.obstacle == nil else {
-            return .answer(say("\(request.notice.text) \(CallKey.prompt())", thenAsk: retryURL))
+            return .respond(say("\(request.notice.text) \(CallKey.prompt())", thenAsk: retryURL))
         }
         let prompt = CallKey.prompt(escalatingTo: request.receivers)
         return request.submit { failure in
@@ -73,11 +73,11 @@ enum CallEndpoint {
     /// - Parameter action: The URL that receives the next key press, or nil to end the call.
     private static func say(_ text: String, thenAsk action: String? = nil, status: Int = 200) -> HTTPResponse
     {
-        var answer = TwiML(saying: text)
-        answer.action = action
+        var twiML = TwiML(saying: text)
+        twiML.action = action
         let headers = HTTPFields([
             .init("Content-Type", TwiML.contentType), .init("Cache-Control", "no-store"),
         ])
-        return HTTPResponse(status: status, headers: headers, body: .bytes(Array(answer.xml.utf8)))
+        return HTTPResponse(status: status, headers: headers, body: .bytes(Array(twiML.xml.utf8)))
     }
 }

@@ -24,7 +24,7 @@ struct EscalateEndpoint {
                 var out = JSONObject()
                 out.text("shownAt", context.now.wall.rfc3339Nano())
                 out.objects("groups", request.outcomes.map(object))
-                return .answer(Responses.json(200, out.body()))
+                return .respond(Responses.json(200, out.body()))
             }
         }
     }
@@ -57,12 +57,12 @@ struct EscalateEndpoint {
         for alert in slots.compactMap({ view.alerts[$0] }) {
             let labels = view.labels.set(alert.labels)
             if !permission.covers(labels), let text = caller.silences.rejection(ofEscalating: labels) {
-                return .answer(Responses.problem(403, text))
+                return .respond(Responses.problem(403, text))
             }
         }
         let request = EscalationRequest(
             view.slotsByGroup(slots), by: author, seenAt: seenAt, in: view, at: now)
-        return request.obstacle.map { .answer(Responses.problem(409, $0.rawValue)) } ?? act(request)
+        return request.obstacle.map { .respond(Responses.problem(409, $0.rawValue)) } ?? act(request)
     }
 
     private static func object(_ outcome: EscalationRequest.Outcome) -> JSONObject {
@@ -77,10 +77,10 @@ struct EscalateEndpoint {
 
 extension EscalationRequest {
     /// Submits the request to the engine.
-    /// - Parameter answer: Makes the response from the error message, which is nil on success.
-    func submit(answer: @escaping @Sendable (String?) -> HTTPResponse) -> WebAction {
+    /// - Parameter makeResponse: Makes the response from the error message, which is nil on success.
+    func submit(makeResponse: @escaping @Sendable (String?) -> HTTPResponse) -> WebAction {
         .input({ .escalate(self, $0) }) { reply in
-            if case .unavailable(let text) = reply { answer(text) } else { answer(nil) }
+            if case .unavailable(let text) = reply { makeResponse(text) } else { makeResponse(nil) }
         }
     }
 }

@@ -22,12 +22,12 @@ enum OnCallEndpoint {
             let last = end ?? first
             if let text = Schedule.rangeError(from: first, to: last) { return Responses.problem(400, text) }
             let past = RecordedShifts(in: first...last, history, at: context.now.wall)
-            return answer(filter, first...last, past, permission, context)
+            return response(filter, first...last, past, permission, context)
         }
     }
 
     /// - Parameter past: The recorded shifts, or nil if the range does not begin in the past.
-    private static func answer(
+    private static func response(
         _ filter: ShiftFilter, _ range: ClosedRange<Timestamp>, _ past: RecordedShifts?,
         _ permission: SilencePermission, _ context: ResponseContext
     ) -> HTTPResponse {

@@ -11,12 +11,12 @@ enum ResolveEndpoint {
 
     static func post(_ call: inout EndpointCall) -> WebAction {
         let (request, caller) = (call.request, call.caller)
-        if let rejection = PostedObject.problem(request, name: "fingerprints") { return .answer(rejection) }
+        if let rejection = PostedObject.problem(request, name: "fingerprints") { return .respond(rejection) }
         return .inspect { context in
             do throws(APIError) {
                 return try resolve(try PostedObject(try PostedObject.parse(request.body)), caller, context)
             } catch {
-                return .answer(Responses.problem(400, error.text))
+                return .respond(Responses.problem(400, error.text))
             }
         }
     }
@@ -43,7 +43,7 @@ enum ResolveEndpoint {
             ownPages.contains(alert.fingerprint) || permission.covers(view.labels.set(alert.labels))
         }
         if let foreign = firing.first(where: { !isAllowed($0) }) {
-            return .answer(
+            return .respond(
                 Responses.problem(
                     403, "your silence permission does not cover the alert \(foreign.fingerprint)"))
         }
@@ -58,9 +58,9 @@ enum ResolveEndpoint {
         out.texts("repeated", firing.filter { !isAccepted($0) }.map(\.fingerprint.description))
         let mayRepeat = accepted.filter { !resolvable.contains($0) }
         if !mayRepeat.isEmpty { out.texts("mayRepeat", mayRepeat.map(\.fingerprint.description)) }
-        let answer = Responses.json(200, out.body())
+        let response = Responses.json(200, out.body())
         return .input({ .resolve(resolution, $0) }) {
-            $0 == .done ? answer : Responses.problem(409, "the alerts have changed meanwhile")
+            $0 == .done ? response : Responses.problem(409, "the alerts have changed meanwhile")
         }
     }
 

@@ -46,9 +46,9 @@ enum ShiftChangeEndpoint {
                 let swap = try ShiftSwap(
                     first, second, by: author, comment: comment, caller.silences, in: context.view,
                     at: context.now.wall)
-                return isDryRun ? .answer(response(swap)) : submit(swap, by: caller)
+                return isDryRun ? .respond(response(swap)) : submit(swap, by: caller)
             } catch {
-                return .answer(response(error))
+                return .respond(response(error))
             }
         }
     }

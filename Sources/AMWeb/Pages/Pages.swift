@@ -35,7 +35,7 @@ struct Pages {
         }
         // A bundle's path contains a digest of its content, so browsers may cache it forever. Other files
         // keep their path when they change, so browsers must revalidate them.
-        let isNamedByContent = path.hasPrefix(joined.folder)
+        let isNamedByContent = path.hasPrefix(joined.directory)
         response.headers.add("Cache-Control", isNamedByContent ? "max-age=31536000, immutable" : "no-cache")
         response.headers["Vary"] = "Accept-Encoding"
         response.headers.add("Content-Security-Policy", Self.securityPolicy)

@@ -68,7 +68,7 @@ struct Endpoint: Sendable {
         var action = perform(&call)
         if isOfOwnAPI {
             let isGzipWanted = Compression.isWanted(call.request)
-            action = action.mapAnswer { response in
+            action = action.mapResponse { response in
                 var response = response
                 response.headers.add("Cache-Control", "no-store")
                 return isGzipWanted ? Compression.compress(response) : response
@@ -83,17 +83,17 @@ struct Endpoint: Sendable {
         // A read-only server rejects changes to silences here. A key press in a phone call is passed on,
         // because `CallEndpoint` must reject it with a spoken response.
         if access.right == .silence, call.options.interface.isReadOnly, path != Self.callPath {
-            return .answer(readOnlyRejection(isShadow: call.options.interface.isShadow))
+            return .respond(readOnlyRejection(isShadow: call.options.interface.isShadow))
         }
         if access.right == .page, method != Method.get.rawValue, call.options.interface.isReadOnly {
             let flag = call.options.interface.isShadow ? "a shadow (--shadow)" : "read-only (--web.read-only)"
-            return .answer(Responses.problem(403, "this server is \(flag): page at another node"))
+            return .respond(Responses.problem(403, "this server is \(flag): page at another node"))
         }
         do throws(APIError) {
             if isOfOwnAPI, path != InboundEndpoint.postPath { try call.reader.checkQuery() }
             return try handler(&call)
         } catch {
-            return .answer(Responses.problem(400, error.text))
+            return .respond(Responses.problem(400, error.text))
         }
     }
 

@@ -19,7 +19,7 @@ enum LinkRouter {
         guard let first = endpoints.first else { return nil }
         if CrossOrigin.isPreflight(request) {
             return RouteMatch(first.access) { _ in
-                WebRoute(.answer(CrossOrigin.any.preflight(request)), handler: first.path)
+                WebRoute(.respond(CrossOrigin.any.preflight(request)), handler: first.path)
             }
         }
         guard let endpoint = endpoints.first(where: { $0.method == request.method }) else {
@@ -28,9 +28,9 @@ enum LinkRouter {
                 let advice =
                     first.method == "POST"
                     ? "This address takes only \(methods)." : "Open this link in a browser."
-                var answer = AckPage.notice(405, "Method not allowed", advice)
-                answer.headers.add("Allow", endpoints.map(\.method).sorted().joined(separator: ", "))
-                return WebRoute(.answer(answer), handler: first.path)
+                var response = AckPage.notice(405, "Method not allowed", advice)
+                response.headers.add("Allow", endpoints.map(\.method).sorted().joined(separator: ", "))
+                return WebRoute(.respond(response), handler: first.path)
             }
         }
         let token = String(
@@ -38,7 +38,7 @@ enum LinkRouter {
         return RouteMatch(endpoint.access) { caller in
             var route = endpoint.route(EndpointCall(app, request, target, parameter: token, caller: caller))
             if request.headers["Origin"] != nil {
-                route.action = route.action.mapAnswer { CrossOrigin.any.mark($0, hasOrigin: true) }
+                route.action = route.action.mapResponse { CrossOrigin.any.mark($0, hasOrigin: true) }
             }
             return route
         }

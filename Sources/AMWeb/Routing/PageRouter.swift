@@ -80,9 +80,9 @@ struct PageRouter {
         if request.method != "CONNECT", path != "/", let fixed = correctedPath(path) {
             let status = request.method == "GET" ? 301 : 307
             return WebRoute(
-                .answer(Responses.redirect(status, to: fixed + target.querySuffix, request.method)))
+                .respond(Responses.redirect(status, to: fixed + target.querySuffix, request.method)))
         }
-        guard let known else { return WebRoute(.answer(Responses.error(404, "404 page not found"))) }
+        guard let known else { return WebRoute(.respond(Responses.error(404, "404 page not found"))) }
         return notAllowed(known.methods)
     }
 
@@ -98,14 +98,14 @@ struct PageRouter {
     private func redirectToPrefix(_ prefix: String) -> WebRoute {
         let methods = ["GET", "HEAD"]
         guard methods.contains(request.method) else { return notAllowed(methods) }
-        return WebRoute(.answer(Responses.redirect(302, to: prefix, request.method)))
+        return WebRoute(.respond(Responses.redirect(302, to: prefix, request.method)))
     }
 
     private func notAllowed(_ methods: [String]) -> WebRoute {
-        var answer =
+        var response =
             request.method == "OPTIONS" ? Responses.empty(200) : Responses.error(405, "Method Not Allowed")
-        answer.headers.add("Allow", (methods + ["OPTIONS"]).sorted().joined(separator: ", "))
-        return WebRoute(.answer(answer))
+        response.headers.add("Allow", (methods + ["OPTIONS"]).sorted().joined(separator: ", "))
+        return WebRoute(.respond(response))
     }
 
     /// Whether a path matches. A GET with an extra trailing slash does not match, and is redirected later.
@@ -154,15 +154,15 @@ struct PageRouter {
         let pages = Pages(options: options, request: request)
         let action: WebAction
         switch pattern.label {
-        case "/": action = .answer(pages.file("index.html"))
+        case "/": action = .respond(pages.file("index.html"))
         case "/favicon.ico", "/assets/*path":
             let file = pages.file(String(path.dropFirst(options.routePrefix.count + 1)))
-            var route = WebRoute(.answer(file), handler: pattern.label)
+            var route = WebRoute(.respond(file), handler: pattern.label)
             route.isQueued = true
             return route
         case "/ui/*path":
             let page = String(path.dropFirst(options.routePrefix.count + pattern.path.count))
-            action = .answer(pages.redirect(toPage: page, target))
+            action = .respond(pages.redirect(toPage: page, target))
         default: return removed(pattern, path)
         }
         return WebRoute(action, handler: pattern.label)
@@ -178,6 +178,6 @@ struct PageRouter {
             .warn, "v1 API received a request on a removed endpoint", component: "api",
             [LogField("path", path), LogField("method", request.method)])
         return WebRoute(
-            .answer(Responses.json(410, Array(text.utf8))), handler: pattern.label, log: [line])
+            .respond(Responses.json(410, Array(text.utf8))), handler: pattern.label, log: [line])
     }
 }

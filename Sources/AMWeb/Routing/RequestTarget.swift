@@ -97,13 +97,13 @@ struct QueryParameters: Sendable {
         return value
     }
 
-    private static let words: Set<String> = [
+    private static let trueValues: Set<String> = [
         "true", "1", "yes", "ok", "y", "on", "selected", "checked", "t", "enabled",
     ]
 
     /// A boolean. Unknown words are false; a missing or empty value gives the default.
     /// Source: go-openapi/swag ConvertBool.
     func bool(_ name: String, default standard: Bool) -> Bool {
-        last(name).map { Self.words.contains($0.lowercased()) } ?? standard
+        last(name).map { Self.trueValues.contains($0.lowercased()) } ?? standard
     }
 }

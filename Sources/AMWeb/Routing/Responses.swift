@@ -8,9 +8,9 @@ enum Responses {
 
     /// A plain text error, as Go's http.Error writes it: with a newline and `nosniff`.
     static func error(_ status: Int, _ text: String) -> HTTPResponse {
-        var answer = plain(status, text + "\n")
-        answer.headers.add("X-Content-Type-Options", "nosniff")
-        return answer
+        var response = plain(status, text + "\n")
+        response.headers.add("X-Content-Type-Options", "nosniff")
+        return response
     }
 
     /// Text without `nosniff`.
@@ -53,24 +53,24 @@ enum Responses {
 
     /// Adds a `Warning` header, which clients can show or ignore. The body keeps the format that they expect.
     /// Source: RFC 7234 §5.5.
-    static func warning(_ text: String, beside answer: HTTPResponse) -> HTTPResponse {
-        var answer = answer
-        answer.headers.add("Warning", "299 - " + Quote.quoteASCII(String(text.prefix(warningLength))))
-        return answer
+    static func warning(_ text: String, beside response: HTTPResponse) -> HTTPResponse {
+        var response = response
+        response.headers.add("Warning", "299 - " + Quote.quoteASCII(String(text.prefix(warningLength))))
+        return response
     }
 
     /// A redirect. Only the response to a GET has a body, with an HTML link. Source: Go net/http Redirect.
     static func redirect(_ status: Int, to location: String, _ method: String) -> HTTPResponse {
-        var answer = empty(status)
-        answer.headers.add("Location", location)
+        var response = empty(status)
+        response.headers.add("Location", location)
         if method == "GET" || method == "HEAD" {
-            answer.headers.add("Content-Type", "text/html; charset=utf-8")
+            response.headers.add("Content-Type", "text/html; charset=utf-8")
         }
         if method == "GET" {
             let text = "<a href=\"\(escapeHTML(location))\">\(reason(status))</a>.\n\n"
-            answer.body = .bytes(Array(text.utf8))
+            response.body = .bytes(Array(text.utf8))
         }
-        return answer
+        return response
     }
 
     private static func reason(_ status: Int) -> String {

@@ -30,8 +30,8 @@ struct AlertExplanation {
     /// Source: inhibit/inhibit.go Mutes.
     private var inhibition: [String] {
         var out: [String] = []
-        for (place, rule) in settings.inhibitRules.enumerated() {
-            let name = "rule \(place + 1)" + (rule.name.isEmpty ? "" : " (\(rule.name))")
+        for (index, rule) in settings.inhibitRules.enumerated() {
+            let name = "rule \(index + 1)" + (rule.name.isEmpty ? "" : " (\(rule.name))")
             let same = rule.equal.isEmpty ? "" : " and have the same \(rule.equal.joined(separator: ", "))"
             if rule.target.mutes(labels) {
                 out.append("\(name): inhibited while alerts fire that match \(rule.source.listText)\(same)")

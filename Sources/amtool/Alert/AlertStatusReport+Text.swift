@@ -36,12 +36,12 @@ extension OutputFormats {
 
     private func lines(holding report: AlertStatusReport) -> [String] {
         var out = report.silences.map { silence in
-            let words = silence.content.comment.isEmpty ? "" : ": " + Self.plain(silence.content.comment)
+            let comment = silence.content.comment.isEmpty ? "" : ": " + Self.plain(silence.content.comment)
             let author = Self.plain(silence.content.createdBy)
             let what =
                 silence.isAcknowledgement
                 ? "acknowledged by \(author) (\(silence.id))" : "silenced by \(silence.id) of \(author)"
-            return "\(what) until \(date(silence.content.endsAt))\(words)"
+            return "\(what) until \(date(silence.content.endsAt))\(comment)"
         }
         // List only the ids of silences whose details are missing, because they ended between the request for
         // the alerts and the request for the silences.
@@ -83,8 +83,8 @@ extension OutputFormats {
             if let last = integration.told {
                 let why = last.reason.isEmpty ? "" : Self.plain(last.reason) + ", "
                 let counts = "\(last.firing) firing, \(last.resolved) resolved"
-                let words = Self.words(for: last, of: integration, in: group, about: alert)
-                out.append(name + "\(words) \(date(last.at)) (\(why)\(counts))")
+                let summary = Self.deliveryText(for: last, of: integration, in: group, about: alert)
+                out.append(name + "\(summary) \(date(last.at)) (\(why)\(counts))")
             } else if integration.failed == nil, integration.place == nil {
                 out.append(name + "not notified of this group yet")
             }
@@ -94,8 +94,8 @@ extension OutputFormats {
                     "\(isUnanswered ? "not answered" : "failed") \(date(failed.at)): \(Self.plain(failed.error))"
                 out.append(paint(name + text, isUnanswered ? .yellow : .red))
             }
-            if let place = integration.place {
-                let text = "waits in the queue as number \(place.position), since \(date(place.since))"
+            if let queued = integration.place {
+                let text = "waits in the queue as number \(queued.position), since \(date(queued.since))"
                 out.append(paint(name + text, .yellow))
             }
         }
@@ -122,7 +122,7 @@ extension OutputFormats {
     }
 
     /// Describes what the group's last message means for one of its alerts. The caller appends the time.
-    private static func words(
+    private static func deliveryText(
         for message: APIExplanation.Integration.Told, of integration: APIExplanation.Integration,
         in group: APIExplanation.Group, about alert: APIAlert
     ) -> String {
@@ -177,7 +177,7 @@ extension Route {
         if !muteTimeIntervals.isEmpty {
             parts.append("mute_time_intervals \(muteTimeIntervals.joined(separator: ", "))")
         }
-        parts += escalation.map(\.words)
+        parts += escalation.map(\.summary)
         return parts.joined(separator: "; ")
     }
 }

@@ -65,8 +65,8 @@ extension Tool {
             finder.alerts = try await ask { () async throws(ClientError) in try await client.alerts() }
         }
         var reports: [AlertStatusReport] = []
-        for (place, alert) in alerts.enumerated() {
-            reports.append(finder.report(on: alert, explanation: explained?[place]))
+        for (index, alert) in alerts.enumerated() {
+            reports.append(finder.report(on: alert, explanation: explained?[index]))
         }
         if isMeantAsLabels {
             reports.append(finder.report(on: Self.set(try Self.labels(matchers, orElse: ""))))

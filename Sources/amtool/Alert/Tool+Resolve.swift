@@ -70,7 +70,7 @@ extension Tool {
             write(formats.text(resolved))
         } else {
             write(
-                resolved.map { VisibleText.line("Resolved {\(OutputFormats.words($0.labels))}") + "\n" }
+                resolved.map { VisibleText.line("Resolved {\(OutputFormats.labelText($0.labels))}") + "\n" }
                     .joined())
         }
     }

@@ -80,15 +80,15 @@ extension ToolCommand {
             .value(
                 "output", \.output, default: "simple", help: "The output format: simple, extended, json."
             ) {
-                let word = try FlagError.oneOf(["simple", "extended", "json"])($0)
-                return ToolOptions.Output(rawValue: word) ?? .simple
+                let choice = try FlagError.oneOf(["simple", "extended", "json"])($0)
+                return ToolOptions.Output(rawValue: choice) ?? .simple
             }.short("o"),
             .value(
                 "color", \.color, default: "auto",
                 help: "Colours: auto (on a terminal, unless NO_COLOR is set), always, never."
             ) {
-                let word = try FlagError.oneOf(["auto", "always", "never"])($0)
-                return TerminalStyle.Choice(rawValue: word) ?? .auto
+                let choice = try FlagError.oneOf(["auto", "always", "never"])($0)
+                return TerminalStyle.Choice(rawValue: choice) ?? .auto
             },
             .value(
                 "timeout", \.timeout, default: "30s",

@@ -33,10 +33,10 @@ extension RouteTable {
     private func lines(of siblings: [Int], margin: String, details: (Int) -> [String]?) -> String {
         let shown = siblings.compactMap { position in details(position).map { (entries[position], $0) } }
         var out = ""
-        for (place, (entry, words)) in shown.enumerated() {
-            let isLast = place == shown.count - 1
+        for (index, (entry, parts)) in shown.enumerated() {
+            let isLast = index == shown.count - 1
             let matchers = entry.route.matchers.isEmpty ? "default-route" : entry.route.matchers.listText
-            let line = ([matchers] + words).joined(separator: "  ")
+            let line = ([matchers] + parts).joined(separator: "  ")
             out += margin + (isLast ? "└── " : "├── ") + line + "\n"
             out += lines(of: entry.children, margin: margin + (isLast ? "    " : "│   "), details: details)
         }

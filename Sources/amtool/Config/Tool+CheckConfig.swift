@@ -21,7 +21,7 @@ extension Tool {
         let environment = CheckConfigRun.Environment(
             files: system.files, zones: system.zones(), year: CivilTime(system.now()).date.year,
             address: { IPAddress(literal: $0) },
-            isFolder: system.isFolder,
+            isDirectory: system.isDirectory,
             standardInput: {
                 system.hasInput() ? try? system.readWhole(ToolEnvironment.standardInputPath).get() : nil
             }, standardInputStatus: system.inputStatus)

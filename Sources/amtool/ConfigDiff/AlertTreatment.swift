@@ -14,10 +14,10 @@ struct ConfigBehaviour {
 
     init(_ settings: Settings) {
         router = StandaloneRouter(settings)
-        rules = settings.inhibitRules.map(\.words)
+        rules = settings.inhibitRules.map(\.text)
         sources = MatcherListIndex(settings.inhibitRules.map(\.source))
         targets = MatcherListIndex(settings.inhibitRules.map(\.target))
-        intervals = Dictionary(settings.timeIntervals.map { ($0.name, $0.words) }) { first, _ in first }
+        intervals = Dictionary(settings.timeIntervals.map { ($0.name, $0.text) }) { first, _ in first }
     }
 }
 
@@ -74,10 +74,10 @@ struct AlertTreatment {
         var rest = old.matchedRoutes
         for matched in matchedRoutes {
             let name = matched.route.receiver
-            guard let place = rest.firstIndex(where: { $0.route.receiver.sameBytes(as: name) }) else {
+            guard let index = rest.firstIndex(where: { $0.route.receiver.sameBytes(as: name) }) else {
                 continue
             }
-            lines += matched.differences(from: rest.remove(at: place)).map { "\(name): \($0)" }
+            lines += matched.differences(from: rest.remove(at: index)).map { "\(name): \($0)" }
         }
         lines += Self.changes("a target", old.inhibitingRules, inhibitingRules)
         lines += Self.changes("a source", old.rulesAsSource, rulesAsSource)
@@ -115,13 +115,13 @@ extension Route {
             if !before.sameBytes(as: after) { lines.append("\(key): \(before) -> \(after)") }
         }
         if !exceptReceiver { compare("receiver", old.receiver, receiver) }
-        compare("group_by", old.groupBy.words, groupBy.words)
+        compare("group_by", old.groupBy.text, groupBy.text)
         compare("group_wait", old.groupWait.prometheusText, groupWait.prometheusText)
         compare("group_interval", old.groupInterval.prometheusText, groupInterval.prometheusText)
         compare("repeat_interval", old.repeatInterval.prometheusText, repeatInterval.prometheusText)
         compare("mute_time_intervals", Self.list(old.muteTimeIntervals), Self.list(muteTimeIntervals))
         compare("active_time_intervals", Self.list(old.activeTimeIntervals), Self.list(activeTimeIntervals))
-        compare("escalate", Self.list(old.escalation.map(\.words)), Self.list(escalation.map(\.words)))
+        compare("escalate", Self.list(old.escalation.map(\.summary)), Self.list(escalation.map(\.summary)))
         compare("notify_when_unmuted", "\(old.notifyWhenUnmuted)", "\(notifyWhenUnmuted)")
         compare("labels", old.labels.description, labels.description)
         return lines
@@ -132,7 +132,7 @@ extension Route {
 
 extension GroupBy {
     /// The labels in the syntax of a configuration. They are sorted, because their order has no meaning.
-    fileprivate var words: String {
+    fileprivate var text: String {
         switch self {
         case .all: "[...]"
         case .names(let names): "[\(names.sorted().joined(separator: ", "))]"
@@ -142,7 +142,7 @@ extension GroupBy {
 
 extension InhibitRule {
     /// The rule on one line.
-    var words: String { (name.isEmpty ? "" : "\(name): ") + conditions }
+    var text: String { (name.isEmpty ? "" : "\(name): ") + conditions }
 
     /// The rule on one line without its name.
     var conditions: String {
@@ -153,7 +153,7 @@ extension InhibitRule {
 
 extension NamedTimeInterval {
     /// The definition of the interval on one line.
-    fileprivate var words: String {
+    fileprivate var text: String {
         func list(_ ranges: [TimeInterval.Range]?) -> String {
             ranges.map { "\($0.map { "\($0.begin):\($0.end)" })" } ?? "any"
         }

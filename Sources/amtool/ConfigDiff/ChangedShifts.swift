@@ -48,7 +48,7 @@ struct ChangedShifts {
         if let running { shifts.append(running) }
     }
 
-    static func words(count: Int) -> String {
+    static func countText(count: Int) -> String {
         let subject =
             count == 0 ? "no shift changes" : count == 1 ? "1 shift changes" : "\(count) shifts change"
         return subject + " within a year"
@@ -57,7 +57,7 @@ struct ChangedShifts {
     /// A one-line summary, shown for the alerts that go to the receiver.
     var summary: String {
         let atOnce = shifts.prefix(1).filter { $0.startsAt == nil }.map { ", now \($0.old) -> \($0.new)" }
-        return "\(receiver): \(Self.words(count: shifts.count))\(atOnce.joined())"
+        return "\(receiver): \(Self.countText(count: shifts.count))\(atOnce.joined())"
     }
 
     var json: [JSONObject] {

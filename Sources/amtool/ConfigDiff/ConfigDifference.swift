@@ -39,7 +39,7 @@ struct ConfigDifference {
         hasOnCall = !old.settings.schedules.isEmpty || !new.settings.schedules.isEmpty
         count = labels.count
         var changes: [Change] = []
-        var places: [[String]: Int] = [:]
+        var indexes: [[String]: Int] = [:]
         let (before, after) = (ConfigBehaviour(old.settings), ConfigBehaviour(new.settings))
         for set in labels {
             let treatment = AlertTreatment(after, set)
@@ -47,10 +47,10 @@ struct ConfigDifference {
                 treatment.differences(from: AlertTreatment(before, set))
                 + shifts.filter { treatment.notifies($0.receiver) }.map(\.summary)
             if lines.isEmpty { continue }
-            if let place = places[lines] {
-                changes[place].labels.append(set)
+            if let index = indexes[lines] {
+                changes[index].labels.append(set)
             } else {
-                places[lines] = changes.count
+                indexes[lines] = changes.count
                 changes.append(Change(lines: lines, labels: [set]))
             }
         }
@@ -83,8 +83,8 @@ extension ConfigDifference {
                 let sign = ["added": "+", "removed": "-"][entry.kind.rawValue] ?? "~"
                 let style: TerminalStyle.Style = sign == "+" ? .green : sign == "-" ? .red : .yellow
                 let name = entry.name.isEmpty ? "" : " \(entry.name)"
-                let word = sign == "~" ? "" : " \(entry.kind.rawValue)"
-                out += "  \(paint("\(sign) \(entry.what)\(name)\(word)", style))\n"
+                let suffix = sign == "~" ? "" : " \(entry.kind.rawValue)"
+                out += "  \(paint("\(sign) \(entry.what)\(name)\(suffix)", style))\n"
                 out += entry.details.map { "      \(paint($0, nil))\n" }.joined()
             }
             out += "\n"
@@ -108,7 +108,7 @@ extension ConfigDifference {
     private func shiftsText(_ formats: OutputFormats) -> String {
         let paint = formats.paint
         let count = shifts.reduce(0) { $0 + $1.shifts.count }
-        var out = paint("What that means for on-call: \(ChangedShifts.words(count: count))", .bold)
+        var out = paint("What that means for on-call: \(ChangedShifts.countText(count: count))", .bold)
         out += shifts.isEmpty ? ".\n" : ":\n"
         for changed in shifts {
             out += "  \(paint(changed.receiver, nil)):\n"

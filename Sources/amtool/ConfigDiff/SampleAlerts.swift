@@ -33,7 +33,7 @@ struct SampleAlerts {
         }
         for base in bases { add(base) }
         let all = values.keys.sorted().flatMap { name in (values[name] ?? []).map { Label(name, $0) } }
-        for (place, base) in bases.enumerated() { addVariants(of: base, all, from: place) }
+        for (index, base) in bases.enumerated() { addVariants(of: base, all, from: index) }
     }
 
     private static func collect(_ route: Route, _ above: [Matcher], _ lists: inout [[Matcher]]) {
@@ -71,9 +71,9 @@ struct SampleAlerts {
 
     /// Adds variants of a base set that differ in one label. If there are more than `maxVariants` labels to
     /// try, each base set tries a different subset of them.
-    private mutating func addVariants(of base: [String: String], _ labels: [Label], from place: Int) {
+    private mutating func addVariants(of base: [String: String], _ labels: [Label], from index: Int) {
         let count = min(labels.count, Self.maxVariants)
-        let start = count < labels.count ? place * count : 0
+        let start = count < labels.count ? index * count : 0
         for offset in 0..<count {
             let label = labels[(start + offset) % labels.count]
             if all.count >= Self.maxCount { return }

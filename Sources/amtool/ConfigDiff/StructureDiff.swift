@@ -76,7 +76,7 @@ struct StructureDiff {
             for pair in pairs where pair.key == .text("name") {
                 // YAML may read a name as a number or another type.
                 if case .text(let name) = pair.value { return (name, value) }
-                return (ValueDiff.words(pair.value), value)
+                return (ValueDiff.shortText(pair.value), value)
             }
             return nil
         }
@@ -84,7 +84,7 @@ struct StructureDiff {
 
     // Routes.
 
-    private struct Place {
+    private struct FlatRoute {
         var id: String
         var name: String
         var route: Route
@@ -92,73 +92,74 @@ struct StructureDiff {
         var parent: Int?
     }
 
-    private static func places(of root: Route) -> [Place] {
-        var places: [Place] = []
+    private static func flattened(of root: Route) -> [FlatRoute] {
+        var flatRoutes: [FlatRoute] = []
         var counts: [String: Int] = [:]
         func add(_ route: Route, _ parent: Int?) {
-            let words = route.matchers.isEmpty ? "default-route" : route.matchers.listText
+            let label = route.matchers.isEmpty ? "default-route" : route.matchers.listText
             let name =
-                parent.map { places[$0].parent == nil ? words : "\(places[$0].name) > \(words)" } ?? words
-            let base = parent.map { places[$0].id + "\n" + words } ?? words
+                parent.map { flatRoutes[$0].parent == nil ? label : "\(flatRoutes[$0].name) > \(label)" }
+                ?? label
+            let base = parent.map { flatRoutes[$0].id + "\n" + label } ?? label
             let nth = counts[base, default: 0]
             counts[base] = nth + 1
-            let at = places.count
-            places.append(
-                Place(
+            let at = flatRoutes.count
+            flatRoutes.append(
+                FlatRoute(
                     id: "\(base)#\(nth)", name: nth == 0 ? name : "\(name) (\(nth + 1))", route: route,
                     parent: parent))
             for child in route.children { add(child, at) }
         }
         add(root, nil)
-        return places
+        return flatRoutes
     }
 
     private mutating func addRoutes(_ old: Route, _ new: Route) {
-        let (before, after) = (Self.places(of: old), Self.places(of: new))
+        let (before, after) = (Self.flattened(of: old), Self.flattened(of: new))
         let counterparts = Dictionary(uniqueKeysWithValues: after.enumerated().map { ($1.id, $0) })
         var taken: Set<Int> = []
         var changes: [Int: [String]] = [:]
-        for (index, place) in before.enumerated() {
+        for (index, flat) in before.enumerated() {
             // The two roots always correspond.
-            guard let counterpart = index == 0 ? 0 : counterparts[place.id] else {
+            guard let counterpart = index == 0 ? 0 : counterparts[flat.id] else {
                 entries.append(
                     Entry(
-                        kind: .removed, what: "route", name: place.name,
-                        details: ["receiver: \(place.route.receiver)"]))
+                        kind: .removed, what: "route", name: flat.name,
+                        details: ["receiver: \(flat.route.receiver)"]))
                 continue
             }
             taken.insert(counterpart)
-            var lines = after[counterpart].route.ownDifferences(from: place.route)
-            if after[counterpart].route.continues != place.route.continues {
-                lines.append("continue: \(place.route.continues) -> \(after[counterpart].route.continues)")
+            var lines = after[counterpart].route.ownDifferences(from: flat.route)
+            if after[counterpart].route.continues != flat.route.continues {
+                lines.append("continue: \(flat.route.continues) -> \(after[counterpart].route.continues)")
             }
             changes[index] = lines
             // Omit changes that the parent has too, because they are inherited.
-            let above = place.parent.flatMap { changes[$0] } ?? []
+            let above = flat.parent.flatMap { changes[$0] } ?? []
             let own = lines.filter { !above.contains($0) }
             if !own.isEmpty {
-                entries.append(Entry(kind: .changed, what: "route", name: place.name, details: own))
+                entries.append(Entry(kind: .changed, what: "route", name: flat.name, details: own))
             }
-            addOrder(place, after[counterpart].route)
+            addOrder(flat, after[counterpart].route)
         }
-        for (index, place) in after.enumerated() where !taken.contains(index) {
+        for (index, flat) in after.enumerated() where !taken.contains(index) {
             entries.append(
                 Entry(
-                    kind: .added, what: "route", name: place.name,
-                    details: ["receiver: \(place.route.receiver)"]))
+                    kind: .added, what: "route", name: flat.name,
+                    details: ["receiver: \(flat.route.receiver)"]))
         }
     }
 
     /// The order of routes matters, as the first match without `continue` ends the search.
-    private mutating func addOrder(_ place: Place, _ new: Route) {
+    private mutating func addOrder(_ flat: FlatRoute, _ new: Route) {
         let (before, after) = (
-            place.route.children.map { $0.matchers.listText }, new.children.map { $0.matchers.listText }
+            flat.route.children.map { $0.matchers.listText }, new.children.map { $0.matchers.listText }
         )
         let both = Set(before).intersection(after)
         if before.filter(both.contains) != after.filter(both.contains) {
             entries.append(
                 Entry(
-                    kind: .moved, what: "route", name: place.name,
+                    kind: .moved, what: "route", name: flat.name,
                     details: ["the routes below it come in another order"]))
         }
     }
@@ -175,10 +176,10 @@ struct StructureDiff {
                         kind: .changed, what: "inhibit_rule", name: rule.name,
                         details: ["\(rule.conditions) -> \(changed.conditions)"]))
             } else {
-                entries.append(Entry(kind: .removed, what: "inhibit_rule", name: rule.words))
+                entries.append(Entry(kind: .removed, what: "inhibit_rule", name: rule.text))
             }
         }
-        entries += rest.all.map { Entry(kind: .added, what: "inhibit_rule", name: $0.words) }
+        entries += rest.all.map { Entry(kind: .added, what: "inhibit_rule", name: $0.text) }
     }
 }
 
@@ -191,9 +192,9 @@ private struct RemainingRules {
 
     init(_ rules: [InhibitRule]) {
         self.rules = rules
-        for (place, rule) in rules.enumerated().reversed() {
-            same[rule, default: []].append(place)
-            if !rule.name.isEmpty { named[rule.name, default: []].append(place) }
+        for (index, rule) in rules.enumerated().reversed() {
+            same[rule, default: []].append(index)
+            if !rule.name.isEmpty { named[rule.name, default: []].append(index) }
         }
     }
 
@@ -201,18 +202,18 @@ private struct RemainingRules {
     var all: [InhibitRule] { rules.compactMap(\.self) }
 
     mutating func take(sameAs rule: InhibitRule) -> Bool {
-        while let place = same[rule]?.popLast() {
-            if rules[place] == nil { continue }
-            rules[place] = nil
+        while let index = same[rule]?.popLast() {
+            if rules[index] == nil { continue }
+            rules[index] = nil
             return true
         }
         return false
     }
 
     mutating func take(named name: String) -> InhibitRule? {
-        while let place = named[name]?.popLast() {
-            guard let rule = rules[place] else { continue }
-            rules[place] = nil
+        while let index = named[name]?.popLast() {
+            guard let rule = rules[index] else { continue }
+            rules[index] = nil
             return rule
         }
         return nil
@@ -229,7 +230,7 @@ struct ComparedConfiguration {
     let templates: [String: [UInt8]]
 
     init(
-        _ path: String, addedFolder: String, _ configuration: Configuration<some Sendable>,
+        _ path: String, addedDirectory: String, _ configuration: Configuration<some Sendable>,
         _ files: FileAccess
     ) throws(FileAccess.Failure) {
         self.path = path
@@ -244,14 +245,15 @@ struct ComparedConfiguration {
         settings = configuration.settings
         secrets = configuration.secrets
         // Strip the longer path first, because one directory may be inside the other.
-        let folders =
-            ([FilePath.folder(of: path)] + (addedFolder.isEmpty ? [] : [FilePath.clean(addedFolder)]))
+        let directories =
+            ([FilePath.directory(of: path)]
+            + (addedDirectory.isEmpty ? [] : [FilePath.clean(addedDirectory)]))
             .sorted { $0.utf8.count > $1.utf8.count }
         var sections: [String: YAMLValue] = [:]
         if case .map(let pairs)? = YAMLValue.reading(configuration.original) {
             for pair in pairs {
                 if case .text(let key) = pair.key {
-                    sections[key] = folders.reduce(pair.value) { Self.relative($0, to: $1 + "/") }
+                    sections[key] = directories.reduce(pair.value) { Self.relative($0, to: $1 + "/") }
                 }
             }
         }
@@ -259,12 +261,12 @@ struct ComparedConfiguration {
     }
 
     /// Makes paths relative again, so that the directory of the file makes no difference.
-    private static func relative(_ value: YAMLValue, to folder: String) -> YAMLValue {
+    private static func relative(_ value: YAMLValue, to directory: String) -> YAMLValue {
         switch value {
-        case .text(let text) where text.utf8.starts(with: folder.utf8):
-            .text(String(text.dropFirst(folder.count)))
-        case .list(let all): .list(all.map { relative($0, to: folder) })
-        case .map(let pairs): .map(pairs.map { YAMLValue.Pair($0.key, relative($0.value, to: folder)) })
+        case .text(let text) where text.utf8.starts(with: directory.utf8):
+            .text(String(text.dropFirst(directory.count)))
+        case .list(let all): .list(all.map { relative($0, to: directory) })
+        case .map(let pairs): .map(pairs.map { YAMLValue.Pair($0.key, relative($0.value, to: directory)) })
         default: value
         }
     }
@@ -281,12 +283,12 @@ enum ValueDiff {
             let counterparts = Dictionary(after.map { ($0.key, $0.value) }) { first, _ in first }
             let keys = Set(before.map(\.key))
             for pair in before {
-                let name = words(pair.key)
+                let name = shortText(pair.key)
                 let other = counterparts[pair.key] ?? .null
                 lines += Self.lines(pair.value, other, at: path.isEmpty ? name : "\(path).\(name)")
             }
             for pair in after where !keys.contains(pair.key) {
-                let name = words(pair.key)
+                let name = shortText(pair.key)
                 lines += Self.lines(.null, pair.value, at: path.isEmpty ? name : "\(path).\(name)")
             }
             return lines
@@ -297,15 +299,15 @@ enum ValueDiff {
                     at: "\(path)[\(index)]")
             }
         default:
-            let place = path.isEmpty ? "" : "\(path): "
-            return ["\(place)\(words(old)) -> \(words(new))"]
+            let prefix = path.isEmpty ? "" : "\(path): "
+            return ["\(prefix)\(shortText(old)) -> \(shortText(new))"]
         }
     }
 
     /// The maximum length of a value in a line, in Unicode scalars.
     private static let maxShown = 200
 
-    static func words(_ value: YAMLValue) -> String {
+    static func shortText(_ value: YAMLValue) -> String {
         let text: String
         switch value {
         case .null: text = "none"
@@ -316,9 +318,9 @@ enum ValueDiff {
         case .text(let value):
             let isPlain = !value.isEmpty && value.utf8.allSatisfy { $0 > 0x20 && $0 != 0x7F }
             text = isPlain ? value : Quote.quote(value)
-        case .list(let all): text = "[\(all.map(words).joined(separator: ", "))]"
+        case .list(let all): text = "[\(all.map(shortText).joined(separator: ", "))]"
         case .map(let pairs):
-            text = "{\(pairs.map { "\(words($0.key)): \(words($0.value))" }.joined(separator: ", "))}"
+            text = "{\(pairs.map { "\(shortText($0.key)): \(shortText($0.value))" }.joined(separator: ", "))}"
         }
         let cut = Truncate.runes(text, maxShown)
         return cut.text

@@ -23,7 +23,7 @@ extension ToolCommand {
                     "live", \.asksServer, default: true,
                     help: "Use the alerts of the server, if one is configured."),
                 .value(
-                    "config.old-dir", \.oldConfigFolder,
+                    "config.old-dir", \.oldConfigDirectory,
                     help: "The --config.dir of the current configuration, if it has another. Empty: none."
                 ) { $0 }.placeholder("DIR"),
                 .value(
@@ -53,7 +53,7 @@ extension ToolCommand {
 extension Tool {
     func diffConfigs() async throws(ToolError) {
         var before = additions
-        before.folder = options.oldConfigFolder ?? before.folder
+        before.directory = options.oldConfigDirectory ?? before.directory
         let (old, new) = (try side(options.argument, before), try side(options.secondArgument, additions))
         let labels: [LabelSet]
         let origin: ConfigDifference.Origin
@@ -88,12 +88,13 @@ extension Tool {
         do throws(ConfigError) {
             configuration = try loader.load(path: path, adding: additions, files: system.files)
         } catch {
-            let lines = error.placedLines(in: path).joined(separator: "\n")
+            let lines = error.locatedLines(in: path).joined(separator: "\n")
             throw ToolError(lines, hasBlankLine: false, code: 2)
         }
         for line in configuration.warnings { log(line) }
         do throws(FileAccess.Failure) {
-            return try ComparedConfiguration(path, addedFolder: additions.folder, configuration, system.files)
+            return try ComparedConfiguration(
+                path, addedDirectory: additions.directory, configuration, system.files)
         } catch {
             throw ToolError("\(path): \(error.text)", hasBlankLine: false, code: 2)
         }

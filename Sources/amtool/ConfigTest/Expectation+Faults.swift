@@ -10,7 +10,7 @@ struct ExpectationMismatch: Equatable {
     enum Kind: Int { case time, text, alerts, reason, group }
 
     var kind: Kind
-    var place: SourceLocation
+    var location: SourceLocation
     var text: String
 }
 
@@ -55,11 +55,12 @@ extension TestSuite.Expectation {
         var faults: [ExpectationMismatch] = []
         func add(_ kind: ExpectationMismatch.Kind, _ name: String, _ wanted: String, _ got: String) {
             faults.append(
-                ExpectationMismatch(kind: kind, place: place, text: "\(name): expected \(wanted), got \(got)")
+                ExpectationMismatch(
+                    kind: kind, location: location, text: "\(name): expected \(wanted), got \(got)")
             )
         }
         if message.at < window.from || message.at > window.to {
-            add(.time, "at", SuiteReport.words(window, clock), clock.offset(message.at))
+            add(.time, "at", SuiteReport.text(window, clock), clock.offset(message.at))
         }
         if let group, group != message.notification.groupLabels {
             add(.group, "group", "\(group)", "\(message.notification.groupLabels)")
@@ -70,11 +71,11 @@ extension TestSuite.Expectation {
         let alerts = [("firing", firing, message.firing), ("resolved", resolved, message.resolved)]
         for (name, wanted, got) in alerts {
             guard let wanted, !wanted.isMet(by: got) else { continue }
-            add(.alerts, name, wanted.words, SuiteReport.list(got.map(\.labels)))
+            add(.alerts, name, wanted.summary, SuiteReport.list(got.map(\.labels)))
         }
         for condition in texts {
             guard let content, let text = condition.fault(content) else { continue }
-            faults.append(ExpectationMismatch(kind: .text, place: condition.place, text: text))
+            faults.append(ExpectationMismatch(kind: .text, location: condition.location, text: text))
         }
         return faults
     }
@@ -104,7 +105,7 @@ extension TestSuite.Alerts {
         wanted.labels.allSatisfy { label in labels[label.name]?.sameBytes(as: label.value) ?? false }
     }
 
-    var words: String {
+    var summary: String {
         switch self {
         case .count(0): "none"
         case .count(let count): "\(count)"
@@ -124,14 +125,14 @@ extension TestSuite.TextCondition {
         }
         switch texts.text(at: path) {
         case .none:
-            let places = texts.places.isEmpty ? "none at all" : texts.places.joined(separator: ", ")
-            return "\(path): the message has no such text; it has \(places)"
-        case .ambiguous(let places):
-            return "\(path) is one of several: \(places.joined(separator: ", "))"
+            let paths = texts.paths.isEmpty ? "none at all" : texts.paths.joined(separator: ", ")
+            return "\(path): the message has no such text; it has \(paths)"
+        case .ambiguous(let paths):
+            return "\(path) is one of several: \(paths.joined(separator: ", "))"
         case .texts(let all):
             if isMet(by: all) { return nil }
-            let word = check == .equals ? "" : "\(check.rawValue) "
-            return "\(path): expected \(word)\(Quote.quote(texts.redacted(value))), got \(Self.shown(all))"
+            let prefix = check == .equals ? "" : "\(check.rawValue) "
+            return "\(path): expected \(prefix)\(Quote.quote(texts.redacted(value))), got \(Self.shown(all))"
         }
     }
 

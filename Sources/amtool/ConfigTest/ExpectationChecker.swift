@@ -39,11 +39,11 @@ struct ExpectationChecker {
     }
 
     func report() -> SuiteReport.Case {
-        var report = SuiteReport.Case(name: test.name, place: "\(suite):\(test.place.line)")
+        var report = SuiteReport.Case(name: test.name, location: "\(suite):\(test.location.line)")
         report.notifications = outcome.notified.count { $0.failure == nil }
         report.simulated = test.end - test.start
         for rejection in outcome.rejections {
-            report.faults.append("\(place(rejection.place)): \(rejection.text)")
+            report.faults.append("\(describe(rejection.location)): \(rejection.text)")
         }
         let (lines, isSame) = lines()
         if !isSame { report.faults.append(Self.table(lines)) }
@@ -59,15 +59,15 @@ struct ExpectationChecker {
     /// Failed messages and templates. Equal failures are reported once, with the first time and the count.
     private var failures: [String] {
         var found: [(target: String, text: String, at: Timestamp, count: Int)] = []
-        var places: [[String]: Int] = [:]
+        var indexes: [[String]: Int] = [:]
         for message in tried {
             let target = "\(message.notification.receiver)/\(message.integration)"
             let failures = message.failure.map { ["cannot be sent: \($0)"] } ?? []
             for text in failures + message.templateErrors.map({ "a template fails: \($0)" }) {
-                if let known = places[[target, text]] {
+                if let known = indexes[[target, text]] {
                     found[known].count += 1
                 } else {
-                    places[[target, text]] = found.count
+                    indexes[[target, text]] = found.count
                     found.append((target, text, message.at, 1))
                 }
             }
@@ -78,8 +78,8 @@ struct ExpectationChecker {
         }
     }
 
-    private func place(_ place: SourceLocation?) -> String {
-        place.map { "\(suite):\($0.line):\($0.column)" } ?? suite
+    private func describe(_ location: SourceLocation?) -> String {
+        location.map { "\(suite):\($0.line):\($0.column)" } ?? suite
     }
 }
 
@@ -161,7 +161,7 @@ extension ExpectationChecker {
             let expected = test.expected[index]
             var line = Line(at: expected.window.from, mark: .missing, cells: cells(of: expected))
             guard let near = nearest[index] else {
-                line.notes = ["\(place(expected.place)): expected, but not sent"]
+                line.notes = ["\(describe(expected.location)): expected, but not sent"]
                 lines.append(line)
                 continue
             }
@@ -169,7 +169,7 @@ extension ExpectationChecker {
             var shown: [String] = []
             for message in candidates(by: expected, near, others) where all.owner[message] == nil {
                 all.owner[message] = index
-                let notes = faults(index, message).map { "\(place($0.place)): \($0.text)" }
+                let notes = faults(index, message).map { "\(describe($0.location)): \($0.text)" }
                 lines.append(
                     Line(
                         at: expected.window.from, mark: .extra, cells: cells(of: notified[message]),
@@ -254,15 +254,15 @@ extension ExpectationChecker {
         return [
             clock.offset(message.at), clock.clockText(message.at),
             "\(message.notification.receiver)/\(message.integration)", group.description,
-            Self.words("firing", message.firing.map(\.labels), group),
-            Self.words("resolved", message.resolved.map(\.labels), group),
+            Self.text("firing", message.firing.map(\.labels), group),
+            Self.text("resolved", message.resolved.map(\.labels), group),
         ]
     }
 
     private func cells(of expected: TestSuite.Expectation) -> [String] {
         let integration = expected.integration.map { "/\($0.text)" } ?? ""
         var cells = [
-            SuiteReport.words(expected.window, clock), clock.clockText(expected.window.from),
+            SuiteReport.text(expected.window, clock), clock.clockText(expected.window.from),
             expected.receiver.text + integration, expected.group?.description ?? "*",
         ]
         for (name, alerts) in [("firing", expected.firing), ("resolved", expected.resolved)] {
@@ -278,7 +278,7 @@ extension ExpectationChecker {
     }
 
     /// Describes alerts by their count and their labels, without the group labels.
-    private static func words(_ name: String, _ alerts: [LabelSet], _ group: LabelSet) -> String {
+    private static func text(_ name: String, _ alerts: [LabelSet], _ group: LabelSet) -> String {
         guard !alerts.isEmpty else { return "" }
         let own = alerts.map { labels in
             LabelSet(sorted: labels.labels.filter { group[$0.name] == nil })

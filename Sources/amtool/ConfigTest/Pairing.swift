@@ -16,7 +16,7 @@ struct Pairing<Key: Hashable> {
     private var slots: [Int] = []
     private var lists: [Key: Range<Int>] = [:]
     /// For each candidate its positions in `slots`.
-    private var places: [[Int]]
+    private var slotIndexes: [[Int]]
     /// For each candidate, the wish that it is assigned to, if any.
     private var holders: [Int?]
     /// For each wish, the candidate that is assigned to it, if any.
@@ -32,11 +32,11 @@ struct Pairing<Key: Hashable> {
         for (number, keys) in right.enumerated() {
             for key in Set(keys) { filed[key, default: []].append(number) }
         }
-        places = [[Int]](repeating: [], count: right.count)
+        slotIndexes = [[Int]](repeating: [], count: right.count)
         for (key, numbers) in filed {
             lists[key] = slots.count..<slots.count + numbers.count
             for number in numbers {
-                places[number].append(slots.count)
+                slotIndexes[number].append(slots.count)
                 slots.append(number)
             }
         }
@@ -81,7 +81,7 @@ struct Pairing<Key: Hashable> {
     }
 
     private mutating func assign(_ right: Int, for wish: Int) {
-        if holders[right] == nil { for slot in places[right] { free.remove(slot) } }
+        if holders[right] == nil { for slot in slotIndexes[right] { free.remove(slot) } }
         free.commit()
         holders[right] = wish
         partners[wish] = right
@@ -114,7 +114,7 @@ struct Pairing<Key: Hashable> {
             while slot < ranges[one].upperBound {
                 let right = slots[slot]
                 if fits(one, right) {
-                    for place in places[right] { untried.remove(place) }
+                    for index in slotIndexes[right] { untried.remove(index) }
                     finders[right] = one
                     guard let holder = holders[right] else {
                         reassign(right, to: wish, finders)
@@ -147,7 +147,7 @@ private struct Remaining {
     /// search for the next member continues.
     private var next: [Int]
     /// The changes since the last `commit`, for `restore`.
-    private var changes: [(place: Int, old: Int)] = []
+    private var changes: [(index: Int, old: Int)] = []
 
     init(count: Int) { next = Array(0...count) }
 
@@ -156,11 +156,11 @@ private struct Remaining {
     mutating func first(from start: Int) -> Int {
         var found = min(start, next.count - 1)
         while next[found] != found { found = next[found] }
-        var place = min(start, next.count - 1)
-        while next[place] != found && next[place] != place {
-            let after = next[place]
-            set(place, found)
-            place = after
+        var index = min(start, next.count - 1)
+        while next[index] != found && next[index] != index {
+            let after = next[index]
+            set(index, found)
+            index = after
         }
         return found
     }
@@ -169,15 +169,15 @@ private struct Remaining {
 
     /// Undoes the removals since the last `commit`.
     mutating func restore() {
-        for change in changes.reversed() { next[change.place] = change.old }
+        for change in changes.reversed() { next[change.index] = change.old }
         changes = []
     }
 
     /// Makes the removals permanent.
     mutating func commit() { changes = [] }
 
-    private mutating func set(_ place: Int, _ value: Int) {
-        changes.append((place, next[place]))
-        next[place] = value
+    private mutating func set(_ index: Int, _ value: Int) {
+        changes.append((index, next[index]))
+        next[index] = value
     }
 }

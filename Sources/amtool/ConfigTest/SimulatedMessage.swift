@@ -53,7 +53,7 @@ struct MessageTexts {
     var contents: [DryRunMessage.Field] { fields.filter { $0.isContent && !$0.isSecret } }
 
     /// The paths of the fields that users read, in order and without duplicates.
-    var places: [String] {
+    var paths: [String] {
         Self.unique(fields.filter(\.isContent))
     }
 
@@ -71,11 +71,11 @@ struct MessageTexts {
             let steps = Self.steps(field.path)
             return steps.count > wanted.count && Array(steps.suffix(wanted.count)) == wanted
         }
-        let places = Self.unique(ending)
-        switch places.count {
+        let paths = Self.unique(ending)
+        switch paths.count {
         case 0: return .none
         case 1: return .texts(ending)
-        default: return .ambiguous(places)
+        default: return .ambiguous(paths)
         }
     }
 

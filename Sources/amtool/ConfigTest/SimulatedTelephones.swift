@@ -35,7 +35,7 @@ struct SimulatedTelephones {
                 case .submit(let draft) = ButtonPress(token: token, via: .call).decide(
                     in: engine.view(), at: at)
             else { return nil }
-            return (call.receiver.place, draft)
+            return (call.receiver.location, draft)
         }
     }
 

@@ -60,7 +60,7 @@ struct Simulation {
     private var delivered: [DeliveryOutcome] = []
     private var telephones: SimulatedTelephones
     private var outcome = Outcome()
-    private var places: [UInt64: SourceLocation] = [:]
+    private var locations: [UInt64: SourceLocation] = [:]
     private var nextRequest: UInt64 = 1
 
     /// Fake AWS credentials. SNS usually gets its credentials from the server's machine, which a test does
@@ -88,8 +88,8 @@ struct Simulation {
         senders = test.alerts.map { alert in
             Sender(alert: alert, nextAt: alert.posts.first?.at ?? alert.fires.first?.from)
         }
-        for (place, sender) in senders.enumerated() {
-            if let at = sender.nextAt { posts.add(place, at: at) }
+        for (index, sender) in senders.enumerated() {
+            if let at = sender.nextAt { posts.add(index, at: at) }
         }
     }
 
@@ -102,7 +102,7 @@ struct Simulation {
             // Alerts go first, because an acknowledgement at the same time needs them.
             var inputs = dueAlerts()
             inputs += dueSilences()
-            inputs += beats.take(until: next).map { .beat($0, request(for: test.place)) }
+            inputs += beats.take(until: next).map { .beat($0, request(for: test.location)) }
             inputs += endedCalls()
             inputs.append(.wake)
             await turn(inputs)
@@ -125,9 +125,9 @@ struct Simulation {
         return next
     }
 
-    private mutating func request(for place: SourceLocation) -> RequestID {
+    private mutating func request(for location: SourceLocation) -> RequestID {
         nextRequest += 1
-        places[nextRequest] = place
+        locations[nextRequest] = location
         return RequestID(number: nextRequest)
     }
 
@@ -135,7 +135,7 @@ struct Simulation {
         var inputs = first
         while !inputs.isEmpty {
             let (notifications, rejections) = engine.turn(inputs)
-            outcome.rejections += rejections.map { SourceError(places[$0.request.number], $0.text) }
+            outcome.rejections += rejections.map { SourceError(locations[$0.request.number], $0.text) }
             inputs = []
             for notification in notifications {
                 inputs.append(.delivered(await deliver(notification)))
@@ -159,9 +159,9 @@ extension Simulation {
             // apply.
             draft.permission = .unlimited
             if let text = draft.requestError(now: now.wall) {
-                outcome.rejections.append(SourceError(silence.place, text))
+                outcome.rejections.append(SourceError(silence.location, text))
             } else {
-                inputs.append(.setSilence(draft, request(for: silence.place)))
+                inputs.append(.setSilence(draft, request(for: silence.location)))
             }
         }
         return inputs
@@ -172,7 +172,7 @@ extension Simulation {
             presses.removeLast()
             do throws(SourceError) {
                 let draft = try press.draft(after: outcome.notified, in: engine.value.view())
-                await turn([.setSilence(draft, request(for: press.place))])
+                await turn([.setSilence(draft, request(for: press.location))])
             } catch {
                 outcome.rejections.append(error)
             }
@@ -181,9 +181,9 @@ extension Simulation {
 
     private mutating func endedCalls() -> [Input] {
         telephones.take(until: now.wall).flatMap { ended -> [Input] in
-            guard let (place, draft) = ended.acknowledgement(in: engine.value)
+            guard let (location, draft) = ended.acknowledgement(in: engine.value)
             else { return [.finalStatus(ended.status)] }
-            return [.setSilence(draft, request(for: place)), .finalStatus(ended.status)]
+            return [.setSilence(draft, request(for: location)), .finalStatus(ended.status)]
         }
     }
 
@@ -197,7 +197,7 @@ extension Simulation {
                 let batch = batch(of: posted, &sender)
                 if let text = batch.errors.first {
                     // Its labels or times are invalid, so later posts would fail as well.
-                    outcome.rejections.append(SourceError(sender.alert.place, text))
+                    outcome.rejections.append(SourceError(sender.alert.location, text))
                     sender.nextAt = nil
                 } else {
                     nextRequest += 1

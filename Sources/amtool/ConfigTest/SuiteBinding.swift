@@ -39,7 +39,7 @@ struct SuiteBinding {
             where listed.insert(one).inserted {
                 guard let participants = settings.schedule(named: one.text)?.participants else { continue }
                 let text = "\(one.text) is an on-call receiver; notifications go to its participants: "
-                problems.append(SourceError(one.place, text + participants.joined(separator: ", ")))
+                problems.append(SourceError(one.location, text + participants.joined(separator: ", ")))
             }
             for press in test.presses {
                 if let receiver = check(press.receiver), let named = press.integration {
@@ -48,7 +48,7 @@ struct SuiteBinding {
             }
             // Check each expectation of the file once, although `every` expands it into many.
             var seen: Set<SourceLocation> = []
-            for expected in test.expected where seen.insert(expected.place).inserted {
+            for expected in test.expected where seen.insert(expected.location).inserted {
                 if let receiver = check(expected.receiver), let named = expected.integration {
                     check(named, of: receiver)
                 }
@@ -61,7 +61,7 @@ struct SuiteBinding {
         let advice = unknown[named.text] ?? advice(on: named.text)
         unknown[named.text] = advice
         problems.append(
-            SourceError(named.place, "there is no receiver \(Quote.quote(named.text))\(advice)"))
+            SourceError(named.location, "there is no receiver \(Quote.quote(named.text))\(advice)"))
         return nil
     }
 
@@ -80,7 +80,7 @@ struct SuiteBinding {
         }
         problems.append(
             SourceError(
-                named.place,
+                named.location,
                 "\(receiver.name) has no integration \(Quote.quote(named.text)); it has: "
                     + all.joined(separator: ", ")))
     }
@@ -99,20 +99,20 @@ struct RouteChecker {
     }
 
     func report(_ test: TestSuite.RouteTest) -> SuiteReport.Case {
-        var report = SuiteReport.Case(name: test.name, place: "\(suite):\(test.place.line)")
+        var report = SuiteReport.Case(name: test.name, location: "\(suite):\(test.location.line)")
         var routes = router.match(test.labels).map(\.route)
         if let at = test.at { routes.removeAll { isMuted($0, at) } }
         let got = routes.map(\.receiver)
         let wanted = test.receivers.map(\.text)
-        let place = "\(suite):\(test.place.line):\(test.place.column)"
+        let location = "\(suite):\(test.location.line):\(test.location.column)"
         if got != wanted {
             report.faults.append(
-                "\(place): receivers: expected \(Self.words(wanted)), got \(Self.words(got))")
+                "\(location): receivers: expected \(Self.text(wanted)), got \(Self.text(got))")
         } else if let groups = test.groups {
             let found = routes.map { $0.groupBy.groupLabels(of: test.labels) }
             for (index, (group, wanted)) in zip(found, groups).enumerated() where group != wanted {
                 report.faults.append(
-                    "\(place): group at \(got[index]): expected \(wanted), got \(group)")
+                    "\(location): group at \(got[index]): expected \(wanted), got \(group)")
             }
         }
         return report
@@ -126,7 +126,7 @@ struct RouteChecker {
             || !route.activeTimeIntervals.isEmpty && !isIn(route.activeTimeIntervals)
     }
 
-    private static func words(_ names: [String]) -> String {
+    private static func text(_ names: [String]) -> String {
         names.isEmpty ? "none" : names.joined(separator: ", ")
     }
 }

@@ -37,8 +37,8 @@ struct SuiteClock {
         if let duration = Self.duration(text) { return start + duration }
         if let clock = clock(text) { return clock }
         guard let date = Self.date(text, in: zone) else {
-            let words = "write 5m30s (from the start), 22:00, Sat 22:00 or a date"
-            throw InvalidTime(text: "\(Quote.quote(text)) is not a time: \(words)")
+            let advice = "write 5m30s (from the start), 22:00, Sat 22:00 or a date"
+            throw InvalidTime(text: "\(Quote.quote(text)) is not a time: \(advice)")
         }
         guard date >= start else {
             throw InvalidTime(text: "\(Quote.quote(text)) is before the test begins, \(start)")
@@ -123,15 +123,15 @@ struct SuiteClock {
         var words = text.split(separator: " ").map(String.init)
         let isOpen = words.first == "from"
         if isOpen { words.removeFirst() }
-        if let place = words.firstIndex(of: "to") {
-            let from = try time(words[..<place].joined(separator: " "))
-            let to = try time(words[(place + 1)...].joined(separator: " "))
+        if let index = words.firstIndex(of: "to") {
+            let from = try time(words[..<index].joined(separator: " "))
+            let to = try time(words[(index + 1)...].joined(separator: " "))
             guard from <= to else { throw InvalidTime(text: "\(Quote.quote(text)) ends before it begins") }
             return Window(from: from, to: to)
         }
-        if let place = words.firstIndex(of: "for") {
-            let from = try time(words[..<place].joined(separator: " "))
-            let length = words[(place + 1)...].joined(separator: " ")
+        if let index = words.firstIndex(of: "for") {
+            let from = try time(words[..<index].joined(separator: " "))
+            let length = words[(index + 1)...].joined(separator: " ")
             guard let duration = Self.duration(length) else {
                 throw InvalidTime(text: "\(Quote.quote(length)) is not a duration: write 90s or 1d12h")
             }

@@ -7,8 +7,8 @@ struct SuiteReader {
     /// In the order of reading.
     private(set) var problems: [SourceError] = []
 
-    mutating func addError(_ place: SourceLocation?, _ text: String) {
-        problems.append(SourceError(place, text))
+    mutating func addError(_ location: SourceLocation?, _ text: String) {
+        problems.append(SourceError(location, text))
     }
 
     /// Returns the members of a mapping by key, or nil if the node is not a mapping. Unknown keys are errors.
@@ -16,7 +16,7 @@ struct SuiteReader {
         _ node: SourceNode, _ what: String, _ known: [String]
     ) -> [String: SourceNode.Member]? {
         guard case .map(let members) = node.content else {
-            addError(node.place, "\(what) has to be a mapping: \(known.joined(separator: ", "))")
+            addError(node.location, "\(what) has to be a mapping: \(known.joined(separator: ", "))")
             return nil
         }
         var found: [String: SourceNode.Member] = [:]
@@ -26,7 +26,7 @@ struct SuiteReader {
             } else {
                 let near = Self.nearest(member.key, known).map { "; is it \($0)?" }
                 let all = near ?? ", which has \(known.joined(separator: ", "))"
-                addError(member.place, "\(member.key) is not a key of \(what)\(all)")
+                addError(member.location, "\(member.key) is not a key of \(what)\(all)")
             }
         }
         return found
@@ -43,7 +43,7 @@ struct SuiteReader {
         case .scalar(let text): return text
         case .null: return ""
         case .list, .map:
-            addError(node.place, "\(what) must be a string")
+            addError(node.location, "\(what) must be a string")
             return nil
         }
     }
@@ -65,7 +65,7 @@ struct SuiteReader {
         case .list(let elements): return elements
         case .null: return []
         case .scalar, .map:
-            addError(member.value.place, "\(member.key) has to be a list")
+            addError(member.value.location, "\(member.key) has to be a list")
             return []
         }
     }
@@ -74,7 +74,7 @@ struct SuiteReader {
         switch node.content {
         case .null: return LabelSet()
         case .scalar, .list:
-            addError(node.place, "\(what) has to be a mapping of names to values")
+            addError(node.location, "\(what) has to be a mapping of names to values")
             return nil
         case .map(let members):
             var labels: [Label] = []
@@ -96,7 +96,7 @@ struct SuiteReader {
         var names: [TestSuite.Named] = []
         for node in elements(member) {
             if let name = text(node, member.key) {
-                names.append(TestSuite.Named(text: name, place: node.place))
+                names.append(TestSuite.Named(text: name, location: node.location))
             }
         }
         return names
@@ -104,12 +104,12 @@ struct SuiteReader {
 
     /// Runs a parser and collects its error.
     mutating func read<Value>(
-        _ place: SourceLocation, _ reading: () throws(SuiteClock.InvalidTime) -> Value
+        _ location: SourceLocation, _ reading: () throws(SuiteClock.InvalidTime) -> Value
     ) -> Value? {
         do throws(SuiteClock.InvalidTime) {
             return try reading()
         } catch {
-            addError(place, error.text)
+            addError(location, error.text)
             return nil
         }
     }

@@ -14,7 +14,7 @@ struct SuiteReport: Sendable {
     struct Case: Sendable {
         var name: String
         /// `FILE:LINE`.
-        var place: String
+        var location: String
         /// The differences from the expectations. Empty if the test passed.
         var faults: [String] = []
         /// All sent notifications, one per line.
@@ -41,7 +41,7 @@ struct SuiteReport: Sendable {
         return all.count > maxNamed ? "\(shown) and \(all.count - maxNamed) more" : shown
     }
 
-    static func words(_ window: SuiteClock.Window, _ clock: SuiteClock) -> String {
+    static func text(_ window: SuiteClock.Window, _ clock: SuiteClock) -> String {
         window.from == window.to
             ? clock.offset(window.from) : "\(clock.offset(window.from)) to \(clock.offset(window.to))"
     }

@@ -30,7 +30,7 @@ struct SuiteRun: Sendable {
             let suite = try suite(bytes)
             let configuration = try configuration(suite)
             let problems = SuiteBinding(suite, configuration.settings).problems
-            guard problems.isEmpty else { throw SuiteErrors(texts: problems.map(words)) }
+            guard problems.isEmpty else { throw SuiteErrors(texts: problems.map(text)) }
             let setup = try setup(suite, configuration)
             let routeChecker = RouteChecker(suite: path, settings: configuration.settings)
             for test in suite.routes where isWanted(test.name) {
@@ -59,15 +59,15 @@ struct SuiteRun: Sendable {
         return made
     }
 
-    private func words(_ error: SourceError) -> String {
-        error.place.map { "\(path):\($0.line):\($0.column): \(error.text)" } ?? "\(path): \(error.text)"
+    private func text(_ error: SourceError) -> String {
+        error.location.map { "\(path):\($0.line):\($0.column): \(error.text)" } ?? "\(path): \(error.text)"
     }
 
     private func suite(_ bytes: [UInt8]) throws(SuiteErrors) -> TestSuite {
         do throws(SuiteProblems) {
             return try TestSuite.read(bytes, path: path, zones: resources.environment.zones)
         } catch {
-            throw SuiteErrors(texts: error.all.map(words))
+            throw SuiteErrors(texts: error.all.map(text))
         }
     }
 
@@ -77,15 +77,15 @@ struct SuiteRun: Sendable {
         let loader = ConfigurationLoader<any Integration>(
             catalogue: .known, environment: resources.environment)
         var additions = resources.additions
-        additions.folder = suite.configFolder ?? additions.folder
+        additions.directory = suite.configDirectory ?? additions.directory
         switch suite.source {
-        case .file(let file, let place):
+        case .file(let file, let location):
             do throws(ConfigError) {
                 return try loader.load(path: file, adding: additions, files: resources.files)
             } catch {
                 throw SuiteErrors(
-                    texts: [words(SourceError(place, "the configuration cannot be loaded"))]
-                        + error.placedLines(in: file))
+                    texts: [text(SourceError(location, "the configuration cannot be loaded"))]
+                        + error.locatedLines(in: file))
             }
         case .inline(let bytes, _):
             // The inline configuration has the same line numbers as the suite, so errors can point into the
@@ -94,7 +94,7 @@ struct SuiteRun: Sendable {
                 return try loader.load(
                     try ConfigSources(bytes, path: path, adding: additions, files: resources.files))
             } catch {
-                throw SuiteErrors(texts: error.placedLines(in: path))
+                throw SuiteErrors(texts: error.locatedLines(in: path))
             }
         }
     }

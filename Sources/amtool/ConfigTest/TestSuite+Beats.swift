@@ -15,19 +15,19 @@ extension TestSuite.Beats {
     static func read(_ node: SourceNode, _ clock: SuiteClock, _ reader: inout SuiteReader) -> Self? {
         guard let keys = reader.keys(node, "a beat", ["name", "at"]) else { return nil }
         guard let member = keys["name"], let text = reader.text(member) else {
-            reader.addError(node.place, "a beat needs the name of a heartbeat")
+            reader.addError(node.location, "a beat needs the name of a heartbeat")
             return nil
         }
-        let name = TestSuite.Named(text: text, place: member.value.place)
+        let name = TestSuite.Named(text: text, location: member.value.location)
         guard keys["at"] != nil else { return Self(name: name) }
         var times: [Timestamp] = []
         for node in reader.elements(keys["at"]) {
             guard let text = reader.text(node, "at") else { continue }
-            let windows = reader.read(node.place) { () throws(SuiteClock.InvalidTime) in
+            let windows = reader.read(node.location) { () throws(SuiteClock.InvalidTime) in
                 try clock.windows(text)
             }
             if windows?.contains(where: { $0.from != $0.to }) == true {
-                reader.addError(node.place, "at must be one or more times: 1h, or every 1h from 0s to 1d")
+                reader.addError(node.location, "at must be one or more times: 1h, or every 1h from 0s to 1d")
             }
             times += (windows ?? []).map(\.from)
         }
@@ -39,7 +39,7 @@ extension TestSuite.Beats {
         let names = settings.heartbeats.map(\.name)
         guard !names.contains(name.text) else { return nil }
         let advice = SuiteReader.nearest(name.text, names).map { "; is it \($0)?" } ?? ""
-        return SourceError(name.place, "there is no heartbeat \(Quote.quote(name.text))\(advice)")
+        return SourceError(name.location, "there is no heartbeat \(Quote.quote(name.text))\(advice)")
     }
 }
 

@@ -40,10 +40,11 @@ extension TestSuite.Call {
             let window = reader.active(keys, of: node, clock)
         else { return [] }
         let receivers = reader.names(keys["receivers"])
-        if receivers.isEmpty { reader.addError(node.place, "a call needs receivers") }
+        if receivers.isEmpty { reader.addError(node.location, "a call needs receivers") }
         guard let answer = reader.text(keys["answer"]).flatMap(Answer.init) else {
-            let words = Answer.allCases.map(\.rawValue).joined(separator: ", ")
-            reader.addError(keys["answer"]?.value.place ?? node.place, "answer must be one of: \(words)")
+            let choices = Answer.allCases.map(\.rawValue).joined(separator: ", ")
+            reader.addError(
+                keys["answer"]?.value.location ?? node.location, "answer must be one of: \(choices)")
             return []
         }
         var delay = answer == .noAnswer ? ringing : usualDelay
@@ -51,7 +52,7 @@ extension TestSuite.Call {
             if let given = SuiteClock.duration(text), given >= .seconds(1), given <= .minutes(2) {
                 delay = given
             } else {
-                reader.addError(member.value.place, "\(Quote.quote(text)) is not a duration from 1s to 2m")
+                reader.addError(member.value.location, "\(Quote.quote(text)) is not a duration from 1s to 2m")
             }
         }
         return receivers.map { Self(receiver: $0, window: window, answer: answer, delay: delay) }
@@ -60,8 +61,8 @@ extension TestSuite.Call {
     /// Returns an error if the receiver's configuration makes this result impossible, or nil.
     func fault(at configured: Receiver) -> SourceError? {
         let entries = configured.integrations.filter { $0.kind == AckChannel.call.integration }
-        if entries.isEmpty { return SourceError(receiver.place, "\(receiver.text) has no twilio_configs") }
+        if entries.isEmpty { return SourceError(receiver.location, "\(receiver.text) has no twilio_configs") }
         guard answer == .key, entries.allSatisfy({ $0.ackDuration == nil }) else { return nil }
-        return SourceError(receiver.place, "no call to \(receiver.text) has ack_button: true")
+        return SourceError(receiver.location, "no call to \(receiver.text) has ack_button: true")
     }
 }

@@ -16,18 +16,21 @@ extension TestSuite.Expectation {
         guard let keys = reader.keys(node, "an expectation", Self.keys) else { return [] }
         let receiver = reader.names(keys["receiver"]).first
         if receiver == nil {
-            reader.addError(node.place, "receiver is missing: the receiver that is notified")
+            reader.addError(node.location, "receiver is missing: the receiver that is notified")
         }
-        if keys["at"] == nil { reader.addError(node.place, "at is missing: when the notification is sent") }
+        if keys["at"] == nil {
+            reader.addError(node.location, "at is missing: when the notification is sent")
+        }
         var windows: [SuiteClock.Window] = []
         for node in reader.elements(keys["at"]) {
             guard let text = reader.text(node, "at") else { continue }
             windows +=
-                reader.read(node.place) { () throws(SuiteClock.InvalidTime) in try clock.windows(text) } ?? []
+                reader.read(node.location) { () throws(SuiteClock.InvalidTime) in try clock.windows(text) }
+                ?? []
         }
         guard let receiver else { return [] }
         var expected = TestSuite.Expectation(
-            place: node.place, window: SuiteClock.Window(from: clock.start, to: clock.start),
+            location: node.location, window: SuiteClock.Window(from: clock.start, to: clock.start),
             receiver: receiver, integration: reader.names(keys["integration"]).first,
             group: reader.labels(keys["group"]), firing: alerts(keys["firing"], &reader),
             resolved: alerts(keys["resolved"], &reader), reason: reason(keys["reason"], &reader),
@@ -49,7 +52,8 @@ extension TestSuite.Expectation {
         guard let member, let text = reader.text(member) else { return nil }
         if let reason = NotifyReason(rawValue: text) { return reason }
         let all = NotifyReason.examples.map(\.rawValue).joined(separator: ", ")
-        reader.addError(member.value.place, "\(Quote.quote(text)) is not a reason; expected one of: \(all)")
+        reader.addError(
+            member.value.location, "\(Quote.quote(text)) is not a reason; expected one of: \(all)")
         return nil
     }
 
@@ -83,7 +87,7 @@ extension TestSuite.Expectation {
         guard let fields = keys["fields"] else { return texts }
         guard case .map(let members) = fields.value.content else {
             reader.addError(
-                fields.value.place, "fields has to be a mapping of places in the message to texts")
+                fields.value.location, "fields has to be a mapping of places in the message to texts")
             return texts
         }
         for member in members {
@@ -97,7 +101,7 @@ extension TestSuite.Expectation {
                 } else {
                     let all = TestSuite.TextCondition.Check.allCases.map(\.rawValue)
                     reader.addError(
-                        one.place,
+                        one.location,
                         "\(one.key) is not a comparison; expected one of: \(all.joined(separator: ", "))")
                 }
             }
@@ -119,12 +123,12 @@ extension TestSuite.Expectation {
         return nodes.compactMap { node in
             guard let text = reader.text(node, member.key) else { return nil }
             var condition = TestSuite.TextCondition(
-                place: node.place, path: path, check: check, value: text, regexp: nil)
+                location: node.location, path: path, check: check, value: text, regexp: nil)
             if check == .matches {
                 do throws(RegexpError) {
                     condition.regexp = try Regexp(text)
                 } catch {
-                    reader.addError(node.place, error.text)
+                    reader.addError(node.location, error.text)
                     return nil
                 }
             }

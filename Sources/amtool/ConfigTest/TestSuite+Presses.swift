@@ -7,7 +7,7 @@ extension TestSuite {
     /// A user presses an acknowledge button. The press applies to the receiver's latest message with such a
     /// button.
     struct Press: Sendable {
-        var place: SourceLocation
+        var location: SourceLocation
         var at: Timestamp
         var receiver: Named
         /// `slack` or `slack[1]`, or nil for any integration of the receiver.
@@ -26,17 +26,17 @@ extension TestSuite.Press {
         guard let keys = reader.keys(node, "a press", Self.keys) else { return nil }
         func named(_ key: String) -> TestSuite.Named? {
             guard let member = keys[key], let text = reader.text(member) else { return nil }
-            return TestSuite.Named(text: text, place: member.value.place)
+            return TestSuite.Named(text: text, location: member.value.location)
         }
         guard let time = named("at"), let receiver = named("receiver") else {
-            reader.addError(node.place, "a press needs at and receiver")
+            reader.addError(node.location, "a press needs at and receiver")
             return nil
         }
         let integration = named("integration")
-        let at = reader.read(time.place) { () throws(SuiteClock.InvalidTime) in try clock.time(time.text) }
+        let at = reader.read(time.location) { () throws(SuiteClock.InvalidTime) in try clock.time(time.text) }
         guard let at else { return nil }
         return Self(
-            place: node.place, at: at, receiver: receiver, integration: integration,
+            location: node.location, at: at, receiver: receiver, integration: integration,
             group: reader.labels(keys["group"]), createdBy: reader.text(keys["created_by"]) ?? "")
     }
 
@@ -49,12 +49,12 @@ extension TestSuite.Press {
         guard let message = messages.last(where: matchesMessage),
             let press = press(of: message, view.settings)
         else {
-            throw SourceError(place, "\(receiver.text) has received no such message with a button by then")
+            throw SourceError(location, "\(receiver.text) has received no such message with a button by then")
         }
         switch press.decide(in: view, at: at) {
         case .submit(let draft): return draft
-        case .answer(let result):
-            throw SourceError(place, "the press acknowledges nothing: \(result.notice.title)")
+        case .respond(let result):
+            throw SourceError(location, "the press acknowledges nothing: \(result.notice.title)")
         }
     }
 

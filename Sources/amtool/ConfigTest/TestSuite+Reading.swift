@@ -22,8 +22,8 @@ extension TestSuite {
             text = try FileText.lines(bytes)
             root = try SourceNode.read(text)
         } catch let error as FileText.InvalidEncoding {
-            let place = error.line.map { SourceLocation(line: $0, column: 1) }
-            throw SuiteProblems(all: [SourceError(place, error.text)])
+            let location = error.line.map { SourceLocation(line: $0, column: 1) }
+            throw SuiteProblems(all: [SourceError(location, error.text)])
         } catch let error as SourceError {
             throw SuiteProblems(all: [error])
         } catch {
@@ -35,7 +35,7 @@ extension TestSuite {
         guard let suite, reader.problems.isEmpty else {
             let sorted = reader.problems.enumerated().sorted { a, b in
                 let start = SourceLocation(line: 0, column: 0)
-                let (x, y) = (a.element.place ?? start, b.element.place ?? start)
+                let (x, y) = (a.element.location ?? start, b.element.location ?? start)
                 return x == y ? a.offset < b.offset : x < y
             }
             throw SuiteProblems(all: sorted.map(\.element))
@@ -54,7 +54,7 @@ extension TestSuite {
             do throws(TimeError) {
                 zone = try zones.zone(named: name)
             } catch {
-                reader.addError(member.value.place, error.text)
+                reader.addError(member.value.location, error.text)
             }
         }
         let start = start(keys["start"], zone, &reader) ?? SuiteClock.defaultStart
@@ -64,18 +64,18 @@ extension TestSuite {
                 resend = duration
             } else {
                 reader.addError(
-                    member.value.place, "\(Quote.quote(text)) is not a duration of a second or more")
+                    member.value.location, "\(Quote.quote(text)) is not a duration of a second or more")
             }
         }
         var suite = TestSuite(
-            source: source ?? .inline([], root.place),
+            source: source ?? .inline([], root.location),
             externalURL: reader.text(keys["external_url"]) ?? "http://alertmanager.example.org",
             resend: resend, zone: zone, routes: [], tests: [])
-        suite.configFolder = reader.text(keys["config_dir"]).map {
-            FilePath.join(FilePath.folder(of: path), $0)
+        suite.configDirectory = reader.text(keys["config_dir"]).map {
+            FilePath.join(FilePath.directory(of: path), $0)
         }
         if keys["routes"] == nil && keys["tests"] == nil {
-            reader.addError(root.place, "there is nothing to test: write routes or tests")
+            reader.addError(root.location, "there is nothing to test: write routes or tests")
         }
         let clock = SuiteClock(start: start, zone: zone)
         for node in reader.list(keys["routes"]) {
@@ -92,7 +92,8 @@ extension TestSuite {
         guard let member, let text = reader.text(member) else { return nil }
         if let date = SuiteClock.date(text, in: zone) { return date }
         reader.addError(
-            member.value.place, "\(Quote.quote(text)) is not a date: write 2026-03-02 08:00 or with an offset"
+            member.value.location,
+            "\(Quote.quote(text)) is not a date: write 2026-03-02 08:00 or with an offset"
         )
         return nil
     }
@@ -100,10 +101,11 @@ extension TestSuite {
     /// Names must be unique, as reports and `--run` identify tests by them.
     private func rejectDuplicateNames(_ reader: inout SuiteReader) {
         var seen: [String: SourceLocation] = [:]
-        for (name, place) in routes.map({ ($0.name, $0.place) }) + tests.map({ ($0.name, $0.place) }) {
-            if let first = seen.updateValue(place, forKey: name) {
+        for (name, location) in routes.map({ ($0.name, $0.location) }) + tests.map({ ($0.name, $0.location) })
+        {
+            if let first = seen.updateValue(location, forKey: name) {
                 reader.addError(
-                    place, "another test, on line \(first.line), has the name \(Quote.quote(name))")
+                    location, "another test, on line \(first.line), has the name \(Quote.quote(name))")
             }
         }
     }
@@ -113,22 +115,22 @@ extension TestSuite {
         _ reader: inout SuiteReader
     ) -> Source? {
         guard let member else {
-            reader.addError(root.place, "config is missing: the path of a configuration, or one itself")
+            reader.addError(root.location, "config is missing: the path of a configuration, or one itself")
             return nil
         }
         switch member.value.content {
         case .scalar(let text) where !text.isEmpty && !text.contains("\n"):
-            return .file(FilePath.join(FilePath.folder(of: path), text), member.value.place)
+            return .file(FilePath.join(FilePath.directory(of: path), text), member.value.location)
         case .scalar(let text) where !text.isEmpty:
             // A YAML block starts on the line below its `|`. Prepend one empty line for each line above the
             // block, so that errors have the line numbers of the suite.
-            let above = [UInt8](repeating: 0x0A, count: member.value.place.line)
-            return .inline(above + text.utf8, member.value.place)
+            let above = [UInt8](repeating: 0x0A, count: member.value.location.line)
+            return .inline(above + text.utf8, member.value.location)
         case .map:
-            return .inline(Self.lines(of: member, in: root, bytes), member.value.place)
+            return .inline(Self.lines(of: member, in: root, bytes), member.value.location)
         case .list, .null, .scalar:
             reader.addError(
-                member.place, "config has to be the path of a configuration, or the configuration itself")
+                member.location, "config has to be the path of a configuration, or the configuration itself")
             return nil
         }
     }
@@ -140,9 +142,9 @@ extension TestSuite {
     ) -> [UInt8] {
         var end = Int.max
         if case .map(let all) = root.content {
-            for other in all where other.place > member.place { end = min(end, other.place.line) }
+            for other in all where other.location > member.location { end = min(end, other.location.line) }
         }
-        let start = member.value.place
+        let start = member.value.location
         var out: [UInt8] = []
         for (index, line) in bytes.split(separator: 0x0A, omittingEmptySubsequences: false).enumerated() {
             let number = index + 1
@@ -169,11 +171,13 @@ extension TestSuite.RouteTest {
     ) -> TestSuite.RouteTest? {
         guard let keys = reader.keys(node, "a test of routes", Self.keys) else { return nil }
         let labels = reader.labels(keys["labels"])
-        if keys["labels"] == nil { reader.addError(node.place, "labels are missing") }
-        if keys["receivers"] == nil { reader.addError(node.place, "receivers are missing") }
+        if keys["labels"] == nil { reader.addError(node.location, "labels are missing") }
+        if keys["receivers"] == nil { reader.addError(node.location, "receivers are missing") }
         var at: Timestamp?
         if let member = keys["at"], let text = reader.text(member) {
-            at = reader.read(member.value.place) { () throws(SuiteClock.InvalidTime) in try clock.time(text) }
+            at = reader.read(member.value.location) { () throws(SuiteClock.InvalidTime) in
+                try clock.time(text)
+            }
         }
         let receivers = reader.names(keys["receivers"])
         var groups: [LabelSet]?
@@ -181,7 +185,7 @@ extension TestSuite.RouteTest {
             let found = reader.list(member).compactMap { reader.labels($0, "a group") }
             if found.count != receivers.count {
                 reader.addError(
-                    member.place, "there are \(found.count) groups for \(receivers.count) receivers")
+                    member.location, "there are \(found.count) groups for \(receivers.count) receivers")
             }
             groups = found
         }
@@ -189,6 +193,6 @@ extension TestSuite.RouteTest {
         let when = at.map { " at \(clock.offset($0))" } ?? ""
         let name = reader.text(keys["name"]) ?? "routes \(labels)\(when)"
         return TestSuite.RouteTest(
-            name: name, place: node.place, labels: labels, at: at, receivers: receivers, groups: groups)
+            name: name, location: node.location, labels: labels, at: at, receivers: receivers, groups: groups)
     }
 }

@@ -18,21 +18,23 @@ extension TestSuite.Test {
     ) -> TestSuite.Test? {
         guard let keys = reader.keys(node, "a test", Self.keys) else { return nil }
         guard let name = reader.text(keys["name"]), !name.isEmpty else {
-            reader.addError(node.place, "a test needs a name")
+            reader.addError(node.location, "a test needs a name")
             return nil
         }
         if keys["expect"] == nil {
-            reader.addError(node.place, "expect is missing; write expect: [] if no notification is expected")
+            reader.addError(
+                node.location, "expect is missing; write expect: [] if no notification is expected")
         }
         let start = TestSuite.start(keys["start"], clock.zone, &reader) ?? clock.start
         let clock = SuiteClock(start: start, zone: clock.zone)
         var end: Timestamp?
         if let member = keys["until"], let text = reader.text(member) {
-            end = reader.read(member.value.place) { () throws(SuiteClock.InvalidTime) in try clock.time(text)
+            end = reader.read(member.value.location) { () throws(SuiteClock.InvalidTime) in
+                try clock.time(text)
             }
         }
         var test = TestSuite.Test(
-            name: name, place: node.place, start: start, end: end ?? start, alerts: [], silences: [],
+            name: name, location: node.location, start: start, end: end ?? start, alerts: [], silences: [],
             ignored: reader.names(keys["ignore"]), expected: [])
         for node in reader.list(keys["alerts"]) {
             if let alert = TestSuite.Alert.read(node, clock, &reader) { test.alerts.append(alert) }
@@ -67,7 +69,7 @@ extension TestSuite.Test {
         }
         if end == nil { test.end = test.lastMoment + defaultTrailingTime }
         for expected in test.expected where expected.window.from > test.end {
-            reader.addError(expected.place, "expected after the test's end, \(clock.offset(test.end))")
+            reader.addError(expected.location, "expected after the test's end, \(clock.offset(test.end))")
         }
         return test
     }
@@ -99,20 +101,21 @@ extension TestSuite.Alert {
     ) -> TestSuite.Alert? {
         guard let keys = reader.keys(node, "an alert", Self.keys) else { return nil }
         guard let labels = reader.labels(keys["labels"]), !labels.isEmpty else {
-            reader.addError(node.place, "an alert needs labels")
+            reader.addError(node.location, "an alert needs labels")
             return nil
         }
         var alert = TestSuite.Alert(
-            place: node.place, labels: labels, annotations: reader.labels(keys["annotations"]) ?? LabelSet(),
+            location: node.location, labels: labels,
+            annotations: reader.labels(keys["annotations"]) ?? LabelSet(),
             generatorURL: reader.text(keys["generator_url"]) ?? "", fires: [], posts: [])
         if let posted = keys["posted"] {
-            if let fires = keys["fires"] { reader.addError(fires.place, "an alert has fires or posted") }
+            if let fires = keys["fires"] { reader.addError(fires.location, "an alert has fires or posted") }
             alert.posts = posts(posted, keys, clock, &reader)
             return alert
         }
         for name in ["starts_at", "ends_at"] {
             guard let member = keys[name] else { continue }
-            reader.addError(member.place, "\(name) goes with posted; with fires the times follow from it")
+            reader.addError(member.location, "\(name) goes with posted; with fires the times follow from it")
         }
         alert.fires = windows(keys["fires"], clock, &reader)
         return alert
@@ -128,15 +131,15 @@ extension TestSuite.Alert {
             let words = text.split(separator: " ")
             guard words.count > 1, words.contains(where: { ["from", "to", "for"].contains($0) }) else {
                 reader.addError(
-                    node.place, "\(Quote.quote(text)) has no end: write from 5m, 5m to 1h or 5m for 1h")
+                    node.location, "\(Quote.quote(text)) has no end: write from 5m, 5m to 1h or 5m for 1h")
                 continue
             }
-            let found = reader.read(node.place) { () throws(SuiteClock.InvalidTime) in
+            let found = reader.read(node.location) { () throws(SuiteClock.InvalidTime) in
                 try clock.window(text, mayBeOpen: true)
             }
             guard let window = found else { continue }
             if let last = windows.last, last.isOpen || window.from <= last.to {
-                reader.addError(node.place, "the alert still fires at \(clock.offset(window.from))")
+                reader.addError(node.location, "the alert still fires at \(clock.offset(window.from))")
             }
             windows.append(window)
         }
@@ -149,20 +152,21 @@ extension TestSuite.Alert {
     ) -> [TestSuite.Post] {
         func time(_ member: SourceNode.Member?) -> Timestamp? {
             guard let member, let text = reader.text(member) else { return nil }
-            return reader.read(member.value.place) { () throws(SuiteClock.InvalidTime) in try clock.time(text)
+            return reader.read(member.value.location) { () throws(SuiteClock.InvalidTime) in
+                try clock.time(text)
             }
         }
         let (start, end) = (time(keys["starts_at"]), time(keys["ends_at"]))
         var posts: [TestSuite.Post] = []
         for node in reader.elements(member) {
             guard let text = reader.text(node, "posted") else { continue }
-            let windows = reader.read(node.place) { () throws(SuiteClock.InvalidTime) in
+            let windows = reader.read(node.location) { () throws(SuiteClock.InvalidTime) in
                 try clock.windows(text)
             }
             for window in windows ?? [] {
                 if window.from != window.to {
                     reader.addError(
-                        node.place, "posted must be one or more times: 1m, or every 1m from 0s to 1h")
+                        node.location, "posted must be one or more times: 1m, or every 1m from 0s to 1h")
                 }
                 posts.append(TestSuite.Post(at: window.from, startsAt: start, endsAt: end))
             }
@@ -186,13 +190,13 @@ extension TestSuite.Silence {
                 matchers += all.map {
                     SilenceDraft.DraftMatcher(name: $0.name, value: $0.value, op: $0.op)
                 }
-            case .failure(let error): reader.addError(node.place, error.text)
+            case .failure(let error): reader.addError(node.location, error.text)
             }
         }
-        if matchers.isEmpty { reader.addError(node.place, "\(what) needs matchers") }
+        if matchers.isEmpty { reader.addError(node.location, "\(what) needs matchers") }
         guard let window = reader.active(keys, of: node, clock) else { return nil }
         return TestSuite.Silence(
-            place: node.place, matchers: matchers, window: window,
+            location: node.location, matchers: matchers, window: window,
             comment: reader.text(keys["comment"]) ?? "a test",
             createdBy: reader.text(keys["created_by"]) ?? "amtool")
     }
@@ -209,12 +213,13 @@ extension TestSuite.Silence {
         }
         let member = reader.text(keys["member"])
         if member == nil {
-            reader.addError(node.place, "an override needs member, the receiver that takes the shifts")
+            reader.addError(node.location, "an override needs member, the receiver that takes the shifts")
         }
-        if matchers.isEmpty { reader.addError(node.place, "an override needs receiver, for or both") }
+        if matchers.isEmpty { reader.addError(node.location, "an override needs receiver, for or both") }
         guard let window = reader.active(keys, of: node, clock), let member else { return nil }
         return TestSuite.Silence(
-            place: node.place, matchers: matchers, window: window, comment: "a test", createdBy: "amtool",
+            location: node.location, matchers: matchers, window: window, comment: "a test",
+            createdBy: "amtool",
             annotations: [SilenceAnnotation.override: member])
     }
 }
@@ -228,7 +233,7 @@ extension TestSuite.Outage {
             let window = reader.active(keys, of: node, clock)
         else { return [] }
         let receivers = reader.names(keys["receivers"])
-        if receivers.isEmpty { reader.addError(node.place, "an outage needs receivers") }
+        if receivers.isEmpty { reader.addError(node.location, "an outage needs receivers") }
         let integration = reader.names(keys["integration"]).first
         return receivers.map { TestSuite.Outage(receiver: $0, integration: integration, window: window) }
     }
@@ -240,15 +245,15 @@ extension SuiteReader {
         _ keys: [String: SourceNode.Member], of node: SourceNode, _ clock: SuiteClock
     ) -> SuiteClock.Window? {
         guard let active = keys["active"], let text = text(active) else {
-            addError(node.place, "active is missing: 1h to 2h, or from 1h for 2h")
+            addError(node.location, "active is missing: 1h to 2h, or from 1h for 2h")
             return nil
         }
-        let window = read(active.value.place) { () throws(SuiteClock.InvalidTime) in
+        let window = read(active.value.location) { () throws(SuiteClock.InvalidTime) in
             try clock.window(text, mayBeOpen: true)
         }
         guard let window else { return nil }
         if window.from == window.to {
-            addError(active.value.place, "\(Quote.quote(text)) has no length: write 1h to 2h, or from 1h")
+            addError(active.value.location, "\(Quote.quote(text)) has no length: write 1h to 2h, or from 1h")
         }
         return window
     }

@@ -21,12 +21,12 @@ struct TestSuite: Sendable {
     var routes: [RouteTest]
     var tests: [Test]
     /// `config_dir`, relative to the working directory, or nil to use `--config.dir`.
-    var configFolder: String?
+    var configDirectory: String?
 
     /// A test in simulated time.
     struct Test: Sendable {
         var name: String
-        var place: SourceLocation
+        var location: SourceLocation
         var start: Timestamp
         var end: Timestamp
         var alerts: [Alert]
@@ -56,7 +56,7 @@ struct TestSuite: Sendable {
     /// A test of routing only.
     struct RouteTest: Sendable {
         var name: String
-        var place: SourceLocation
+        var location: SourceLocation
         var labels: LabelSet
         /// The time at which time intervals are evaluated, or nil to ignore them.
         var at: Timestamp?
@@ -68,12 +68,12 @@ struct TestSuite: Sendable {
 
     struct Named: Sendable, Hashable {
         var text: String
-        var place: SourceLocation
+        var location: SourceLocation
     }
 
     /// An alert, and when a client posts it.
     struct Alert: Sendable {
-        var place: SourceLocation
+        var location: SourceLocation
         var labels: LabelSet
         var annotations: LabelSet
         var generatorURL: String
@@ -92,7 +92,7 @@ struct TestSuite: Sendable {
 
     /// A silence, an acknowledgement or an override that is created at its start.
     struct Silence: Sendable {
-        var place: SourceLocation
+        var location: SourceLocation
         var matchers: [SilenceDraft.DraftMatcher]
         var window: SuiteClock.Window
         var comment: String
@@ -102,7 +102,7 @@ struct TestSuite: Sendable {
 
     /// An expected notification.
     struct Expectation: Sendable {
-        var place: SourceLocation
+        var location: SourceLocation
         var window: SuiteClock.Window
         var receiver: Named
         /// `slack` or `slack[1]`, or nil for all integrations of the receiver.
@@ -126,7 +126,7 @@ struct TestSuite: Sendable {
     struct TextCondition: Sendable {
         enum Check: String, Sendable, CaseIterable { case equals, contains, lacks, matches }
 
-        var place: SourceLocation
+        var location: SourceLocation
         /// The path of the field in the message, or nil for any field that users read.
         var path: String?
         var check: Check

@@ -112,7 +112,7 @@ struct SuiteText {
 
     private func text(of one: SuiteReport.Case) -> String {
         let head = one.faults.isEmpty ? paint("pass", .green) : paint("FAIL", .red)
-        var lines = ["\(head) \(paint("\(one.name) (\(one.place))", nil))"]
+        var lines = ["\(head) \(paint("\(one.name) (\(one.location))", nil))"]
         for fault in one.faults {
             lines += fault.split(separator: "\n", omittingEmptySubsequences: false).map { line in
                 let style: TerminalStyle.Style? =
@@ -142,7 +142,7 @@ enum SuiteJSON {
                     report.cases.map { one in
                         var test = JSONObject()
                         test.text("name", one.name)
-                        test.text("place", one.place)
+                        test.text("place", one.location)
                         test.bool("passed", one.faults.isEmpty)
                         test.texts("faults", one.faults)
                         test.texts("told", one.timeline)
@@ -191,7 +191,7 @@ enum JUnit {
         out += " time=\"\(seconds(one.took))\""
         if one.faults.isEmpty { return out + "/>\n" }
         let all = one.faults.joined(separator: "\n")
-        out += ">\n      <failure message=\"\(escaped("\(one.place): \(one.name)"))\">"
+        out += ">\n      <failure message=\"\(escaped("\(one.location): \(one.name)"))\">"
         return out + escaped(all) + "</failure>\n    </testcase>\n"
     }
 

@@ -149,7 +149,7 @@ extension OutputFormats {
         if !sent.unreached.isEmpty { details.append("not reached: " + sent.unreached) }
         guard output == .extended else { return details }
         if sent.attempt > 0 { details.append("took \((sent.seconds * 1000).rounded() / 1000)s") }
-        return details + sent.alerts.map { "\($0.status) {\(Self.words($0.labels))}" }
+        return details + sent.alerts.map { "\($0.status) {\(Self.labelText($0.labels))}" }
     }
 
     /// The alert name, then the other labels.
@@ -158,7 +158,7 @@ extension OutputFormats {
             return "\(ManualPage.alertname) for \(labels[ManualPage.targetLabel] ?? "")"
         }
         let others = APILabels(labels.pairs.filter { $0.name != "alertname" }.map { ($0.name, $0.value) })
-        return [labels["alertname"] ?? name, words(others)].filter { !$0.isEmpty }.joined(separator: " ")
+        return [labels["alertname"] ?? name, labelText(others)].filter { !$0.isEmpty }.joined(separator: " ")
     }
 
     private static func span(_ duration: GoDuration?) -> String {

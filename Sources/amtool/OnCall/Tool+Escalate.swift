@@ -49,7 +49,8 @@ extension OutputFormats {
                 })
         }
         let rows = groups.map {
-            Self.header("{\(Self.words($0.labels))}", $0.receivers.joined(separator: ", "), $0.escalatedBy)
+            Self.header(
+                "{\(Self.labelText($0.labels))}", $0.receivers.joined(separator: ", "), $0.escalatedBy)
         }
         return table([Self.header("Group", "Escalated To", "By")] + rows)
     }

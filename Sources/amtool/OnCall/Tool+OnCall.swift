@@ -55,5 +55,5 @@ extension ToolError {
 }
 
 extension EscalationStep {
-    var words: String { "\(receiver) after \(after.prometheusText) if \(condition.rawValue)" }
+    var summary: String { "\(receiver) after \(after.prometheusText) if \(condition.rawValue)" }
 }

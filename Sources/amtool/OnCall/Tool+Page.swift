@@ -91,7 +91,7 @@ extension Tool {
         guard outlook.forecast.isEmpty || !intervals.isEmpty && intervals.allSatisfy(\.outlastsPage) else {
             return
         }
-        let causes = outlook.obstacles.map { formats.words($0) }.joined(separator: ", and ")
+        let causes = outlook.obstacles.map { formats.reason($0) }.joined(separator: ", and ")
         throw ToolError(
             "not paged: nobody would be notified"
                 + (causes.isEmpty ? "" : ", because " + VisibleText.line(causes)),
@@ -159,10 +159,10 @@ extension OutputFormats {
             return
                 "\(delivery.isDelivered ? "Delivered to" : "Failed to reach") \(delivery.receiver) (\(medium)) at \(date(delivery.at))\(cause)"
         }
-        let answer =
+        let acknowledgement =
             page.acknowledgementComment.isEmpty
             ? [] : ["\(page.acknowledgedBy) wrote: \(page.acknowledgementComment)"]
-        let own = ["Page to \(page.outlook.receiver): \(state)."] + answer + deliveries
+        let own = ["Page to \(page.outlook.receiver): \(state)."] + acknowledgement + deliveries
         return own.map { VisibleText.line($0) + "\n" }.joined()
             + (["acknowledged", "resolved"].contains(page.state) ? "" : lines(page.outlook))
     }
@@ -178,7 +178,7 @@ extension OutputFormats {
         }
         if outlook.isNotOnCall { lines.append("Warning: \(outlook.receiver) is not on call now.") }
         lines += outlook.obstacles.map {
-            "Warning: \(words($0))." + ($0.outlastsPage ? " The page times out first." : "")
+            "Warning: \(reason($0))." + ($0.outlastsPage ? " The page times out first." : "")
         }
         if outlook.forecast.isEmpty { lines.append("Warning: as things stand, nobody will be notified.") }
         if outlook.isOnlyOnThisNode {
@@ -187,7 +187,7 @@ extension OutputFormats {
         return lines.map { VisibleText.line($0) + "\n" }.joined()
     }
 
-    fileprivate func words(_ obstacle: APIPageOutlook.Obstacle) -> String {
+    fileprivate func reason(_ obstacle: APIPageOutlook.Obstacle) -> String {
         let until = obstacle.until.map { " until " + date($0) } ?? ""
         let cause = obstacle.cause
         return switch obstacle.type {

@@ -23,7 +23,7 @@ struct SettingsFile {
     static func load(_ environment: ToolEnvironment) throws(ToolError) -> SettingsFile {
         var settings = SettingsFile()
         for path in paths(environment.environment["HOME"] ?? "") {
-            guard environment.isFolder(path) == false else { continue }
+            guard environment.isDirectory(path) == false else { continue }
             let found: [String: String]
             do {
                 found = try FlatFile.read(try environment.files.read(path))

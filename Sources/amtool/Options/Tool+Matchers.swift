@@ -33,8 +33,8 @@ extension Tool {
     /// The matchers of the command line. A first argument without an operator is the name of an alert.
     func matchers() throws(ToolError) -> [Matcher] {
         var found: [Matcher] = []
-        for (place, text) in options.arguments.enumerated() {
-            if place == 0 && Self.isPlain(text) {
+        for (index, text) in options.arguments.enumerated() {
+            if index == 0 && Self.isPlain(text) {
                 found.append(try Self.alertname(text))
                 continue
             }
@@ -50,18 +50,18 @@ extension Tool {
     /// The matchers of the command line as filters for the server, unchanged where possible.
     func filters() throws(ToolError) -> [String] {
         var found: [String] = []
-        for (place, text) in options.arguments.enumerated() {
+        for (index, text) in options.arguments.enumerated() {
             if Self.isList(text) {
                 do throws(MatcherError) {
                     found += try parseArgument(text).map(\.description)
                 } catch {
                     throw ToolError(error.text)
                 }
-            } else if place == 0 && Self.isPlain(text) {
+            } else if index == 0 && Self.isPlain(text) {
                 found.append("alertname=" + Quote.quote(text))
             } else {
                 // Only the first argument is validated here. The server validates the others.
-                if place == 0, case .failure(let error) = parse(text) { throw ToolError(error.text) }
+                if index == 0, case .failure(let error) = parse(text) { throw ToolError(error.text) }
                 found.append(text)
             }
         }

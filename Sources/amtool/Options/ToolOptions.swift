@@ -86,7 +86,7 @@ struct ToolOptions {
     var alertsFile = ""
     var asksServer = true
     /// The `--config.dir` of the old configuration, or nil if both use the directory in `additions`.
-    var oldConfigFolder: String?
+    var oldConfigDirectory: String?
     var replaySpan: String?
     var replayFile = ""
     var failsOnUnnotified = false

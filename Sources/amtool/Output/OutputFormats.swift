@@ -52,8 +52,8 @@ struct OutputFormats {
     /// A list as JSON, one line.
     static func list(_ objects: [JSONObject]) -> String {
         var out: [UInt8] = [UInt8(ascii: "[")]
-        for (place, object) in objects.enumerated() {
-            if place > 0 { out.append(UInt8(ascii: ",")) }
+        for (index, object) in objects.enumerated() {
+            if index > 0 { out.append(UInt8(ascii: ",")) }
             object.append(to: &out)
         }
         out += Array("]\n".utf8)
@@ -90,7 +90,8 @@ extension OutputFormats {
             [Self.header("Labels", "Annotations", "Starts At", "Ends At", "Generator URL", "State")]
                 + sorted.map { alert in
                     [
-                        Self.cell(Self.words(alert.labels), of: alert), .init(Self.words(alert.annotations)),
+                        Self.cell(Self.labelText(alert.labels), of: alert),
+                        .init(Self.labelText(alert.annotations)),
                         .init(date(alert.startsAt)), .init(date(alert.endsAt)), .init(alert.generatorURL),
                         Self.state(alert),
                     ]
@@ -106,7 +107,7 @@ extension OutputFormats {
     }
 
     /// Formats pairs as `name="value"`, sorted as strings. Quotes within values are not escaped.
-    static func words(_ labels: APILabels) -> String {
+    static func labelText(_ labels: APILabels) -> String {
         labels.pairs.map { "\($0.name)=\"\($0.value)\"" }
             .sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }.joined(separator: " ")
     }
@@ -137,8 +138,8 @@ extension OutputFormats {
             let style: TerminalStyle.Style? = silence.state == "active" ? nil : .faint
             let row: [String]
             if isSimple {
-                let words = matchers.map(\.description).joined(separator: " ")
-                row = [silence.id, words, date(content.endsAt)] + last
+                let matcherText = matchers.map(\.description).joined(separator: " ")
+                row = [silence.id, matcherText, date(content.endsAt)] + last
             } else {
                 let times = [content.startsAt, content.endsAt, silence.updatedAt].map(date)
                 row = [silence.id, matchers.listText] + times + last

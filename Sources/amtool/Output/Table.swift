@@ -64,10 +64,10 @@ struct Table {
 
     private func write(_ start: Int, _ end: Int, _ widths: [Int], _ out: inout [UInt8]) {
         for at in start..<end {
-            for (place, cell) in lines[at].enumerated() {
+            for (index, cell) in lines[at].enumerated() {
                 out += cell.text
-                if place < widths.count {
-                    out += [UInt8](repeating: 0x20, count: max(0, widths[place] - cell.width))
+                if index < widths.count {
+                    out += [UInt8](repeating: 0x20, count: max(0, widths[index] - cell.width))
                 }
             }
             if at + 1 < lines.count { out.append(0x0A) }

@@ -40,7 +40,7 @@ struct ReplayReport {
     {
         var found: [String] = []
         if let wanted, wanted > inputs.window.upperBound - inputs.window.lowerBound {
-            found.append("The history does not reach back \(words(wanted)).")
+            found.append("The history does not reach back \(durationText(wanted)).")
         }
         let lacking = [
             (inputs.missing.alerts, "notified alert"), (inputs.missing.silences, "muting silence"),
@@ -94,7 +94,7 @@ struct ReplayReport {
     func text(_ formats: OutputFormats, in zone: Zone) -> String {
         let (paint, window) = (formats.paint, inputs.window)
         let played =
-            "The last \(Self.words(window.upperBound - window.lowerBound))\(file.map { " of \($0)" } ?? "")"
+            "The last \(Self.durationText(window.upperBound - window.lowerBound))\(file.map { " of \($0)" } ?? "")"
         let counts =
             "\(Self.counted(inputs.alerts.count, "alert")), \(Self.counted(inputs.silenceCount, "silence"))"
         var lines = [paint("\(played) again (\(counts)):", .bold)]
@@ -135,7 +135,7 @@ struct ReplayReport {
     }
 
     /// `7 days`, `36 hours`: rounded to the largest unit of which it has at least two.
-    private static func words(_ span: GoDuration) -> String {
+    private static func durationText(_ span: GoDuration) -> String {
         let units: [(name: String, seconds: Double)] = [("day", 86_400), ("hour", 3600), ("minute", 60)]
         let unit = units.first { span.inSeconds >= 2 * $0.seconds } ?? ("second", 1)
         return counted(Int(span.inSeconds / unit.seconds + 0.5), unit.name)

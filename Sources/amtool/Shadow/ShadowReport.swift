@@ -30,9 +30,9 @@ struct ShadowReport {
     private var heading: String {
         let peers = shadow.peerAddresses.isEmpty ? shadow.peers : shadow.peerAddresses
         let span = shadow.comparedSeconds.map { " for \(Self.span(seconds: $0))" } ?? ""
-        let words = "Compared\(span) since \(formats.date(shadow.since)), now beside "
+        let text = "Compared\(span) since \(formats.date(shadow.since)), now beside "
         return formats.paint(
-            VisibleText.line(words + (peers.isEmpty ? "no peer" : peers.joined(separator: ", "))), .bold)
+            VisibleText.line(text + (peers.isEmpty ? "no peer" : peers.joined(separator: ", "))), .bold)
     }
 
     /// The totals by receiver. The receiver that would lose the most notifications comes first.
@@ -50,8 +50,8 @@ struct ShadowReport {
         let apart = shadow.causes.filter(\.standsApart).reduce(0) { $0 + $1.count }
         let judged = [(shadow.same, "the same"), (different, "different")]
         let others = [(apart, "apart"), (shadow.pending, "not judged yet")].filter { $0.0 > 0 }
-        let words = (judged + others).map { "\(CountTable.grouped($0.0)) \($0.1)" }.joined(separator: ", ")
-        return words + "."
+        let text = (judged + others).map { "\(CountTable.grouped($0.0)) \($0.1)" }.joined(separator: ", ")
+        return text + "."
     }
 
     private var verdict: [String] {

@@ -13,16 +13,16 @@ struct MatcherListIndex {
 
     init(_ lists: [[Matcher]]) {
         self.lists = lists
-        for (place, matchers) in lists.enumerated() {
+        for (index, matchers) in lists.enumerated() {
             // Index the list by the matcher whose labels have the fewest entries so far. Lists often share a
             // matcher, and indexing by that one would narrow down nothing.
             let choices = matchers.compactMap(Self.labels)
             if let labels = choices.min(by: { usage(of: $0) < usage(of: $1) }) {
-                for label in labels { byLabel[label, default: []].append(place) }
+                for label in labels { byLabel[label, default: []].append(index) }
             } else if let starts = matchers.lazy.compactMap(Self.starts).first {
-                for label in starts { byStart[label, default: []].append(place) }
+                for label in starts { byStart[label, default: []].append(index) }
             } else {
-                others.append(place)
+                others.append(index)
             }
         }
     }
@@ -53,16 +53,16 @@ struct MatcherListIndex {
 
     /// The indexes of the lists that match, in ascending order.
     func matching(_ labels: LabelSet) -> [Int] {
-        var places = others
+        var indexes = others
         for label in labels.labels {
-            places += byLabel[label] ?? []
+            indexes += byLabel[label] ?? []
             guard !byStart.isEmpty else { continue }
             var start = label.value.unicodeScalars
             while !start.isEmpty {
-                places += byStart[Label(label.name, String(start))] ?? []
+                indexes += byStart[Label(label.name, String(start))] ?? []
                 start.removeLast()
             }
         }
-        return Set(places).sorted().filter { lists[$0].matches(labels) }
+        return Set(indexes).sorted().filter { lists[$0].matches(labels) }
     }
 }

@@ -22,7 +22,7 @@ extension ToolEnvironment {
                     return .failure(ToolError(error.text))
                 }
             },
-            isFolder: SystemFile.isFolder, writeFile: { writeFile($0, $1) },
+            isDirectory: SystemFile.isDirectory, writeFile: { writeFile($0, $1) },
             hasInput: {
                 var status = stat()
                 return fstat(0, &status) == 0 && status.st_mode & S_IFMT != S_IFCHR

@@ -9,7 +9,7 @@ struct ToolEnvironment: Sendable {
     /// Reads a file without the size limit of `files`.
     var readWhole: @Sendable (String) -> Result<[UInt8], ToolError>
     /// Whether the path is a directory, or nil if it does not exist.
-    var isFolder: @Sendable (String) -> Bool?
+    var isDirectory: @Sendable (String) -> Bool?
     /// Creates or replaces a file.
     var writeFile: @Sendable (String, [UInt8]) -> Result<Void, ToolError>
     /// Whether standard input can be read to its end: not a terminal, and not `/dev/null`.

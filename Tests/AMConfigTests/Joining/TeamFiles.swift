@@ -12,7 +12,7 @@ struct TeamFiles {
     var added: [String: String] = [:]
     /// The environment variables, or nil to leave variables unexpanded.
     var variables: [String: String]?
-    var folder = "teams"
+    var directory = "teams"
 
     private var files: FileAccess {
         let all = Dictionary(
@@ -31,7 +31,7 @@ struct TeamFiles {
 
     private var additions: ConfigAdditions {
         var additions = ConfigAdditions { [variables] in variables?[$0] }
-        (additions.folder, additions.expandsVariables) = (folder, variables != nil)
+        (additions.directory, additions.expandsVariables) = (directory, variables != nil)
         return additions
     }
 

@@ -13,7 +13,7 @@ struct ErrorReviewTests {
     private static let used = "route: {receiver: a}\n"
 
     /// Each row has a file, the location of its error, a part of its text and a part of the advice.
-    private static let table: [(source: String, place: String, text: String, advice: String)] = [
+    private static let table: [(source: String, location: String, text: String, advice: String)] = [
         // Hidden characters.
         (used + "receivers:\n- name: a\n\twebhook_configs: []\n", "4:1", "a tab", "spaces"),
         (
@@ -74,14 +74,14 @@ struct ErrorReviewTests {
         ("route:\n  receiver: *ghost\n", "2:13", "unknown anchor", ""),
     ]
 
-    @Test func `each error has a place, names hidden characters there, and gives advice`() {
+    @Test func `each error has a location, names hidden characters there, and gives advice`() {
         var faults: [String] = []
-        for (source, place, text, advice) in Self.table {
+        for (source, location, text, advice) in Self.table {
             let found = Self.findings(Array(source.utf8)).first
-            let shown = found?.place.map { "\($0.line):\($0.column)" } ?? "none"
-            if text.isEmpty && place.isEmpty { continue }
+            let shown = found?.location.map { "\($0.line):\($0.column)" } ?? "none"
+            if text.isEmpty && location.isEmpty { continue }
             let isRight =
-                shown.hasPrefix(place) && (text.isEmpty || found?.message.contains(text) == true)
+                shown.hasPrefix(location) && (text.isEmpty || found?.message.contains(text) == true)
                 && (advice.isEmpty || "\(found?.message ?? "") \(found?.suggestion ?? "")".contains(advice))
             if !isRight {
                 faults.append(
@@ -108,8 +108,8 @@ struct ErrorReviewTests {
 
     @Test func `each problem is a finding of its own`() {
         let source = Self.used + "receivers:\n- name: a\n  nope: 1\n- name: b\n  hidden: 2\ntemplates: 5\n"
-        let places = Self.findings(Array(source.utf8)).map { "\($0.place?.line ?? 0) \($0.code)" }
-        #expect(places == ["4 refused", "6 refused", "7 refused"])
+        let locations = Self.findings(Array(source.utf8)).map { "\($0.location?.line ?? 0) \($0.code)" }
+        #expect(locations == ["4 refused", "6 refused", "7 refused"])
     }
 
     @Test func `variables are reported where they cause the error`() {
@@ -117,7 +117,7 @@ struct ErrorReviewTests {
         let found = Self.findings(Array((source + "receivers: [{name: a}]\n").utf8))
         #expect(found.map(\.code) == ["refused", "placeholder"])
         #expect(
-            found.allSatisfy { $0.place?.line == 1 }
+            found.allSatisfy { $0.location?.line == 1 }
                 && found.last?.message.contains("never filled in") == true)
     }
 
@@ -132,17 +132,19 @@ struct ErrorReviewTests {
         let source = Array((Self.used + "receivers: [{name: a}]\n# M").utf8) + [0xFC] + Array("de\n".utf8)
         let found = Self.findings(source).first
         #expect(
-            found?.place == SourceLocation(line: 3, column: 1)
+            found?.location == SourceLocation(line: 3, column: 1)
                 && found?.message.contains("Windows-1252") == true,
             "\(found?.message ?? "taken")")
     }
 
-    @Test func `every captured error has a place in its file`() throws {
+    @Test func `every captured error has a location in its file`() throws {
         var faults: [String] = []
         for given in try ConfigCase.all() where Loading.rejection(given.source) != nil {
             let lines = FileTextLines.count(given.source)
             for finding in Self.findings(given.source) {
-                guard let place = finding.place, (1...lines).contains(place.line), place.column > 0 else {
+                guard let location = finding.location, (1...lines).contains(location.line),
+                    location.column > 0
+                else {
                     faults.append("\(given.name): \(finding)")
                     continue
                 }

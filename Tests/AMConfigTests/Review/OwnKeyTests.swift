@@ -37,7 +37,7 @@ struct OwnKeyTests {
         #expect(decoding.ownKeys.map(\.errorText) == ["line 2: field extra not found in type test.plain"])
     }
 
-    @Test func `a walk finds all templates with their places and engines`() throws {
+    @Test func `a walk finds all templates with their locations and engines`() throws {
         let (sample, _) = try Self.decode(
             """
             {title: '{{ a }}', body: '<b>', html: true, tree: {k: [1, '{{ b }}'], '{{ c }}': x},

@@ -15,7 +15,7 @@ struct PassingTimeTests {
         let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
         let all: [ReviewFinding] = configuration.review(
             ReviewOptions(year: year, looksForFiles: false), files: files)
-        return Set(all.filter { $0.severity >= severity }.map { "\($0.severity.word) \($0.code)" })
+        return Set(all.filter { $0.severity >= severity }.map { "\($0.severity.name) \($0.code)" })
     }
 
     /// The YAML files below a path, and the YAML blocks of its pages.

@@ -28,7 +28,7 @@ struct ReviewFindingTests {
             return configuration.review(ReviewOptions(year: 2026), files: files)
                 // Most receivers here have nothing but a name.
                 .filter { $0.severity >= severity && ($0.code != silent || $0.severity > .note) }
-                .map { "\($0.place.map { "\($0.line):\($0.column)" } ?? "-") \($0.code)" }
+                .map { "\($0.location.map { "\($0.line):\($0.column)" } ?? "-") \($0.code)" }
         } catch {
             return ["refused: \(error.text)"]
         }
@@ -345,7 +345,7 @@ struct ReviewFindingTests {
             let source = "route:\n  receiver: \(name)\nreceivers:\n- \(receiver)\n\(rest)"
             let found = try Loading.load(source).review(ReviewOptions(), files: Self.files)
                 .filter { $0.code == Self.silent }
-            if found.first?.severity != severity || found.contains(where: { $0.place?.line != 4 }) {
+            if found.first?.severity != severity || found.contains(where: { $0.location?.line != 4 }) {
                 faults.append("\(source.debugDescription): \(found)")
             }
         }
@@ -370,14 +370,14 @@ struct ReviewFindingTests {
             guard let configuration = try? Loading.load(given.source) else { continue }
             reviewed += 1
             let findings = configuration.review(ReviewOptions(year: 2026), files: Self.files)
-            if findings.contains(where: { $0.place == nil }) { faults.append(given.name) }
+            if findings.contains(where: { $0.location == nil }) { faults.append(given.name) }
             let errors = findings.filter { $0.severity == .error }
             if !errors.isEmpty { faults.append("\(given.name): \(errors)") }
         }
         #expect(reviewed > 60 && faults == [], "\(faults.joined(separator: "\n"))")
     }
 
-    @Test func `unused receivers and intervals are found with their places`() {
+    @Test func `unused receivers and intervals are found with their locations`() {
         let source = """
             route: {receiver: a}
             receivers:
@@ -396,7 +396,7 @@ struct ReviewFindingTests {
             ])
     }
 
-    @Test func `a matcher that only the old parser accepts is found with its place`() {
+    @Test func `a matcher that only the old parser accepts is found with its location`() {
         let source = """
             route:
               receiver: a

@@ -46,7 +46,7 @@ struct ScheduleFindingTests {
     }
 
     private static func codes(_ text: String) throws -> [String] {
-        try review(text).map { "\($0.severity.word) \($0.code)" }
+        try review(text).map { "\($0.severity.name) \($0.code)" }
     }
 
     private static func rotation(_ participants: String, _ keys: String = "", in intervals: String = "")
@@ -73,11 +73,11 @@ struct ScheduleFindingTests {
     ]
 
     @Test(arguments: idleParticipants)
-    func `participants who are never on call are named`(rotations: [String], words: String) throws {
+    func `participants who are never on call are named`(rotations: [String], expected: String) throws {
         let text = Self.file(rotations.joined(separator: ", "))
         #expect(try Self.codes(text) == ["warning member-never-on-call"])
-        #expect(try Self.review(text).first?.message.contains(words) == true)
-        #expect(try Self.review(text).first?.place?.line == 3)
+        #expect(try Self.review(text).first?.message.contains(expected) == true)
+        #expect(try Self.review(text).first?.location?.line == 3)
     }
 
     private static let schedules: [([String], [String])] = [
@@ -145,7 +145,7 @@ struct ScheduleFindingTests {
             first.joined(separator: ", "), second.joined(separator: ", "),
             route: "escalate: [{after: 15m, receiver: second}]")
         #expect(
-            try Self.review(text).map { "\($0.severity.word) \($0.code) \($0.place?.line ?? 0)" } == found)
+            try Self.review(text).map { "\($0.severity.name) \($0.code) \($0.location?.line ?? 0)" } == found)
     }
 
     @Test(
@@ -204,7 +204,7 @@ struct ScheduleFindingTests {
             - {name: own, \(own)}
             \(fallbacks.enumerated().map { "- {name: r\($0), \($1)}" }.joined(separator: "\n"))
             """
-        #expect(try Self.review(text).first { $0.code == "fallback-same-service" }?.severity.word == severity)
+        #expect(try Self.review(text).first { $0.code == "fallback-same-service" }?.severity.name == severity)
     }
 
     @Test func `the swap in the manual has no findings and moves exactly one shift of both receivers`() throws

@@ -35,11 +35,11 @@ struct RouteFileTests {
             if file.firstMatch(of: conditions) != taker {
                 faults.append("\(lists.map { $0.map(\.matcher) }) take \(conditions.clauses.map(\.matcher))")
             }
-            let place = random.below(lists.count)
-            let hasMatch = lists.dropFirst(place + 1).contains { !conditions.excludes($0) }
+            let index = random.below(lists.count)
+            let hasMatch = lists.dropFirst(index + 1).contains { !conditions.excludes($0) }
             if !hasMatch { found.ends += 1 }
-            if file.hasMatch(behind: place, conditions) != hasMatch {
-                faults.append("\(lists.map { $0.map(\.matcher) }) behind \(place): \(conditions.clauses)")
+            if file.hasMatch(behind: index, conditions) != hasMatch {
+                faults.append("\(lists.map { $0.map(\.matcher) }) behind \(index): \(conditions.clauses)")
             }
         }
         #expect(faults == [], "\(faults.count): \(faults.first ?? "")")

@@ -23,11 +23,11 @@ struct SourceLocationsTests {
         """
 
     @Test func `a path through aliases and merges ends where the value is written`() throws {
-        let places = try Loading.load(Self.source).places
+        let locations = try Loading.load(Self.source).locations
         func key(_ steps: ConfigPath.Step...) -> String {
             let path = ConfigPath(steps)
-            let place = places.place(of: path).map { "\($0.line):\($0.column)" } ?? "none"
-            return "\(path) \(place)"
+            let location = locations.location(of: path).map { "\($0.line):\($0.column)" } ?? "none"
+            return "\(path) \(location)"
         }
         let found = [
             key(.key("route")), key(.key("route"), .key("routes"), .index(0), .key("group_wait")),
@@ -60,13 +60,13 @@ struct SourceLocationsTests {
         ("receivers: [{name: a}]", "1:1"),
     ]
 
-    @Test func `an error has the place of its cause`() {
+    @Test func `an error has the location of its cause`() {
         var faults: [String] = []
         for (source, expected) in Self.rejections {
             let rejection = Loading.rejection(source)
-            let place = rejection?.place.map { "\($0.line):\($0.column)" } ?? "none"
-            if rejection == nil || place != expected {
-                faults.append("\(source): \(place) \(rejection?.text ?? "")")
+            let location = rejection?.location.map { "\($0.line):\($0.column)" } ?? "none"
+            if rejection == nil || location != expected {
+                faults.append("\(source): \(location) \(rejection?.text ?? "")")
             }
         }
         #expect(faults == [])

@@ -249,7 +249,7 @@ import Testing
 
     /// The alert fires again while the second node waits for its position.
     @Test(arguments: [false, true])
-    func `a peer pages for the next incident if a node died with the answer to the resolved notification`(
+    func `a peer pages for the next incident if a node died with the response to the resolved notification`(
         shares: Bool
     ) {
         var network = Self.nodes(2, shares: shares)

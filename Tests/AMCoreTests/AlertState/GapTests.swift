@@ -66,7 +66,7 @@ import Testing
 
     @Test func `notify_missed reports an alert that has run out during a long stop`() {
         var scene = posted(.onCall(integration: { $0.notifyMissed = true }))
-        scene.answer = { $0.alerts[0].isResolved ? .delivered(keep: nil) : .refused }
+        scene.respond = { $0.alerts[0].isResolved ? .delivered(keep: nil) : .refused }
         scene.stop(during: 60...5000)
         #expect(scene.pages(until: 7000) == ["6205 team -A all alerts resolved"])
     }

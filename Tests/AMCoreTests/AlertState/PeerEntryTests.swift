@@ -116,7 +116,7 @@ import Testing
         var scene = EngineScene(.onCall(), firing: "A")
         scene.advance(to: 20)
         scene.now.wall = scene.wall(7200)
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         scene.repeatEnd(of: "A", 0...50, at: 50)
         scene.advance(to: 115)
         scene.now.wall = scene.wall(115)
@@ -167,7 +167,7 @@ import Testing
     /// Only the second node has the alert. Its flush begins at 82, and it waits for its position until 97.
     @Test func `an alert that resolves during the wait for the position has ended for the log`() {
         var scene = ClusterScene(.simple(wait: 2, interval: 60, groupBy: .names([])), count: 2)
-        scene.answer = { _, sent, _ in sent.alerts[0].isResolved ? .refused : .delivered(keep: nil) }
+        scene.respond = { _, sent, _ in sent.alerts[0].isResolved ? .refused : .delivered(keep: nil) }
         for (second, name, end) in [(20.0, "A", 9000.0), (50, "B", 9000), (90, "A", 90)] {
             scene.run(to: second)
             scene.post(["alertname": name], until: end, to: [1])

@@ -31,10 +31,10 @@ import Testing
     ) {
         var scene = Self.paged("A")
         scene.restart(after: 1000)
-        scene.answer = { _ in .refused }
+        scene.respond = { _ in .refused }
         while scene.notifications.count < 2, scene.seconds < 2300 { scene.advance(to: scene.seconds + 1) }
         scene.advance(to: scene.seconds + late)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         scene.restart(after: 10)
         #expect(Set(scene.pages(until: 3600).map(\.withoutTime)) == ["team -A all alerts resolved"])
     }
@@ -290,7 +290,7 @@ import Testing
         scene.post(["alertname": "A"], until: 240)
         scene.advance(to: 60)
         scene.restart(after: 300)
-        scene.answer = { _ in .failed(text: "down", retry: true, reason: .serverError) }
+        scene.respond = { _ in .failed(text: "down", retry: true, reason: .serverError) }
         scene.fire("B", at: 400)
         scene.fire("A", at: 411)
         #expect(scene.notifications.last?.notification.alerts.map(\.isUnconfirmed) == [true, false])

@@ -13,8 +13,8 @@ struct DetailsPatchTests {
 
     @Test func `a patch gives the details that it was made for`() {
         var random = SeededRandom(seed: 1)
-        let words = ["", "1", "11", "é", "is above the limit", String(repeating: "long ", count: 26)]
-        func text() -> String { (0..<random.next() % 4).map { _ in words[Int(random.next() % 6)] }.joined() }
+        let pieces = ["", "1", "11", "é", "is above the limit", String(repeating: "long ", count: 26)]
+        func text() -> String { (0..<random.next() % 4).map { _ in pieces[Int(random.next() % 6)] }.joined() }
         func body() -> AlertBody {
             let names = ["a", "b", "description"].filter { _ in random.next() % 8 > 0 }
             return Self.body(LabelSet(names.map { Label($0, text()) }), url: text())

@@ -41,7 +41,7 @@ struct ClusterScene {
         var node: Int
         var process: Int
         var dialled: StreamID
-        var awaitsAnswer: Bool
+        var awaitsReply: Bool
     }
 
     private(set) var nodes: [Node] = []
@@ -55,7 +55,7 @@ struct ClusterScene {
     /// What a process starts with.
     var settings: Settings
     /// The result of sending a node's notification, or nil if the attempt hangs.
-    var answer: (Int, Notification, Double) -> DeliveryOutcome.Result? = { _, _, _ in .delivered(keep: nil) }
+    var respond: (Int, Notification, Double) -> DeliveryOutcome.Result? = { _, _, _ in .delivered(keep: nil) }
     /// What a shadow finds when it renders a notification.
     var templateFailure: String?
     /// How long an attempt takes, in seconds.
@@ -265,7 +265,7 @@ struct ClusterScene {
         for effect in turn.effects { perform(effect, number) }
     }
 
-    private mutating func answer(_ number: Int, _ input: Input, in span: Int64 = 200_000) {
+    private mutating func deliver(_ number: Int, _ input: Input, in span: Int64 = 200_000) {
         later(.input(node: number, process: nodes[number].process, input), in: span)
     }
 
@@ -275,11 +275,11 @@ struct ClusterScene {
         case .deliver(let notification):
             notifications.append((seconds, number, notification))
             if nodes[number].options.shadow != nil {
-                answer(number, .rehearsed(notification, failure: templateFailure))
+                deliver(number, .rehearsed(notification, failure: templateFailure))
             }
-            if let result = answer(number, notification, seconds) {
+            if let result = respond(number, notification, seconds) {
                 let outcome = DeliveryOutcome(id: notification.id, result: result, seconds: deliveryTime)
-                answer(number, .delivered(outcome), in: Int64(deliveryTime * 1e9))
+                deliver(number, .delivered(outcome), in: Int64(deliveryTime * 1e9))
             }
         case .cancel: break
         case .log(let line): nodes[number].logs.append((seconds, line))
@@ -289,16 +289,16 @@ struct ClusterScene {
                 PeerAddresses.Failure(peer: $0, text: "timeout", isTimeout: true)
             }
             let found = PeerAddresses(purpose: lookup.purpose, endpoints: [], failures: failures)
-            answer(number, .lookedUp(found), in: 15_000_000_000)
+            deliver(number, .lookedUp(found), in: 15_000_000_000)
         case .lookUp(let lookup):
             let unknown = lookup.peers.filter { addresses[$0] == nil }
             let found = PeerAddresses(
                 purpose: lookup.purpose, endpoints: lookup.peers.compactMap { addresses[$0] },
                 failures: unknown.map { PeerAddresses.Failure(peer: $0, text: "no such host") })
-            answer(number, .lookedUp(found))
-        case .encodeState(let snapshot): answer(number, .gossip(.localState(snapshot.encoded())))
+            deliver(number, .lookedUp(found))
+        case .encodeState(let snapshot): deliver(number, .gossip(.localState(snapshot.encoded())))
         case .decodeState(let bytes, let isJoin):
-            answer(number, .mesh(PeerState(decoding: bytes), isJoin: isJoin))
+            deliver(number, .mesh(PeerState(decoding: bytes), isJoin: isJoin))
         case .export(let snapshot): nodes[number].exports.append(snapshot)
         case .hasLeft: nodes[number].hasLeftAt = seconds
         }
@@ -311,15 +311,15 @@ struct ClusterScene {
             later(.packet(from: number, to: to, bytes), in: randomDelay())
         case .dial(let dial):
             later(.stream(from: number, process: nodes[number].process, dial), in: randomDelay())
-        case .answer(let reply): answered(reply.id, reply.bytes)
-        case .close(let id): answered(id, nil)
+        case .reply(let reply): replyArrives(reply.id, reply.bytes)
+        case .close(let id): replyArrives(id, nil)
         default: preconditionFailure("other actions never leave the engine")
         }
     }
 
-    private mutating func answered(_ id: StreamID, _ bytes: [UInt8]?) {
+    private mutating func replyArrives(_ id: StreamID, _ bytes: [UInt8]?) {
         guard case .accepted(let number) = id, let stream = streams.removeValue(forKey: number),
-            stream.awaitsAnswer
+            stream.awaitsReply
         else { return }
         let event: GossipEvent =
             if let bytes { Self.read(bytes, .dialling(), stream.dialled) } else {
@@ -370,8 +370,8 @@ struct ClusterScene {
         let number = nextStream
         nextStream += 1
         streams[number] = Stream(
-            node: from, process: process, dialled: dial.id, awaitsAnswer: dial.awaitsAnswer)
-        if !dial.awaitsAnswer {
+            node: from, process: process, dialled: dial.id, awaitsReply: dial.awaitsReply)
+        if !dial.awaitsReply {
             later(.input(node: from, process: process, .gossip(.ended(dial.id, .written))), in: randomDelay())
         }
         turn(target, [.gossip(Self.read(dial.bytes, .accepting(label: []), .accepted(number)))])

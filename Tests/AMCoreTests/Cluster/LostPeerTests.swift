@@ -10,11 +10,11 @@ struct LostPeerTests {
     /// the result has all their answers.
     /// - Parameter count: How many of the nodes are asked.
     private static func lost(_ scene: ClusterScene, askingFirst count: Int = .max) -> String {
-        let answers = scene.nodes.prefix(count).filter { $0.isUp && $0.side == 0 }.map { node in
+        let reports = scene.nodes.prefix(count).filter { $0.isUp && $0.side == 0 }.map { node in
             (node.value.view().cluster?.lostPeers ?? [])
                 .map { ClusterScene.name(Int($0.endpoint.address.bytes.last ?? 1) - 1) }.joined()
         }
-        return Set(answers).count == 1 ? answers[0] : "\(answers)"
+        return Set(reports).count == 1 ? reports[0] : "\(reports)"
     }
 
     /// Plays steps on the nodes a, b and c. Nodes that are added are d, e and so on.
@@ -138,14 +138,14 @@ struct LostPeerTests {
     }
 
     @Test(arguments: [true, false])
-    func `a configured address is lost until it answers or leaves DNS`(answers: Bool) {
+    func `a configured address is lost until it responds or leaves DNS`(responds: Bool) {
         var scene = ClusterScene(.simple())
         scene.addresses["b:9094"] = ClusterScene.endpoint(1)
         scene.add(peers: [1])
         #expect(Self.lost(scene) == "")
         scene.run(to: 20)
         #expect(Self.lost(scene) == "b")
-        if answers { scene.add(peers: []) } else { scene.addresses["b:9094"] = nil }
+        if responds { scene.add(peers: []) } else { scene.addresses["b:9094"] = nil }
         scene.run(to: 40)
         #expect(Self.lost(scene) == "")
     }

@@ -23,7 +23,7 @@ import Testing
 
     @Test func `each node waits for its position, and its deadline is later by that time`() {
         var scene = Self.settled(3)
-        scene.answer = { number, _, _ in number == 2 ? .delivered(keep: nil) : Self.failure }
+        scene.respond = { number, _, _ in number == 2 ? .delivered(keep: nil) : Self.failure }
         scene.post(["alertname": "A"], until: 1000, to: [0, 1, 2])
         scene.run(to: 45)
         let firsts = (0..<3).map { number in scene.notifications.first { $0.node == number }?.at }
@@ -62,8 +62,8 @@ import Testing
                     scene.run(to: scene.seconds + 0.003)
                 }
                 scene.run(to: 200)
-                let words = scene.sent.map { $0.contains("+A") ? "firing" : "resolved" }
-                sent[words.joined(separator: " "), default: 0] += 1
+                let states = scene.sent.map { $0.contains("+A") ? "firing" : "resolved" }
+                sent[states.joined(separator: " "), default: 0] += 1
             }
         }
         #expect(
@@ -76,7 +76,7 @@ import Testing
             for count in [2, 3] {
                 var scene = Self.settled(count, .simple(wait: 1, interval: 60))
                 let back = 200.0 + Double(seed) * 7.3
-                scene.answer = { _, _, at in at < back ? Self.failure : .delivered(keep: nil) }
+                scene.respond = { _, _, at in at < back ? Self.failure : .delivered(keep: nil) }
                 scene.deliveryTime = 0.3
                 scene.post(["alertname": "A"], until: 10_000, to: Array(0..<count))
                 scene.run(to: back)
@@ -91,7 +91,7 @@ import Testing
 
     @Test func `the first node retries without waiting for slots while no other has failed`() {
         var scene = Self.settled(2)
-        scene.answer = { _, _, at in at < 7 ? Self.failure : .delivered(keep: nil) }
+        scene.respond = { _, _, at in at < 7 ? Self.failure : .delivered(keep: nil) }
         scene.post(["alertname": "A"], until: 1000, to: [0, 1])
         scene.run(to: 60)
         let last = scene.notifications.last.map { ($0.node, $0.at) }
@@ -130,7 +130,7 @@ import Testing
         var scene = Self.settled(2, settings)
         // One integration is notified that the alert fires. The other one fails, and is retried when the
         // alert is resolved.
-        scene.answer = { _, notification, at in
+        scene.respond = { _, notification, at in
             notification.integration.kind == "email" && at < 12 ? Self.failure : .delivered(keep: nil)
         }
         scene.post(["alertname": "A"], until: 9, to: [0])

@@ -15,7 +15,7 @@ import Testing
 
     @Test func `a refused resolved notification is given up after the retention, also over restarts`() {
         var scene = EngineScene(.onCall(), options: Self.options)
-        scene.answer = { $0.alerts[0].isResolved ? .refused : .delivered(keep: nil) }
+        scene.respond = { $0.alerts[0].isResolved ? .refused : .delivered(keep: nil) }
         scene.fire("A", at: 0)
         scene.resolve("A", at: 50)
         scene.advance(to: 500)
@@ -32,7 +32,7 @@ import Testing
         settings.receivers[0].integrations.append(
             IntegrationRef(kind: "webhook", index: 1, sendResolved: true))
         var scene = EngineScene(settings, options: Self.options)
-        scene.answer = { $0.integration.index == 1 ? .refused : .delivered(keep: nil) }
+        scene.respond = { $0.integration.index == 1 ? .refused : .delivered(keep: nil) }
         scene.fire("Lasting", at: 0)
         for number in 0..<40 {
             scene.fire("\(number)", at: 100 * Double(number) + 1)

@@ -68,7 +68,7 @@ import Testing
             .onCall(
                 steps: end == .notWanted ? [.to("backup", after: 90_000)] : [],
                 integration: { $0.sendResolved = end != .notWanted }), firing: "A", "B")
-        scene.answer = { $0.alerts[0].isResolved ? .refused : .delivered(keep: nil) }
+        scene.respond = { $0.alerts[0].isResolved ? .refused : .delivered(keep: nil) }
         scene.now.wall = scene.wall(7200)
         scene.advance(to: 40)
         scene.now.wall = scene.wall(40)
@@ -154,7 +154,7 @@ import Testing
 
     @Test func `the next incident pages although the resolved notification was refused`() {
         var scene = EngineScene(.onCall(), firing: "A")
-        scene.answer = { $0.alerts[0].isResolved ? .refused : .delivered(keep: nil) }
+        scene.respond = { $0.alerts[0].isResolved ? .refused : .delivered(keep: nil) }
         scene.resolve("A", at: 50)
         scene.fire("A", at: 150)
         #expect(
@@ -164,7 +164,7 @@ import Testing
     @Test func `the next incident pages although the end was repeated in each flush that failed`() {
         var scene = EngineScene(.onCall(), firing: "A")
         let down = DeliveryOutcome.Result.failed(text: "down", retry: true, reason: .serverError)
-        scene.answer = { $0.alerts[0].isResolved ? down : .delivered(keep: nil) }
+        scene.respond = { $0.alerts[0].isResolved ? down : .delivered(keep: nil) }
         for second in [50.0, 130, 230] { scene.repeatEnd(of: "A", 0...50, at: second) }
         scene.fire("A", at: 280)
         #expect(scene.pages(until: 600).last == "287 team +A first notification")
@@ -172,11 +172,11 @@ import Testing
 
     /// The receiver may have got it, and have closed the incident.
     @Test(arguments: [false, true])
-    func `the next incident pages although it began while the resolved notification had no answer`(
+    func `the next incident pages although it began while the resolved notification had no response`(
         isTakenOver: Bool
     ) {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 9000)]), firing: "A", "B")
-        scene.answer = { $0.alerts[0].isResolved ? nil : .delivered(keep: nil) }
+        scene.respond = { $0.alerts[0].isResolved ? nil : .delivered(keep: nil) }
         scene.resolve("A", at: 50)
         scene.fire("A", at: 120)
         if isTakenOver { scene.acknowledge("B", 125...3000) }
@@ -184,10 +184,11 @@ import Testing
     }
 
     @Test(arguments: [1.0, 400])
-    func `the next incident pages although a crash cost the answer to the resolved notification`(away: Double)
-    {
+    func `the next incident pages although a crash cost the response to the resolved notification`(
+        away: Double
+    ) {
         var scene = EngineScene(.onCall(), firing: "A")
-        scene.answer = { $0.alerts[0].isResolved ? nil : .delivered(keep: nil) }
+        scene.respond = { $0.alerts[0].isResolved ? nil : .delivered(keep: nil) }
         scene.resolve("A", at: 50)
         scene.advance(to: 111)
         scene.restart(after: away, dispatchAfter: 10)
@@ -222,7 +223,7 @@ import Testing
 
     @Test func `an end is noted by a flush that took over an attempt which never ends`() {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 50)]), firing: "A")
-        scene.answer = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
         scene.fire("B", at: 20)
         scene.resolve("B", at: 30)
         #expect(scene.pages(until: 170).contains("160 team +A-B first notification"))

@@ -20,14 +20,14 @@ import Testing
     }
 
     private static func holdWebhooks(_ scene: inout EngineScene) {
-        scene.answer = { $0.integration.kind == "webhook" ? nil : .delivered(keep: nil) }
+        scene.respond = { $0.integration.kind == "webhook" ? nil : .delivered(keep: nil) }
     }
 
     /// Ends the webhook's attempt, after the wall clock has moved by `shift` against the steady clock.
     private static func respond(_ scene: inout EngineScene, shift: GoDuration) throws {
         let held = try #require(scene.notifications.last { $0.notification.integration.kind == "webhook" })
         let outcome = DeliveryOutcome(id: held.notification.id, result: .delivered(keep: nil), seconds: 0.4)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         scene.now.wall = scene.now.wall + shift
         scene.turn([.delivered(outcome)])
     }

@@ -17,7 +17,7 @@ struct RetryTests {
     @Test(.long, arguments: [1, 3], [false, true])
     func `a page is retried although its alert has resolved`(nodes: Int, sharesAlerts: Bool) {
         var scene = ClusterScene(Self.settings, count: nodes) { $1.cluster?.sharesAlerts = sharesAlerts }
-        scene.answer = { _, _, second in (40..<160).contains(second) ? Self.outage : .delivered(keep: nil) }
+        scene.respond = { _, _, second in (40..<160).contains(second) ? Self.outage : .delivered(keep: nil) }
         for (second, end) in [(20.0, 9000.0), (60, 60)] {
             scene.run(to: second)
             scene.post(["alertname": "A"], from: 20, until: end, to: Array(0..<nodes))
@@ -28,7 +28,7 @@ struct RetryTests {
 
     @Test func `a page is withdrawn when a peer has reported its alert as resolved`() {
         var scene = EngineScene(Self.settings, firing: "A")
-        scene.answer = { _ in Self.outage }
+        scene.respond = { _ in Self.outage }
         scene.resolve("A", at: 60)
         scene.advance(to: 70)
         scene.turn([.log(scene.entry(at: 70, resolved: "A"))])
@@ -39,10 +39,10 @@ struct RetryTests {
         var scene = EngineScene(Self.settings, firing: "A")
         scene.resolve("A", at: 60)
         scene.fire("A", at: 400)
-        scene.answer = { _ in Self.outage }
+        scene.respond = { _ in Self.outage }
         scene.resolve("A", at: 440)
         scene.advance(to: 500)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         scene.advance(to: 900)
         #expect(scene.notifications.filter { $0.at > 500 }.map(\.notification.names) == ["+A", "-A"])
     }
@@ -50,7 +50,7 @@ struct RetryTests {
     @Test func `a retry does not report an alert as resolved that fires again`() {
         var scene = EngineScene(Self.settings, firing: "A")
         scene.resolve("A", at: 60)
-        scene.answer = { _ in Self.outage }
+        scene.respond = { _ in Self.outage }
         scene.fire("A", at: 400)
         #expect(!scene.pages(until: 900, after: 400).contains { $0.contains("-A") })
     }
@@ -81,10 +81,10 @@ struct RetryTests {
             default:
                 outages.append(second..<second + 8)
                 scene.post(["alertname": name], until: second + 120)
-                scene.answer = { _ in Self.outage }
+                scene.respond = { _ in Self.outage }
                 scene.resolve(name, at: second + 7)
                 scene.advance(to: second + 8)
-                scene.answer = { _ in .delivered(keep: nil) }
+                scene.respond = { _ in .delivered(keep: nil) }
             }
         }
         scene.advance(to: 700)

@@ -63,8 +63,8 @@ struct InboundSceneTests {
         [["warning", nil, "critical"], [nil, "critical", nil]])
     func `the newest event decides, in any order and over restarts`(order: [Int], severities: [String?]) {
         var scene = Self.scene()
-        for place in order {
-            scene.report("A", severities[place], time: 1_000 + Int64(place))
+        for index in order {
+            scene.report("A", severities[index], time: 1_000 + Int64(index))
             scene.restart()
         }
         #expect(scene.firing == severities.suffix(1).compactMap(\.self))
@@ -181,7 +181,7 @@ struct InboundSceneTests {
         #expect(scene.firing == [])
     }
 
-    @Test func `a request in pieces gets one answer for all of them`() {
+    @Test func `a request in pieces gets one response for all of them`() {
         var scene = Self.scene { ($0.perAlertnameLimit, $0.limits.inbound.reserve) = (1, 0) }
         var post = InboundPost(webhook: "monitor")
         for (id, severity) in [("A", "1"), ("A", "2"), ("B", "3")] {

@@ -4,17 +4,17 @@ import Testing
 
 /// Short strings are copied and compared as overlapping words.
 struct ShortBytesTests {
-    @Test func `a difference is found at each place of each length`() {
+    @Test func `a difference is found at each position of each length`() {
         func isSame(_ a: [UInt8], _ b: [UInt8]) -> Bool {
             a.withUnsafeBytes { x in b.withUnsafeBytes { x.sameBytes(as: $0) } }
         }
         for count in UInt8(0)...40 {
             let bytes = Array(0..<count)
             #expect(isSame(bytes, Array(0..<count)) && !isSame(bytes, bytes + [0]))
-            for place in bytes.indices {
+            for index in bytes.indices {
                 var other = bytes
-                other[place] = 0xFF
-                #expect(!isSame(bytes, other), "byte \(place) of \(count)")
+                other[index] = 0xFF
+                #expect(!isSame(bytes, other), "byte \(index) of \(count)")
             }
         }
     }

@@ -69,7 +69,7 @@ struct AckLinkTests {
         scene.fire(on: "one")
         scene.advance(to: 50)
         scene.fire(on: "two", from: 50)
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         try scene.press(1, 115...900)
         #expect(scene.held == ["A one", "A two"])
     }
@@ -118,7 +118,7 @@ struct AckLinkTests {
 
     @Test func `a link holds all that it counts if its message is not in the log`() throws {
         var scene = Self.scene("web1", "web2")
-        scene.answer = { _ in .failed(text: "timeout", retry: false, reason: .other) }
+        scene.respond = { _ in .failed(text: "timeout", retry: false, reason: .other) }
         try scene.press(0, 20...900)
         #expect(scene.held == ["A web1", "A web2"])
     }
@@ -135,7 +135,7 @@ struct AckLinkTests {
             scene.advance(to: 20)
             scene.post(["alertname": "A", "host": "web1"], until: 20)
             scene.advance(to: start)
-            if !isConfirmed { scene.answer = { _ in nil } }
+            if !isConfirmed { scene.respond = { _ in nil } }
             scene.fire(on: host, from: start)
             scene.advance(to: 105)
             #expect(scene.notifications.last?.0 == start)

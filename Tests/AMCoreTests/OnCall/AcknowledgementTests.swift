@@ -130,7 +130,7 @@ struct AcknowledgementTests {
 
     @Test func `one that arrives during an attempt is announced after it`() {
         var scene = EngineScene(.onCall { $0.notifyAcknowledged = true }, firing: "A")
-        scene.answer = { $0.reason == .acknowledged ? .delivered(keep: nil) : nil }
+        scene.respond = { $0.reason == .acknowledged ? .delivered(keep: nil) : nil }
         scene.acknowledge("A", 15...5_000)
         scene.advance(to: 20)
         let id = scene.notifications[0].notification.id
@@ -140,7 +140,7 @@ struct AcknowledgementTests {
 
     @Test func `it stops the retries of a running flush`() {
         var scene = EngineScene(.onCall(), firing: "A")
-        scene.answer = { _ in .failed(text: "down", retry: true, reason: .serverError) }
+        scene.respond = { _ in .failed(text: "down", retry: true, reason: .serverError) }
         scene.acknowledge("A", 15...5_000)
         #expect(scene.pages(until: 900, after: 15) == [] && scene.notifications.count > 1)
     }

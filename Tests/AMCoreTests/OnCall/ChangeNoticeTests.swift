@@ -61,7 +61,7 @@ struct ChangeNoticeTests {
 
     @Test func `each sentence has a line, and a retry states the time of the request`() throws {
         var scene = EngineScene(Self.settings())
-        scene.answer = { $0.attempt < 5 ? Self.down : .delivered(keep: nil) }
+        scene.respond = { $0.attempt < 5 ? Self.down : .delivered(keep: nil) }
         scene.set(Self.takeover, at: 7)
         scene.advance(to: 200)
         let sent = try #require(scene.notifications.last?.notification)
@@ -144,7 +144,7 @@ struct ChangeNoticeTests {
 
     @Test(arguments: [0, 20] as [Int64]) func `an undo does not overtake its change`(pause: Int64) {
         var scene = EngineScene(Self.settings(pause: pause))
-        scene.answer = { $0.attempt < 4 && $0.isChange ? Self.down : .delivered(keep: nil) }
+        scene.respond = { $0.attempt < 4 && $0.isChange ? Self.down : .delivered(keep: nil) }
         scene.expire(scene.set(Self.takeover, at: 0), at: 0)
         scene.turn([.reload(Self.settings(pause: pause), generation: 1)])
         scene.advance(to: 4_000)
@@ -156,7 +156,7 @@ struct ChangeNoticeTests {
         throws
     {
         var scene = EngineScene(Self.settings(pause: pause))
-        scene.answer = { $0.receiver != "team" ? .delivered(keep: nil) : hangs ? nil : Self.down }
+        scene.respond = { $0.receiver != "team" ? .delivered(keep: nil) : hangs ? nil : Self.down }
         scene.expire(scene.set(Self.takeover, at: 0), at: 0)
         scene.advance(to: 9_000)
         let last = try #require(scene.notifications.last { $0.notification.isChange })
@@ -179,7 +179,7 @@ struct ChangeNoticeTests {
         restarts: Bool
     ) {
         var scene = EngineScene(Self.settings())
-        scene.answer = { _ in Self.down }
+        scene.respond = { _ in Self.down }
         scene.set(Self.takeover, at: 0)
         if restarts { scene.restart() } else { scene.turn([.reload(.rotating(), generation: 1)]) }
         scene.advance(to: 200)

@@ -29,7 +29,7 @@ struct ChangingClusterTests {
         var scene = ClusterScene(.onCall(steps: [.to("backup", after: 200)]), count: 2) {
             $1.cluster?.sharesAlerts = true
         }
-        scene.answer = { _, _, second in
+        scene.respond = { _, _, second in
             second < 40 ? .failed(text: "rejected", retry: false, reason: .other) : .delivered(keep: nil)
         }
         scene.run(to: 20)

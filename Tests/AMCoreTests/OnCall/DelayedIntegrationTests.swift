@@ -128,13 +128,13 @@ struct DelayedIntegrationTests {
     @Test(arguments: [(down, 10), (refused, 10), (nil, 30)] as [(DeliveryOutcome.Result?, Int)])
     func `it is due at once when the others have failed`(result: DeliveryOutcome.Result?, second: Int) {
         var scene = EngineScene(.louder(), firing: "A")
-        scene.answer = { $0.isCall ? .delivered(keep: nil) : result }
+        scene.respond = { $0.isCall ? .delivered(keep: nil) : result }
         #expect(scene.calls(until: 900) == ["\(second) team +A not acknowledged"])
     }
 
     @Test func `also if they fail at the very moment of a handover`() {
         var scene = EngineScene(.louder(to: "rota"), firing: "A")
-        scene.answer = { $0.isCall || $0.receiver == "one" ? .delivered(keep: nil) : Self.refused }
+        scene.respond = { $0.isCall || $0.receiver == "one" ? .delivered(keep: nil) : Self.refused }
         #expect(scene.calls(until: 900) == ["160 one +A not acknowledged", "300 two +A not acknowledged"])
     }
 
@@ -142,14 +142,14 @@ struct DelayedIntegrationTests {
         var settings = Settings.louder(steps: [.to("backup", after: 200)])
         settings.receivers[0].integrations.append(IntegrationRef(kind: "email", index: 0, sendResolved: true))
         var scene = EngineScene(settings, firing: "A")
-        scene.answer = { $0.integration.kind == "webhook" ? Self.down : .delivered(keep: nil) }
+        scene.respond = { $0.integration.kind == "webhook" ? Self.down : .delivered(keep: nil) }
         #expect(
             scene.calls(until: 900) == ["160 team +A not acknowledged", "360 backup +A not acknowledged"])
     }
 
     @Test func `its own failure starts the steps that follow a failure`() {
         var scene = EngineScene(.louder(steps: [.to("backup", after: 30, if: .failed)]), firing: "A")
-        scene.answer = { $0.isCall && $0.receiver == "team" ? Self.down : .delivered(keep: nil) }
+        scene.respond = { $0.isCall && $0.receiver == "team" ? Self.down : .delivered(keep: nil) }
         #expect(
             scene.pages(until: 400).filter { $0.contains("backup") } == [
                 "190 backup +A notification failed: team/call[0]", "340 backup +A not acknowledged",

@@ -181,10 +181,10 @@ struct EscalateNowTests {
 
     @Test(arguments: [false, true]) func `a restart neither loses nor repeats it`(wasDelivered: Bool) {
         var scene = EngineScene(Self.settings, firing: "A")
-        scene.answer = { wasDelivered || $0.receiver == "team" ? .delivered(keep: nil) : nil }
+        scene.respond = { wasDelivered || $0.receiver == "team" ? .delivered(keep: nil) : nil }
         scene.escalate(at: 50)
         scene.advance(to: 51)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         scene.restart(after: 4)
         #expect(scene.pages(until: 800, after: 51) == (wasDelivered ? [] : ["55 backup +A escalated by me"]))
     }

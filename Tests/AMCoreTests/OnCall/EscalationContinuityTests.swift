@@ -165,7 +165,7 @@ struct EscalationContinuityTests {
     func `it survives a new name of its receiver`(names: (String, String), isRestart: Bool) {
         for isFailing in [false, true] {
             var scene = EngineScene(Self.settings(names.0), firing: "A")
-            scene.answer = {
+            scene.respond = {
                 isFailing && ["team", "pager"].contains($0.receiver) ? Self.failure : .delivered(keep: nil)
             }
             scene.advance(to: 100)
@@ -225,7 +225,7 @@ struct EscalationContinuityTests {
     {
         var scene = Self.cluster(
             Self.settings("team", steps: [.to("backup", after: after, if: condition)]), nodes: 3)
-        scene.answer = { _, sent, _ in sent.receiver == "team" ? Self.failure : .delivered(keep: nil) }
+        scene.respond = { _, sent, _ in sent.receiver == "team" ? Self.failure : .delivered(keep: nil) }
         #expect(Self.steps(&scene, until: 300).map { $0.prefix { $0 != " " } } == ["\(30 + after)"])
     }
 
@@ -254,7 +254,7 @@ struct EscalationContinuityTests {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 50, if: .failed)]), firing: "A")
         scene.fire("B", at: 50)
         let rejection = DeliveryOutcome.Result.failed(text: "no", retry: false, reason: .clientError)
-        scene.answer = { $0.receiver == "team" ? rejection : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "team" ? rejection : .delivered(keep: nil) }
         scene.acknowledge("A", 120...9_000)
         scene.advance(to: 130)
         if restarts { scene.restart() }
@@ -265,7 +265,7 @@ struct EscalationContinuityTests {
     @Test(arguments: [false, true])
     func `retries for an alert that is muted or over begin no count for a newer one`(isOver: Bool) {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 20)]), firing: "A")
-        scene.answer = { $0.receiver == "team" ? Self.failure : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "team" ? Self.failure : .delivered(keep: nil) }
         if isOver { scene.resolve("A", at: 12) } else { scene.set(SilenceDraft("A", 12...9_000), at: 12) }
         scene.fire("B", at: 16)
         let toBackup = scene.pages(until: 135).filter { $0.contains("backup") }
@@ -276,7 +276,7 @@ struct EscalationContinuityTests {
         let steps: [EscalationStep] = [.to("backup", after: 5), .to("all", after: 8)]
         var scene = EngineScene(.onCall(steps: steps), firing: "A", "B")
         let rejection = DeliveryOutcome.Result.failed(text: "no", retry: false, reason: .clientError)
-        scene.answer = { $0.receiver == "backup" ? rejection : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "backup" ? rejection : .delivered(keep: nil) }
         scene.resolve("B", at: 50)
         scene.fire("B", at: 150)
         scene.acknowledge("A", 160...9_000)
@@ -294,31 +294,32 @@ struct EscalationContinuityTests {
         #expect(toBackup == ["260 backup +A+B not acknowledged"])
     }
 
-    @Test(.long, arguments: [1, 3]) func `an attempt without an answer has failed after 20 seconds`(
+    @Test(.long, arguments: [1, 3]) func `an attempt without a response has failed after 20 seconds`(
         nodes: Int
     ) {
         var scene = Self.cluster(
             Self.settings("team", steps: [.to("backup", after: 2, if: .failed)]), nodes: nodes)
-        scene.answer = { _, sent, _ in sent.receiver == "team" ? nil : .delivered(keep: nil) }
+        scene.respond = { _, sent, _ in sent.receiver == "team" ? nil : .delivered(keep: nil) }
         #expect(Self.steps(&scene, until: 400) == ["52 backup +A notification failed: team/webhook[0]"])
     }
 
-    @Test(.long) func `an attempt without an answer has not failed if a peer delivers`() {
+    @Test(.long) func `an attempt without a response has not failed if a peer delivers`() {
         var scene = Self.cluster(
             Self.settings("team", steps: [.to("backup", after: 2, if: .failed)]), nodes: 2)
-        scene.answer = { node, sent, _ in sent.receiver == "team" && node == 0 ? nil : .delivered(keep: nil) }
+        scene.respond = { node, sent, _ in sent.receiver == "team" && node == 0 ? nil : .delivered(keep: nil)
+        }
         #expect(Self.steps(&scene, until: 400) == [])
     }
 
-    @Test(arguments: [25.0, 60]) func `a late answer ends the failure`(answeredAt: Double) {
+    @Test(arguments: [25.0, 60]) func `a late response ends the failure`(respondedAt: Double) {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 2, if: .failed)]), firing: "A")
-        scene.answer = { $0.reason == .firstNotification ? nil : .delivered(keep: nil) }
-        scene.advance(to: answeredAt)
+        scene.respond = { $0.reason == .firstNotification ? nil : .delivered(keep: nil) }
+        scene.advance(to: respondedAt)
         let id = scene.notifications[0].notification.id
         scene.turn([.delivered(DeliveryOutcome(id: id, result: .delivered(keep: nil), seconds: 15))])
         scene.fire("B", at: 70)
         let toBackup = scene.pages(until: 400).filter { $0.contains("backup") }
-        #expect(toBackup == (answeredAt < 30 ? [] : ["32 backup +A notification failed: team/webhook[0]"]))
+        #expect(toBackup == (respondedAt < 30 ? [] : ["32 backup +A notification failed: team/webhook[0]"]))
     }
 
     @Test(arguments: [100.0, 300]) func `seconds of resolved from one of two senders do not move it`(
@@ -346,7 +347,7 @@ struct EscalationContinuityTests {
 
     @Test func `it goes on when the sender confirms an alert that timed out during a restart`() {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 350)]))
-        scene.answer = { $0.receiver == "team" ? Self.failure : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "team" ? Self.failure : .delivered(keep: nil) }
         scene.post(["alertname": "A"], from: 0, until: 240)
         scene.advance(to: 100)
         scene.restart(after: 200)
@@ -401,7 +402,7 @@ struct EscalationContinuityTests {
     @Test func `an acknowledgement does not stop the count of an alert whose page hangs`() {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 150)]), firing: "A")
         scene.fire("B", at: 20)
-        scene.answer = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
         scene.acknowledge("A", 120...9_000)
         #expect(scene.pages(until: 200).last == "160 backup ~A+B not acknowledged")
     }

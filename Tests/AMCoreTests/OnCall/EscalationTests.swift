@@ -69,25 +69,25 @@ struct EscalationTests {
     }
 
     @Test(arguments: [true, false])
-    func `the time in which a node stood still does not make an attempt fail`(isAnswered: Bool) {
+    func `the time in which a node stood still does not make an attempt fail`(hasResponse: Bool) {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 10, if: .failed)]), firing: "A")
-        scene.answer = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
         scene.advance(to: 10)
         scene.standStill(for: 50)
         let id = scene.notifications[0].notification.id
         let outcome = DeliveryOutcome(id: id, result: .delivered(keep: nil), seconds: 50)
-        if isAnswered { scene.turn([.delivered(outcome)]) }
-        let steps = isAnswered ? [] : ["90 backup +A notification failed: team/webhook[0]"]
+        if hasResponse { scene.turn([.delivered(outcome)]) }
+        let steps = hasResponse ? [] : ["90 backup +A notification failed: team/webhook[0]"]
         #expect(scene.pages(until: 100) == steps)
     }
 
     @Test func `a failure is escalated while the flush retries, until a delivery`() {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 30, if: .failed)]), firing: "A")
-        scene.answer = { $0.receiver == "team" ? Self.failure : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "team" ? Self.failure : .delivered(keep: nil) }
         scene.advance(to: 20)
         scene.restart()
         scene.advance(to: 200)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         scene.fire("B", at: 400)
         scene.resolve("A", at: 500)
         #expect(
@@ -101,7 +101,7 @@ struct EscalationTests {
     @Test func `a page that hangs until its flush ends has failed, even if it is a retry`() {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 10, if: .failed)]), firing: "A", "B")
         scene.acknowledge("A", 20...125)
-        scene.answer = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
         scene.resolve("B", at: 50)
         let steps = scene.pages(until: 300).filter { $0.contains("backup") }
         #expect(steps.map { $0.prefix(13) } == ["235 backup +A"])
@@ -109,7 +109,7 @@ struct EscalationTests {
 
     @Test func `a step neither waits for an attempt that hangs nor repeats it`() {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 30)]), firing: "A")
-        scene.answer = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
         // The attempt began at 10, and is repeated only when its own `group_interval` has passed.
         #expect(
             scene.pages(until: 130) == ["40 backup +A not acknowledged", "110 team +A first notification"])

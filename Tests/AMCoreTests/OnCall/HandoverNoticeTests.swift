@@ -81,7 +81,7 @@ struct HandoverNoticeTests {
         mayRetry: Bool, hangs: Bool, longestGap: Double
     ) {
         var scene = EngineScene(idle: Self.settings())
-        scene.answer = { _ in hangs ? nil : .failed(text: "down", retry: mayRetry, reason: .serverError) }
+        scene.respond = { _ in hangs ? nil : .failed(text: "down", retry: mayRetry, reason: .serverError) }
         scene.advance(to: 9_000)
         let times = scene.notifications.map(\.at)
         #expect(zip(times, times.dropFirst() + [3_900]).allSatisfy { (0...longestGap).contains($1 - $0) })
@@ -95,7 +95,7 @@ struct HandoverNoticeTests {
         var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
         options.events = .all
         var scene = EngineScene(Self.settings(), options: options)
-        scene.answer = {
+        scene.respond = {
             $0.attempt == 1 ? .failed(text: "down", retry: true, reason: .other) : .delivered(keep: nil)
         }
         scene.turn([.wake])
@@ -111,7 +111,7 @@ struct HandoverNoticeTests {
 
     @Test func `both ends of an override are told, in order, and nothing is kept for an update`() {
         var scene = EngineScene(Self.settings(announce: ["team"]))
-        scene.answer = { _ in .delivered(keep: [.init(key: "message", value: .text("1"))]) }
+        scene.respond = { _ in .delivered(keep: [.init(key: "message", value: .text("1"))]) }
         var draft = SilenceDraft("", 100...290, [SilenceAnnotation.override: "two"])
         draft.matchers = [.init(name: Override.receiverLabel, value: "rota", op: .equal)]
         let id = scene.set(draft, at: 100)
@@ -148,7 +148,7 @@ struct HandoverNoticeTests {
     func `in a cluster one node sends it`(trouble: String, expected: String) {
         var scene = ClusterScene(Self.settings(), count: 2) { $1.events = .all }
         let fails = trouble == "failure"
-        scene.answer = { node, _, _ in
+        scene.respond = { node, _, _ in
             fails && node == 0 ? .failed(text: "down", retry: true, reason: .other) : .delivered(keep: nil)
         }
         scene.run(to: 200)

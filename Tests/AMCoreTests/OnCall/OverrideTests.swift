@@ -96,7 +96,7 @@ struct OverrideTests {
     @Test func `a step with another condition keeps its time`() {
         let steps: [EscalationStep] = [.to("second", after: 50), .to("all", after: 150, if: .failed)]
         var scene = EngineScene(.rotating(steps: steps), firing: "A")
-        scene.answer = {
+        scene.respond = {
             $0.receiver == "two" ? .failed(text: "down", retry: false, reason: .other) : .delivered(keep: nil)
         }
         scene.set(.override(by: "two", 0...9_000), at: 0)

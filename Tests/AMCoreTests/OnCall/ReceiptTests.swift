@@ -19,7 +19,7 @@ private struct Sirens {
             $0.receiver = receiver
         }
         scene = EngineScene(settings)
-        scene.answer = { sent in
+        scene.respond = { sent in
             guard sent.reason != .acknowledged else { return .delivered(keep: nil) }
             return .delivered(keep: ButtonReceipt.values(keeping: "r\(sent.id.number)", of: sent, at: .zero))
         }
@@ -37,17 +37,17 @@ private struct Sirens {
                 requests.append(
                     "\(second) \(request == .read(request.receipt) ? "read" : "cancel") \(request.receipt.id)"
                 )
-                let answer = outcome(request) ?? answer(request)
-                rounds.reschedule(after: answer, of: request, at: scene.now.steady)
+                let result = outcome(request) ?? poll(request)
+                rounds.reschedule(after: result, of: request, at: scene.now.steady)
             }
         }
         return requests
     }
 
-    private mutating func answer(_ request: ReceiptRequest) -> ReceiptPollSchedule.Outcome {
-        guard case .read(let receipt) = request, pressed.contains(receipt.id) else { return .answered }
+    private mutating func poll(_ request: ReceiptRequest) -> ReceiptPollSchedule.Outcome {
+        guard case .read(let receipt) = request, pressed.contains(receipt.id) else { return .responded }
         switch receipt.press(in: scene.value.view(), at: scene.now.wall) {
-        case .answer(let result): return result.kind == .unavailable ? .pressWaits : .over
+        case .respond(let result): return result.kind == .unavailable ? .pressWaits : .over
         case .submit(let draft):
             scene.set(draft, at: scene.seconds)
             return .over
@@ -132,7 +132,7 @@ struct ReceiptTests {
     @Test func `the old siren sounds while the new message is refused`() {
         var sirens = Sirens(repeatAfter: 90)
         sirens.run(to: 100)
-        sirens.scene.answer = { _ in .failed(text: "down", retry: true, reason: .serverError) }
+        sirens.scene.respond = { _ in .failed(text: "down", retry: true, reason: .serverError) }
         #expect(sirens.run(to: 200).allSatisfy { $0.hasSuffix("read r1") })
     }
 
@@ -150,7 +150,7 @@ struct ReceiptTests {
         sirens.pressed = ["r1"]
         sirens.run(to: 20)
         // The page that follows fails, so that the log entry keeps the receipt.
-        sirens.scene.answer = { _ in .failed(text: "down", retry: false, reason: .serverError) }
+        sirens.scene.respond = { _ in .failed(text: "down", retry: false, reason: .serverError) }
         if isTakenBack { sirens.scene.expire(try #require(sirens.scene.disk.silences.keys.first), at: 50) }
         sirens.run(to: 220)
         sirens.scene.restart()

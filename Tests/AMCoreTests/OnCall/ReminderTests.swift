@@ -53,7 +53,7 @@ struct ReminderTests {
 
     @Test func `one that keeps failing is tried once an hour`() {
         var scene = EngineScene(Self.settings(hours: 5))
-        scene.answer = { _ in .failed(text: "down", retry: true, reason: .serverError) }
+        scene.respond = { _ in .failed(text: "down", retry: true, reason: .serverError) }
         scene.turn([.wake])
         scene.advance(to: 20_000)
         #expect(scene.notifications.compactMap(Self.reminder).count { $0.hasSuffix(" 14700") } == 14)

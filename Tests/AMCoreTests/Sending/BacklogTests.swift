@@ -16,7 +16,7 @@ import Testing
         options.limits.attempts = attempts
         options.limits.backlogProgress = 2 * backlog
         var scene = EngineScene(settings, options: options)
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         for number in 10..<10 + groups { scene.post(["alertname": "A\(number)"], until: 1000) }
         return scene
     }
@@ -66,21 +66,21 @@ import Testing
         var scene = Self.scene(.simple(interval: 60, repeatAfter: 30))
         scene.advance(to: 2)
         Self.deliver(0..<20, in: &scene)
-        (scene.notifications, scene.answer) = ([], { _ in .delivered(keep: nil) })
+        (scene.notifications, scene.respond) = ([], { _ in .delivered(keep: nil) })
         scene.advance(to: 70)
         #expect(scene.notifications.map(\.at) == Array(repeating: 61, count: 20))
     }
 
     @Test func `an integration that hangs delays no other of its receiver`() {
         var scene = Self.scene(Self.withSlack)
-        scene.answer = { $0.integration.kind == "slack" ? nil : .delivered(keep: nil) }
+        scene.respond = { $0.integration.kind == "slack" ? nil : .delivered(keep: nil) }
         scene.advance(to: 5)
         #expect(scene.notifications.map(\.at) == Array(repeating: 1, count: 40))
     }
 
     @Test func `the deliveries of an integration that hangs wait for a second, and no others`() {
         var scene = Self.scene(Self.withSlack, attempts: Self.backlog)
-        scene.answer = { $0.integration.kind == "slack" ? nil : .delivered(keep: nil) }
+        scene.respond = { $0.integration.kind == "slack" ? nil : .delivered(keep: nil) }
         scene.advance(to: 5)
         let times = Dictionary(grouping: scene.notifications, by: \.notification.integration.kind)
         #expect(times["webhook"]?.map(\.at) == Array(repeating: 1, count: 20))
@@ -131,9 +131,9 @@ import Testing
 
     @Test func `retries wait too, and each only once`() {
         var scene = Self.scene(attempts: Self.backlog)
-        scene.answer = { _ in .failed(text: "down", retry: true, reason: .serverError) }
+        scene.respond = { _ in .failed(text: "down", retry: true, reason: .serverError) }
         scene.advance(to: 1)
-        (scene.notifications, scene.answer) = ([], { _ in nil })
+        (scene.notifications, scene.respond) = ([], { _ in nil })
         scene.advance(to: 1.9)
         #expect(scene.notifications.count == Self.backlog)
         scene.advance(to: 3)
@@ -158,7 +158,7 @@ import Testing
         for isCrash in [true, false] {
             var scene = Self.scene()
             scene.advance(to: 1)
-            (scene.notifications, scene.answer) = ([], { _ in .delivered(keep: nil) })
+            (scene.notifications, scene.respond) = ([], { _ in .delivered(keep: nil) })
             if isCrash {
                 scene.restart()
             } else {

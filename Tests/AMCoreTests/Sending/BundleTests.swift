@@ -103,15 +103,15 @@ struct BundleTests {
 
     @Test func `a failure is that of all groups, and retries share their record`() {
         var scene = EngineScene(.telephone(), firing: "A", "B")
-        scene.answer = { $0.receiver == "team" && $0.attempt < 4 ? .outage : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "team" && $0.attempt < 4 ? .outage : .delivered(keep: nil) }
         #expect(scene.calls(until: 200) == [10, 25, 40, 55].map { "\($0) +A+B" })
         #expect(scene.told("all", until: 200) == "+A+B")
         #expect(scene.disk.logEntries.keys.count { $0.receiver == "bundle" } == 1)
     }
 
-    @Test func `a call without an answer from the service is cancelled once`() {
+    @Test func `a call without a response from the service is cancelled once`() {
         var scene = EngineScene(.telephone(), firing: "A", "B")
-        scene.answer = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
         scene.advance(to: 290)
         let calls = scene.notifications.map(\.notification).filter { $0.receiver == "team" }.map(\.id)
         #expect(!scene.cancelled.isEmpty)

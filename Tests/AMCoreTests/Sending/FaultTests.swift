@@ -20,7 +20,7 @@ struct FaultTests {
     /// The service accepts every n-th request.
     private static func throttle(_ scene: inout EngineScene, takingOneIn period: Int) {
         var requests = 0
-        scene.answer = {
+        scene.respond = {
             if $0.receiver == "team" { requests += 1 }
             return $0.receiver == "team" && requests % period != 0 ? .tooFast : .delivered(keep: nil)
         }
@@ -45,14 +45,14 @@ struct FaultTests {
     /// The retry begins at 109. Its flush ends at 110, and the next one succeeds.
     @Test func `too fast is no failure if the flush ends during a retry`() throws {
         var scene = Self.scene(pause: 0, groups: 1)
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         scene.advance(to: 10)
         let id = try #require(scene.notifications.first?.notification.id)
         scene.turn([
             .delivered(DeliveryOutcome(id: id, result: .tooFast, seconds: 0, retryAfter: .seconds(99)))
         ])
         scene.advance(to: 109.5)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         #expect(Self.steps(&scene) == [])
         #expect(scene.cancelled.count == 1)
         #expect(scene.disk.logEntries.count == 1)
@@ -62,10 +62,10 @@ struct FaultTests {
         pause: Int64
     ) throws {
         var scene = Self.scene(pause: pause, groups: 1)
-        scene.answer = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
         scene.advance(to: 10)
         let id = try #require(scene.notifications.first?.notification.id)
-        scene.answer = { $0.receiver == "team" ? .tooFast : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "team" ? .tooFast : .delivered(keep: nil) }
         scene.turn([.delivered(DeliveryOutcome(id: id, result: .tooFast, seconds: 0, retryAfter: .hours(1)))])
         #expect(Self.steps(&scene) == ["130 +N0"])
     }
@@ -73,10 +73,10 @@ struct FaultTests {
     @Test(arguments: [0, 1] as [Int64])
     func `a service that is down is tried again within seconds, whatever it asks for`(pause: Int64) throws {
         var scene = Self.scene(pause: pause, groups: 1)
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         scene.advance(to: 10)
         let id = try #require(scene.notifications.first?.notification.id)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         let down = DeliveryOutcome.Result.failed(text: "503", retry: true, reason: .serverError)
         scene.turn([.delivered(DeliveryOutcome(id: id, result: down, seconds: 0, retryAfter: .hours(1)))])
         #expect(scene.attempts(until: 900, of: "team/webhook[0]") == ["10 +N0", "13 +N0"])
@@ -84,13 +84,15 @@ struct FaultTests {
 
     @Test func `a refusal fails its own notification alone`() {
         var scene = Self.scene(pause: 5, groups: 4)
-        scene.answer = { $0.receiver == "team" && $0.names == "+N0" ? Self.rejection : .delivered(keep: nil) }
+        scene.respond = {
+            $0.receiver == "team" && $0.names == "+N0" ? Self.rejection : .delivered(keep: nil)
+        }
         #expect(Self.steps(&scene) == ["10 +N0"])
     }
 
     @Test func `a topic that has been refused for long does not fail one that waits for a moment`() {
         var scene = Self.scene(pause: 5, groups: 3)
-        scene.answer = {
+        scene.respond = {
             $0.receiver == "team" && $0.names != "+Page" ? Self.rejection : .delivered(keep: nil)
         }
         scene.fire("Page", at: 501)
@@ -99,7 +101,7 @@ struct FaultTests {
 
     @Test func `behind a key that is always refused nothing waits for more than two minutes`() {
         var scene = Self.scene(pause: 10, groups: 30)
-        scene.answer = { $0.receiver == "team" ? Self.rejection : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "team" ? Self.rejection : .delivered(keep: nil) }
         #expect(Self.steps(&scene, until: 131).count == 30)
     }
 
@@ -134,7 +136,7 @@ struct FaultTests {
         scene.failOnce("Page", with: .tooFast)
         #expect(Self.steps(&scene) == ["25 +Page", "55 +Page"])
         scene = try Self.shared(priority: 1)
-        scene.answer = { $0.names == "+Page" ? .outage : .delivered(keep: nil) }
+        scene.respond = { $0.names == "+Page" ? .outage : .delivered(keep: nil) }
         #expect(scene.attempts(until: 200).count == 20)
     }
 }

@@ -11,7 +11,7 @@ struct LocalFailureTests {
         attemptTime: Double = 0.01
     ) -> ClusterScene {
         var scene = ClusterScene(.paced(pause), count: 2) { $1.logLevel = .warn }
-        scene.answer = { node, _, _ in node == 0 ? result : .delivered(keep: nil) }
+        scene.respond = { node, _, _ in node == 0 ? result : .delivered(keep: nil) }
         scene.run(to: 12)
         for number in 0..<pages {
             // The first node begins after 10 seconds, and the second after 25.
@@ -49,7 +49,7 @@ struct LocalFailureTests {
         // A failure without a retry always counts, as in Alertmanager.
         #expect(Self.failedCounts(scene) == [attempt.mayRetry ? 2 : 4, 0])
         #expect(Self.shown(scene) == ["team/webhook[0] down true"])
-        scene.answer = { _, _, _ in .delivered(keep: nil) }
+        scene.respond = { _, _, _ in .delivered(keep: nil) }
         scene.post(["alertname": "B"], until: 9_000, to: [0, 1])
         scene.run(to: 371)
         #expect(Self.shown(scene) + scene.faults == [])
@@ -73,7 +73,7 @@ struct LocalFailureTests {
         scene.run(to: 12)
         for outage in 1...2 {
             let end = scene.seconds + 10 + length
-            scene.answer = { node, _, second in
+            scene.respond = { node, _, second in
                 second < end || node == 0 && groups == 1 ? .outage : .delivered(keep: nil)
             }
             for number in 0..<groups {
@@ -91,7 +91,7 @@ struct LocalFailureTests {
         scene.run(to: 12)
         for number in 0..<4 {
             let end = scene.seconds + 30
-            scene.answer = { node, _, second in second < end || node == 1 ? .outage : .delivered(keep: nil) }
+            scene.respond = { node, _, second in second < end || node == 1 ? .outage : .delivered(keep: nil) }
             scene.post(["alertname": "A\(number)"], until: 9_000, to: [0, 1])
             scene.run(to: end + 70)
         }

@@ -30,7 +30,7 @@ struct PauseClusterTests {
 
     @Test(.long) func `the next node goes on if the first cannot reach the service`() {
         var scene = Self.scene()
-        scene.answer = { node, _, _ in node == 0 ? .outage : .delivered(keep: nil) }
+        scene.respond = { node, _, _ in node == 0 ? .outage : .delivered(keep: nil) }
         scene.run(to: 400)
         let delivered = scene.sent.filter { !$0.contains(" a ") }
         #expect(delivered + scene.faults == ["45 b +A -", "65 b +B -", "85 b +C -", "105 b +D -"])

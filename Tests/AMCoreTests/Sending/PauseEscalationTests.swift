@@ -30,13 +30,13 @@ struct PauseEscalationTests {
     @Test(arguments: [(.outage, 50), (nil, 70)] as [(DeliveryOutcome.Result?, Int)])
     func `a dead queue escalates all`(result: DeliveryOutcome.Result?, second: Int) {
         var scene = EngineScene(Self.fallback, firing: "A", "B", "C", "D", "E")
-        scene.answer = { $0.receiver == "team" ? result : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "team" ? result : .delivered(keep: nil) }
         #expect(Self.steps(&scene) == ["A", "B", "C", "D", "E"].map { "\(second) +\($0)" })
     }
 
     @Test(arguments: [true, false]) func `a message that alone fails escalates alone`(retry: Bool) {
         var scene = EngineScene(Self.fallback, firing: "A", "B")
-        scene.answer = {
+        scene.respond = {
             $0.receiver == "team" && $0.names == "+A"
                 ? .failed(text: "no", retry: retry, reason: .serverError) : .delivered(keep: nil)
         }

@@ -41,6 +41,6 @@ extension EngineScene {
 
     /// From now on the first attempt about an alert fails.
     mutating func failOnce(_ name: String, with result: DeliveryOutcome.Result = .outage) {
-        answer = { $0.names == "+" + name && $0.attempt == 1 ? result : .delivered(keep: nil) }
+        respond = { $0.names == "+" + name && $0.attempt == 1 ? result : .delivered(keep: nil) }
     }
 }

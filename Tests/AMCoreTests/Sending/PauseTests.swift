@@ -22,7 +22,7 @@ struct PauseTests {
     @Test(arguments: [nil, .outage] as [DeliveryOutcome.Result?])
     func `an integration that hangs or fails does not hold up the queue`(mail: DeliveryOutcome.Result?) {
         var scene = EngineScene(.paced().withMail, firing: "A", "B", "C")
-        scene.answer = { $0.integration.kind == "email" ? mail : .delivered(keep: nil) }
+        scene.respond = { $0.integration.kind == "email" ? mail : .delivered(keep: nil) }
         #expect(scene.attempts(until: 400) == ["10 +A", "30 +B", "50 +C"])
     }
 
@@ -91,7 +91,7 @@ struct PauseTests {
 
     @Test func `the queue waits as long as the service asks`() throws {
         var scene = EngineScene(.paced(5), firing: "A", "B")
-        scene.answer = { $0.names == "+A" && $0.attempt == 1 ? nil : .delivered(keep: nil) }
+        scene.respond = { $0.names == "+A" && $0.attempt == 1 ? nil : .delivered(keep: nil) }
         scene.advance(to: 11)
         let id = try #require(scene.notifications.first?.notification.id)
         scene.turn([
@@ -102,7 +102,7 @@ struct PauseTests {
 
     @Test func `a notification that keeps failing is counted at each flush`() {
         var scene = EngineScene(.paced(), firing: "A")
-        scene.answer = { _ in .outage }
+        scene.respond = { _ in .outage }
         scene.advance(to: 250)
         #expect(scene.value.counters.notifications.values.map(\.failed) == [[.serverError: 2]])
     }

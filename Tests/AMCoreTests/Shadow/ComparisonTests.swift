@@ -84,7 +84,7 @@ import Testing
 
     @Test func `a notification that they deliver late says when ours was sent`() {
         var scene = ShadowScene()
-        scene.cluster.answer = { node, _, seconds in
+        scene.cluster.respond = { node, _, seconds in
             node == ShadowScene.shadow || seconds > 60
                 ? .delivered(keep: nil) : .failed(text: "down", retry: true, reason: .serverError)
         }

@@ -122,7 +122,7 @@ import Testing
     }
 
     @Test(.long, arguments: [0, 300, 1000])
-    func `offers, answers and annotations that are lost are made up for`(lost: Int) {
+    func `offers, replies and annotations that are lost are made up for`(lost: Int) {
         var network = AlertSharingTests.threeNodes(seed: 7)
         let names = (0..<12).map { "A\($0)" }
         for name in names { network.post(name, to: 1, from: 20, until: 9000, annotations: ["value": "old"]) }
@@ -203,7 +203,7 @@ import Testing
         #expect(late == [])
         #expect(read.contains { $0.records.count > 1 })
         #expect(read.map { $0.encoded(withDifferences: false) } == received)
-        #expect(read.allSatisfy { $0.offers.isEmpty && $0.answeredNumber == 0 })
+        #expect(read.allSatisfy { $0.offers.isEmpty && $0.repliedNumber == 0 })
     }
 
     @Test func `only empty digests and messages for nodes without offers are compressed`() {

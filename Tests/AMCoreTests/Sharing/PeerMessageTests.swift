@@ -69,7 +69,7 @@ import Testing
             message.accepted.append(fingerprint)
         }
         message.offerNumber = UInt64(random.below(3))
-        message.answeredNumber = UInt64(random.below(3))
+        message.repliedNumber = UInt64(random.below(3))
         return message
     }
 

@@ -256,9 +256,9 @@ struct SharingNetwork {
             guard let peer = nodes.firstIndex(where: { $0.endpoint == to }) else { return }
             later(peer, 1 + Int64(random.below(3)), .packet(from: node, bytes))
         case .gossip(.dial(let dial)): self.dial(dial, node)
-        case .gossip(.answer(let answer)):
-            guard case .accepted(let number) = answer.id, let back = connections[number] else { return }
-            let event = Self.read(answer.bytes, StreamReader.dialling(), back.id)
+        case .gossip(.reply(let reply)):
+            guard case .accepted(let number) = reply.id, let back = connections[number] else { return }
+            let event = Self.read(reply.bytes, StreamReader.dialling(), back.id)
             if nodes[back.node].process == back.process { later(back.node, 2, .inputs([.gossip(event)])) }
         case .gossip: break
         case .encodeState(let snapshot):
@@ -280,12 +280,12 @@ struct SharingNetwork {
 
     private mutating func dial(_ dial: Dial, _ node: Int) {
         guard let peer = nodes.firstIndex(where: { $0.endpoint == dial.to }) else { return }
-        let isBroken = !dial.awaitsAnswer && random.below(1000) < brokenStreams
+        let isBroken = !dial.awaitsReply && random.below(1000) < brokenStreams
         guard !isBroken, canReach(node, peer) else {
             later(node, 500, .inputs([.gossip(.ended(dial.id, .failed("unreachable")))]))
             return
         }
-        if !dial.awaitsAnswer { streams += 1 }
+        if !dial.awaitsReply { streams += 1 }
         if keepsMessages, case .user(let bytes) = dial.message,
             let part = try? ClusterCodec.decodePart(bytes),
             part.key == PeerMessage.key
@@ -301,7 +301,7 @@ struct SharingNetwork {
         let number = nextConnection
         nextConnection += 1
         connections[number] = (from, process, dial.id)
-        if !dial.awaitsAnswer { later(from, 1, .inputs([.gossip(.ended(dial.id, .written))])) }
+        if !dial.awaitsReply { later(from, 1, .inputs([.gossip(.ended(dial.id, .written))])) }
         let label = nodes[node].options.cluster?.gossip.form.label ?? []
         let event = Self.read(dial.bytes, StreamReader.accepting(label: label), .accepted(number))
         turn(node, [.gossip(event)])

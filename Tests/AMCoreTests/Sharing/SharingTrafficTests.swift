@@ -84,7 +84,7 @@ import Testing
         #expect(Set(refreshes.map(\.from.description)) == ["alpha"])
     }
 
-    @Test func `if senders post to all nodes, most answers leave with offers`() {
+    @Test func `if senders post to all nodes, most replies leave with offers`() {
         var network = SharingNetwork.afterPosts(to: [0, 1, 2])
         for second in 0..<36 {
             // The first offers of these posts leave after up to four seconds.
@@ -92,10 +92,10 @@ import Testing
             network.post("A\(second % 10)", to: [0, 1, 2], from: 20, until: 9000)
             network.run(to: network.seconds + 1)
         }
-        let answers = network.keptMessages.filter { $0.answeredNumber != 0 }
-        #expect(answers.count > 60)
+        let replies = network.keptMessages.filter { $0.repliedNumber != 0 }
+        #expect(replies.count > 60)
         // If the rounds of two nodes end within milliseconds, two offers can fall into one round.
-        #expect(answers.count { $0.offers.isEmpty } < answers.count / 4)
+        #expect(replies.count { $0.offers.isEmpty } < replies.count / 4)
     }
 
     @Test func `offers that a node does not need are answered before they are repeated`() {

@@ -42,10 +42,10 @@ import Testing
     @Test func `invalid drafts get the error text of the first failing rule, as in Alertmanager`() {
         let good = matcher("a", .equal, "b")
         let none = "matcher set 0: at least one matcher must not match the empty string"
-        let place = "invalid label matcher 0 in set 0: "
+        let prefix = "invalid label matcher 0 in set 0: "
         let table: [([SilenceDraft.DraftMatcher], String?)] = [
             ([], "matcher set 0 is empty"),
-            ([matcher("", .equal, "b")], place + "invalid label name \"\""),
+            ([matcher("", .equal, "b")], prefix + "invalid label name \"\""),
             ([good, matcher("", .equal, "b")], "invalid label matcher 1 in set 0: invalid label name \"\""),
             ([matcher("a", .equal, "")], none), ([matcher("a", .regexp, ".*")], none),
             ([matcher("a", .regexp, "x|")], none),

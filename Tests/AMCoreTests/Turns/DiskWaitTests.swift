@@ -120,7 +120,7 @@ import Testing
         integration.pause = .seconds(pause)
         settings.receivers = [Receiver(name: "team", integrations: [integration])]
         var scene = EngineScene(settings)
-        scene.answer = { _ in .failed(text: "503", retry: true, reason: .serverError) }
+        scene.respond = { _ in .failed(text: "503", retry: true, reason: .serverError) }
         scene.post(["alertname": "A"], until: 240)
         scene.advance(to: 1)
         scene.disk = JournalContents()

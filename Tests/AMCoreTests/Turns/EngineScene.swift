@@ -16,7 +16,7 @@ struct EngineScene {
     var spans: [TraceSpan] = []
     var cancelled: [DeliveryID] = []
     /// The result of sending a notification, or nil if the attempt hangs.
-    var answer: (Notification) -> DeliveryOutcome.Result? = { _ in .delivered(keep: nil) }
+    var respond: (Notification) -> DeliveryOutcome.Result? = { _ in .delivered(keep: nil) }
     private var nextRequest: UInt64 = 1
     private var wakeAt: SteadyTime?
     private let start: Now
@@ -70,7 +70,7 @@ struct EngineScene {
             case .reply(let id, let reply): replies[id] = reply
             case .deliver(let notification):
                 notifications.append((seconds, notification))
-                if let result = answer(notification) {
+                if let result = respond(notification) {
                     outcomes.append(
                         .delivered(DeliveryOutcome(id: notification.id, result: result, seconds: 0.01)))
                 }

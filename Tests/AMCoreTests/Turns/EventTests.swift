@@ -10,7 +10,7 @@ import Testing
         return EngineScene(settings, options: options)
     }
 
-    private static func words(_ event: Event) -> String {
+    private static func summary(_ event: Event) -> String {
         switch event {
         case .alertCreated: return "created"
         case .alertEnded(let alert):
@@ -40,7 +40,7 @@ import Testing
         }
         scene.post(["alertname": "A"], until: 300)
         #expect(
-            scene.events.map(Self.words) == [
+            scene.events.map(Self.summary) == [
                 "created", "+A 1 delivered", "ended at 3.0", "-A 1 delivered", "fired again",
             ])
     }
@@ -78,10 +78,10 @@ import Testing
         var scene = Self.scene()
         scene.post(["alertname": "A"], until: 3)
         scene.advance(to: 2)
-        scene.answer = { _ in .failed(text: "refused", retry: false, reason: .clientError) }
+        scene.respond = { _ in .failed(text: "refused", retry: false, reason: .clientError) }
         scene.advance(to: 12)
         #expect(
-            scene.events.dropFirst(2).map(Self.words) == ["ended at 3.0", "-A 1 refused", "-A 1 refused"])
+            scene.events.dropFirst(2).map(Self.summary) == ["ended at 3.0", "-A 1 refused", "-A 1 refused"])
     }
 
     @Test func `a timeout that no flush saw is reported when the alert fires again`() {
@@ -89,16 +89,16 @@ import Testing
         scene.post(["alertname": "A"], until: 3)
         scene.advance(to: 4)
         scene.post(["alertname": "A"], until: 100)
-        #expect(scene.events.map(Self.words) == ["created", "ended at 3.0", "fired again"])
+        #expect(scene.events.map(Self.summary) == ["created", "ended at 3.0", "fired again"])
     }
 
     @Test func `every attempt is reported, also one that the deadline ends`() {
         var scene = Self.scene(.simple(interval: 20))
-        scene.answer = { $0.attempt == 1 ? .failed(text: "busy", retry: true, reason: .serverError) : nil }
+        scene.respond = { $0.attempt == 1 ? .failed(text: "busy", retry: true, reason: .serverError) : nil }
         scene.post(["alertname": "A"], until: 100)
         scene.advance(to: 21)
         #expect(
-            scene.events.prefix(3).map(Self.words) == [
+            scene.events.prefix(3).map(Self.summary) == [
                 "created", "+A 1 busy", "+A 2 context deadline exceeded",
             ])
     }
@@ -112,7 +112,7 @@ import Testing
             [.setSilence(draft, RequestID(number: 1))], at: scene.now, durableUpTo: 0)
         let second = scene.value.turn([], at: scene.now, durableUpTo: first.number)
         #expect(
-            first.events.isEmpty && second.events.flatMap(\.events).map(Self.words) == ["silence created"])
+            first.events.isEmpty && second.events.flatMap(\.events).map(Self.summary) == ["silence created"])
     }
 
     @Test func `a change of a silence names its user, or the server`() {
@@ -149,7 +149,9 @@ import Testing
         scene.run(to: 120)
         scene.kill(0)
         scene.run(to: 200)
-        let seen = scene.nodes[1].events.map(Self.words).filter { $0 != "created" && !$0.hasPrefix("ended") }
+        let seen = scene.nodes[1].events.map(Self.summary).filter {
+            $0 != "created" && !$0.hasPrefix("ended")
+        }
         let byPeer = ["+A"] + (sendResolved ? ["-A"] : []) + ["+B", "silence created", "silence expired"]
         let expected = ["joined"] + byPeer.map { "\($0) by a peer" } + ["left"]
         #expect(seen == expected)

@@ -89,7 +89,7 @@ import Testing
         nodeLeaves: Bool, mailFails: Bool, sentAt: Int
     ) {
         var scene = ClusterScene(Self.settings.withMail, count: 3)
-        scene.answer = { _, sent, second in
+        scene.respond = { _, sent, second in
             mailFails && second > 300 && sent.integration.kind == "email" ? .outage : .delivered(keep: nil)
         }
         scene.run(to: 20)
@@ -155,7 +155,7 @@ import Testing
         var settings = Self.settings
         settings.receivers[0].integrations.append(IntegrationRef(kind: "slack", index: 0, sendResolved: true))
         var scene = EngineScene(settings, firing: "A")
-        scene.answer = {
+        scene.respond = {
             $0.integration.kind == "slack"
                 ? .failed(text: "503", retry: true, reason: .serverError) : .delivered(keep: nil)
         }
@@ -189,17 +189,17 @@ import Testing
     @Test
     mutating func `a reload ends a waiting retry, and the next attempt has the alerts that joined meanwhile`()
     {
-        scene.answer = { _ in .failed(text: "503", retry: true, reason: .serverError) }
+        scene.respond = { _ in .failed(text: "503", retry: true, reason: .serverError) }
         scene.fire("B", at: 50)
         scene.fire("C", at: 450)
         scene.advance(to: 500)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         reload(at: 500)
         #expect(scene.pages(until: 1000, after: 499.99) == ["500 team +A+B+C new alerts added"])
     }
 
     @Test mutating func `a reload ends the retries of a group that it has emptied`() {
-        scene.answer = { _ in .failed(text: "503", retry: true, reason: .serverError) }
+        scene.respond = { _ in .failed(text: "503", retry: true, reason: .serverError) }
         scene.fire("B", at: 50)
         reload(at: 400) {
             $0.route.children = [Route(receiver: "nobody")]
@@ -211,10 +211,10 @@ import Testing
 
     /// The request for B begins at 330, and gets no response.
     private mutating func hang() -> DeliveryID {
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         scene.fire("B", at: 50)
         scene.advance(to: 331)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         return scene.notifications[1].notification.id
     }
 
@@ -224,10 +224,10 @@ import Testing
             $0.receivers[0].integrations[0].pause = .seconds(pause)
             $0.receivers[0].integrations[0].settingsHash = hash
         }
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         scene.fire("B", at: 50)
         scene.advance(to: 345)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         reload(at: 350) { $0.receivers[0].integrations[0].settingsHash = hash.map { $0 + 1 } }
         #expect(pages() == ["340 team +A+B new alerts added", "350 team +A+B new alerts added"])
         #expect(scene.cancelled == [scene.notifications[1].notification.id])

@@ -17,7 +17,7 @@ import Testing
     /// 12.
     private static func outage(_ settings: Settings, restartAt: Double? = nil) -> [String] {
         var scene = EngineScene(settings)
-        scene.answer = { _ in Self.failure }
+        scene.respond = { _ in Self.failure }
         scene.post(["alertname": "A"], until: 12)
         if let restartAt {
             scene.advance(to: restartAt)
@@ -26,7 +26,7 @@ import Testing
         }
         scene.advance(to: 30)
         scene.notifications = []
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         scene.advance(to: 200)
         return scene.sent
     }
@@ -46,12 +46,12 @@ import Testing
     /// The pages after an outage of one receiver. It is down until second 600, and an alert fires until 450.
     private static func outage(of receiver: String, _ settings: Settings, restarts: Bool) -> [String] {
         var scene = EngineScene(settings, firing: "A")
-        scene.answer = { $0.receiver == receiver ? Self.failure : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == receiver ? Self.failure : .delivered(keep: nil) }
         scene.resolve("A", at: 450)
         scene.advance(to: 600)
         if restarts { scene.restart() }
         scene.notifications = []
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         scene.advance(to: 2_000)
         #expect(scene.disk.groups.isEmpty)
         return scene.notifications.map(\.notification.page)
@@ -81,7 +81,7 @@ import Testing
         let settings = Settings.onCall(
             integration: { $0.notifyMissed = true }, route: { $0.receiver = "rota" })
         var scene = EngineScene(settings, firing: "A")
-        scene.answer = { $0.receiver == "one" ? Self.failure : .delivered(keep: nil) }
+        scene.respond = { $0.receiver == "one" ? Self.failure : .delivered(keep: nil) }
         scene.resolve("A", at: 250)
         scene.advance(to: 1_000)
         #expect(Set(scene.notifications.map(\.notification.receiver)) == ["one"])
@@ -89,12 +89,12 @@ import Testing
 
     @Test func `what an earlier format stored without a receiver is owed to that of the route`() {
         var scene = EngineScene(Self.settings(notifyMissed: true))
-        scene.answer = { _ in Self.failure }
+        scene.respond = { _ in Self.failure }
         scene.post(["alertname": "A"], until: 12)
         scene.advance(to: 30)
         scene.disk.groups[1]?.missed = [IntegrationID(receiver: "", kind: "webhook", index: 0)]
         scene.notifications = []
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         scene.restart()
         scene.advance(to: 200)
         #expect(scene.notifications.map(\.notification.page) == ["team -A all alerts resolved"])
@@ -109,7 +109,7 @@ import Testing
 
     @Test func `the time that a receiver asks for after too many messages is respected`() {
         var scene = EngineScene(.simple(interval: 60))
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         scene.post(["alertname": "A"], until: 1000)
         scene.advance(to: 1)
         let id = scene.notifications[0].notification.id
@@ -117,7 +117,7 @@ import Testing
             .delivered(
                 DeliveryOutcome(id: id, result: .tooFast, seconds: 0.01, retryAfter: .seconds(20)))
         ])
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         scene.advance(to: 50)
         #expect(scene.notifications.map(\.at) == [1, 21])
     }

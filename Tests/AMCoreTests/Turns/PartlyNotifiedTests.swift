@@ -8,12 +8,12 @@ import Testing
 
     /// Lets the next attempt, which is due at this second, fail, and all until the next flush.
     private static func fail(_ scene: inout EngineScene, at second: Double, hasReachedSome: Bool) throws {
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         scene.advance(to: second)
         let id = try #require(scene.notifications.last).notification.id
         var outcome = DeliveryOutcome(id: id, result: failure, seconds: 0.01)
         outcome.hasReachedSome = hasReachedSome
-        scene.answer = { _ in failure }
+        scene.respond = { _ in failure }
         scene.turn([.delivered(outcome)])
     }
 
@@ -21,7 +21,7 @@ import Testing
     private static func following(_ scene: inout EngineScene, nextFlush: Double) -> [NotifyReason] {
         scene.advance(to: nextFlush - 0.001)
         scene.notifications = []
-        scene.answer = { $0.attempt == 1 ? .delivered(keep: nil) : failure }
+        scene.respond = { $0.attempt == 1 ? .delivered(keep: nil) : failure }
         scene.advance(to: 600)
         return scene.notifications.map(\.notification).filter { $0.attempt == 1 }.map(\.reason)
     }

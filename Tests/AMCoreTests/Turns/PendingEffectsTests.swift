@@ -35,7 +35,7 @@ import Testing
         #expect(Self.numbers(pending.release(durableUpTo: 3)) == [5])
     }
 
-    @Test func `an answer and a notification wait for the disk, and the outcome of that is in no hurry`()
+    @Test func `a response and a notification wait for the disk, and the outcome of that is in no hurry`()
         throws
     {
         var scene = EngineScene(.simple())

@@ -6,9 +6,9 @@ import Testing
     @Test(arguments: [false, true])
     func `a notification that was refused is sent at once after a reload or a start`(restarts: Bool) {
         var scene = EngineScene(.onCall(), firing: "A")
-        scene.answer = { _ in .refused }
+        scene.respond = { _ in .refused }
         scene.advance(to: 20)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         if restarts { scene.restart() } else { scene.turn([.reload(.onCall(), generation: 1)]) }
         #expect(scene.pages(until: 300) == ["20 team +A first notification"])
     }
@@ -45,13 +45,13 @@ import Testing
         scene.post(["alertname": "B"], until: 1000)
         scene.advance(to: 5)
         scene.post(["alertname": "A"], until: 5)
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         scene.advance(to: 61)
         scene.turn([
             .reload(
                 withChild(.simple(interval: 60, groupBy: .names([])), equal("alertname", "A")), generation: 1)
         ])
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         scene.advance(to: 85)
         #expect(scene.value.tableSizes.alerts == 2 && scene.value.brokenInvariants() == [])
         scene.post(["alertname": "C"], until: 1000)
@@ -64,7 +64,7 @@ import Testing
 
     @Test func `an integration that a reload removed is not retried`() {
         var scene = EngineScene(.simple(interval: 60))
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         scene.post(["alertname": "A"], until: 1000)
         scene.advance(to: 2)
         var other = Settings.simple(interval: 60)
@@ -98,10 +98,10 @@ import Testing
     @Test func `a flush of a removed route is cancelled and counts as such`() {
         let old = withChild(.simple(interval: 60), equal("alertname", "A")) { $0.groupBy = .all }
         var scene = EngineScene(old)
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         scene.post(["alertname": "A"], until: 1000)
         scene.advance(to: 2)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         scene.turn([.reload(.simple(interval: 60), generation: 1)])
         scene.advance(to: 50)
         let target = Counters.Target(integration: "webhook", receiver: "team")

@@ -50,12 +50,12 @@ import Testing
 
     @Test func `after a restart a running flush begins again, and the others keep their time`() {
         var scene = EngineScene(.simple(wait: 5, interval: 100))
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         scene.post(["alertname": "A"], until: 1000)
         scene.advance(to: 3)
         scene.post(["alertname": "B"], until: 1000)
         scene.advance(to: 6)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         scene.restart(after: 0.5)
         scene.advance(to: 90)
         #expect(
@@ -82,7 +82,7 @@ import Testing
 
     @Test func `a journal that works again holds everything, including refreshes and running flushes`() {
         var scene = EngineScene(.simple(wait: 1, interval: 50))
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         scene.post(["alertname": "A"], until: 30)
         scene.advance(to: 2)
         scene.turn([.journal(failure: "full")])

@@ -47,7 +47,7 @@ import Testing
         scene.turn([
             .alerts(AlertBatch(alerts: [PlainAlert(labels: ["a": "b"])], now: scene.now.wall), request)
         ])
-        let isAnswered = scene.replies[request] != nil
+        let hasReply = scene.replies[request] != nil
         let before = scene.notifications.count
         // The process may end between two slices.
         var other = scene
@@ -62,7 +62,7 @@ import Testing
             #expect(sent == [#"{}/{alertname="A"}:{} 25"#] + (i == 0 ? ["{}:{} 26"] : []))
             #expect(scene.value.brokenInvariants() == [])
         }
-        #expect(isAnswered && before == 1)
+        #expect(hasReply && before == 1)
     }
 
     private static func randomSettings(_ random: inout SeededRandom, wait: Int64) throws -> Settings {

@@ -26,10 +26,10 @@ import Testing
     /// The receiver was down, and both the next attempt and the deadline became due during the standstill.
     @Test func `a flush whose deadline passed meanwhile begins again`() {
         var scene = EngineScene(.simple(wait: 1, interval: 30))
-        scene.answer = { _ in .failed(text: "down", retry: true, reason: .serverError) }
+        scene.respond = { _ in .failed(text: "down", retry: true, reason: .serverError) }
         scene.post(["alertname": "A"], until: 5000)
         scene.advance(to: 3)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         let before = scene.notifications.count
         scene.standStill(for: 200)
         let failures = scene.logs.filter { $0.level == .error }.map(\.message)
@@ -41,7 +41,7 @@ import Testing
     /// The outcome of a notification waited during the standstill, while other nodes sent further ones.
     @Test func `notifications of others during a standstill are newer than the one before it`() throws {
         var scene = EngineScene(.simple(wait: 1, interval: 100))
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         scene.post(["alertname": "A"], until: 1000)
         scene.advance(to: 2)
         let notification = try #require(scene.notifications.first?.notification)
@@ -66,7 +66,7 @@ import Testing
 
     @Test func `a notification that is too late is decided again and counted once`() throws {
         var scene = EngineScene(.simple(wait: 1, interval: 100))
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         scene.post(["alertname": "A"], until: 1000)
         scene.advance(to: 2)
         var notification = try #require(scene.notifications.first?.notification)
@@ -78,7 +78,7 @@ import Testing
         #expect(notification.outcome(ifTooLateAt: scene.now.steady) == nil)
         let later = scene.now.steady + .milliseconds(1)
         let outcome = try #require(notification.outcome(ifTooLateAt: later))
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         scene.turn([.delivered(outcome)])
         let counts = scene.value.counters.notifications.values.map { [$0.notifications, $0.requests] }
         #expect(scene.notifications.map(\.notification.attempt) == [1, 1] && counts == [[1, 1]])

@@ -5,7 +5,7 @@ import Testing
 @Suite struct TurnTests {
     @Test func `a retry has the texts of the first attempt, and the next flush has the new ones`() {
         var scene = EngineScene(.simple(interval: 60, repeatAfter: 30) { $0.labels = ["a": "{{ . }}"] })
-        scene.answer = {
+        scene.respond = {
             $0.attempt == 1 ? .failed(text: "down", retry: true, reason: .other) : .delivered(keep: nil)
         }
         scene.post(["alertname": "A"], until: 1000, annotations: ["value": "1"])
@@ -83,7 +83,7 @@ import Testing
 
     @Test func `the pause after a slow failure counts from its end, and the log names the receiver`() throws {
         var scene = EngineScene(.simple(interval: 60))
-        scene.answer = { $0.attempt == 1 ? nil : .failed(text: "no", retry: false, reason: .clientError) }
+        scene.respond = { $0.attempt == 1 ? nil : .failed(text: "no", retry: false, reason: .clientError) }
         scene.post(["alertname": "A"], until: 1000)
         scene.advance(to: 20)
         let failed = DeliveryOutcome.Result.failed(text: "slow", retry: true, reason: .serverError)
@@ -98,7 +98,7 @@ import Testing
     @Test func `a failing receiver is retried with growing pauses and notified once`() {
         var scene = EngineScene(.simple())
         var failures = 3
-        scene.answer = { _ in
+        scene.respond = { _ in
             failures -= 1
             return failures >= 0
                 ? .failed(text: "no", retry: true, reason: .serverError) : .delivered(keep: nil)

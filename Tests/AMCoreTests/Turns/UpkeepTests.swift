@@ -39,10 +39,10 @@ import Testing
         var scene = EngineScene(.simple(interval: 10, repeatAfter: 60))
         scene.post(["alertname": "A"], until: 5000)
         scene.advance(to: 5)
-        scene.answer = { _ in .failed(text: "no", retry: true, reason: .serverError) }
+        scene.respond = { _ in .failed(text: "no", retry: true, reason: .serverError) }
         scene.advance(to: 4000)
         scene.post(["alertname": "A"], until: 4000)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         scene.advance(to: 8000)
         #expect(scene.notifications.last?.notification.reason == .allAlertsResolved)
         #expect(scene.value.tableSizes.logEntries == 0)

@@ -33,7 +33,7 @@ struct ForecastTests {
         var random = SeededRandom(seed: seed)
         var scene = EngineScene(try settings(using: &random), firing: "A")
         if Int.random(in: 0..<5, using: &random) == 0 {
-            scene.answer = { $0.receiver == "team" ? .refused : .delivered(keep: nil) }
+            scene.respond = { $0.receiver == "team" ? .refused : .delivered(keep: nil) }
         }
         var second: Int64 = 0
         for _ in 0..<Int.random(in: 0..<6, using: &random) {

@@ -50,16 +50,16 @@ import Testing
 
     @Test func `a failure is shown until the next success, which survives a restart`() {
         var scene = EngineScene(.simple(interval: 30))
-        scene.answer = { _ in .failed(text: "no", retry: false, reason: .clientError) }
+        scene.respond = { _ in .failed(text: "no", retry: false, reason: .clientError) }
         scene.post(["alertname": "A"], until: 1000)
         scene.advance(to: 2)
         var explanations = Self.explanations(scene)
-        scene.answer = { _ in nil }
+        scene.respond = { _ in nil }
         scene.advance(to: 32)
         explanations += Self.explanations(scene)
         scene.advance(to: 62)
         explanations += Self.explanations(scene)
-        scene.answer = { _ in .delivered(keep: nil) }
+        scene.respond = { _ in .delivered(keep: nil) }
         scene.advance(to: 92)
         explanations += Self.explanations(scene)
         scene.restart()

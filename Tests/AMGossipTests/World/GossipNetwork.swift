@@ -45,7 +45,7 @@ struct GossipNetwork {
     private struct Connection {
         let dialler: Int
         let id: StreamID
-        let awaitsAnswer: Bool
+        let awaitsReply: Bool
     }
 
     private struct DialKey: Hashable {
@@ -163,8 +163,8 @@ struct GossipNetwork {
         guard canReach(from, to, isPacket: false) else { return }
         let number = nextConnection
         nextConnection += 1
-        connections[number] = Connection(dialler: from, id: dial.id, awaitsAnswer: dial.awaitsAnswer)
-        if !dial.awaitsAnswer { later(.end(of: from, dial.id, .written), latency()) }
+        connections[number] = Connection(dialler: from, id: dial.id, awaitsReply: dial.awaitsReply)
+        if !dial.awaitsReply { later(.end(of: from, dial.id, .written), latency()) }
         let reader = StreamReader.accepting(label: nodes[to].membership.settings.form.label)
         handle(Self.read(dial.bytes, reader, .accepted(number)), to)
     }
@@ -223,13 +223,13 @@ struct GossipNetwork {
         switch action {
         case .send(let to, let bytes): send(bytes, from: number, to)
         case .dial(let dial): self.dial(dial, from: number)
-        case .answer(let answer):
-            if case .accepted(let id) = answer.id, let connection = connections.removeValue(forKey: id) {
-                later(.reply(to: connection.dialler, connection.id, answer.bytes), latency())
+        case .reply(let reply):
+            if case .accepted(let id) = reply.id, let connection = connections.removeValue(forKey: id) {
+                later(.reply(to: connection.dialler, connection.id, reply.bytes), latency())
             }
         case .close(let id):
             if case .accepted(let id) = id, let connection = connections.removeValue(forKey: id),
-                connection.awaitsAnswer
+                connection.awaitsReply
             {
                 later(.end(of: connection.dialler, connection.id, .failed("closed")), latency())
             }

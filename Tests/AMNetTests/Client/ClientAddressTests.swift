@@ -52,7 +52,7 @@ import Testing
     }
 
     @Test func `if all addresses fail, each attempt reports the first`() async {
-        let server = LoopbackServer { _ in .answer(200) }
+        let server = LoopbackServer { _ in .respond(200) }
         let client = Self.client([2, 3, 4])
         for _ in 0..<3 {
             let text = await Self.outcome(client, server.port)
@@ -63,7 +63,7 @@ import Testing
         server.stop()
     }
 
-    @Test(arguments: [LoopbackServer.Reply.silence, .hangUp, .reset, .answer(503)], [false, true])
+    @Test(arguments: [LoopbackServer.Reply.silence, .hangUp, .reset, .respond(503)], [false, true])
     func `a request that has connected goes to no other address`(reply: LoopbackServer.Reply, isProxy: Bool)
         async
     {

@@ -25,7 +25,7 @@ import Testing
     }
 
     @Test func `connections of HTTP 1 and mail are not reused after a timeout`() async throws {
-        let server = LoopbackServer { $0.connection == 1 && $0.target == "/late" ? .silence : .answer(200) }
+        let server = LoopbackServer { $0.connection == 1 && $0.target == "/late" ? .silence : .respond(200) }
         let client = clock.makeClient()
         let found = try await [
             client.status(of: Self.post(server.url())), timeOut(client, at: server),
@@ -49,7 +49,7 @@ import Testing
     }
 
     @Test func `connections are counted by the dialler's name`() async throws {
-        let server = LoopbackServer { $0.target == "/late" ? .silence : .answer(200) }
+        let server = LoopbackServer { $0.target == "/late" ? .silence : .respond(200) }
         let free = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         let closed = LoopbackServer.bindToAnyPort(free)
         defer { close(free) }

@@ -9,7 +9,7 @@ import Testing
 @Suite(.exclusive, .timeLimit(.minutes(5))) final class ClientGenerationTests {
     enum Abort: CaseIterable { case timeout, cancellation, displacement }
 
-    private let folder = TestFolder()
+    private let directory = TestDirectory()
     private let clock = ManualClock()
     private var limits = ClientLimits()
     private lazy var client = clock.makeClient(limits: limits)
@@ -24,8 +24,8 @@ import Testing
 
     /// Gives each connection a server that stalls after this many responses. Further ones are rejected.
     private func serve(responses: [Int]) throws {
-        let identity = OpenSSLServer.identity(in: folder, "own", names: "DNS:far.test")
-        servers = try responses.map { try #require(HTTP2LoopbackServer(identity, answers: $0)) }
+        let identity = OpenSSLServer.identity(in: directory, "own", names: "DNS:far.test")
+        servers = try responses.map { try #require(HTTP2LoopbackServer(identity, responseCount: $0)) }
         let ports = servers.map(\.port)
         proxy = LoopbackServer { $0.connection <= ports.count ? .tunnel(ports[$0.connection - 1]) : .hangUp }
     }

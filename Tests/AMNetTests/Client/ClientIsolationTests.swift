@@ -11,10 +11,10 @@ import Testing
 
 /// Services, files and names that hang concern only those who need them.
 @Suite(.exclusive, .timeLimit(.minutes(1))) struct ClientIsolationTests {
-    private let folder = TestFolder()
+    private let directory = TestDirectory()
 
     private func pipe() -> String {
-        let path = folder.path + "/pipe"
+        let path = directory.path + "/pipe"
         mkfifo(path, 0o600)
         return path
     }
@@ -26,7 +26,7 @@ import Testing
     }
 
     @Test func `the requests of one owner hang at a host, and those of another pass`() async throws {
-        let server = LoopbackServer { $0.target == "/tickets" ? .silence : .answer(200) }
+        let server = LoopbackServer { $0.target == "/tickets" ? .silence : .respond(200) }
         let client = HTTPClient()
         for _ in 0..<100 { client.send(Self.post(server.url("/tickets"), of: "tickets")) { _ in } }
         let response = try await client.send(Self.post(server.url("/pager"), of: "pager"))
@@ -36,7 +36,7 @@ import Testing
     }
 
     @Test func `a new request takes the place of one that hangs`() async throws {
-        let server = LoopbackServer { $0.target == "/lost" ? .silence : .answer(200) }
+        let server = LoopbackServer { $0.target == "/lost" ? .silence : .respond(200) }
         var limits = ClientLimits()
         (limits.total, limits.hungAfter) = (1, .milliseconds(1))
         let client = HTTPClient(limits: limits)
@@ -66,7 +66,7 @@ import Testing
 
     @Test func `the time for a handshake does not run while an HTTPS proxy is asked to connect`() async throws
     {
-        let identity = OpenSSLServer.identity(in: folder, "proxy", names: "IP:127.0.0.1")
+        let identity = OpenSSLServer.identity(in: directory, "proxy", names: "IP:127.0.0.1")
         let proxy = try #require(OpenSSLServer(identity, mode: "-no_ticket", isTalking: true))
         defer { proxy.stop() }
         var request = Self.post("https://127.0.0.1:\(proxy.port)/", of: "pager")
@@ -91,7 +91,7 @@ import Testing
     }
 
     @Test func `an option that libcurl refuses fails its request by name, and no other`() async throws {
-        let server = LoopbackServer { _ in .answer(200) }
+        let server = LoopbackServer { _ in .respond(200) }
         let client = HTTPClient()
         let usual = Self.post(server.url(), of: "pager")
         var refused = usual
@@ -117,7 +117,7 @@ import Testing
 
     @Test(arguments: uses.indices)
     func `a file that hangs fails its request by name, and no other`(_ index: Int) async throws {
-        let server = LoopbackServer { _ in .answer(200) }
+        let server = LoopbackServer { _ in .respond(200) }
         var limits = ClientLimits()
         limits.fileMilliseconds = 3_600_000
         let client = HTTPClient(limits: limits)

@@ -35,7 +35,7 @@ import Testing
     }
 
     @Test func `ten thousand concurrent requests share the few connections of their host`() async {
-        let server = LoopbackServer { _ in .answer(200) }
+        let server = LoopbackServer { _ in .respond(200) }
         var limits = ClientLimits()
         limits.perHost = 8
         (limits.patience, limits.hungAfter) = (.hours(1), .hours(1))
@@ -55,7 +55,7 @@ import Testing
 
     @Test func `a host that hangs does not delay the others`() async throws {
         let hanging = LoopbackServer { _ in .silence }
-        let fast = LoopbackServer { _ in .answer(200) }
+        let fast = LoopbackServer { _ in .respond(200) }
         var limits = ClientLimits()
         limits.perHost = 4
         (limits.patience, limits.hungAfter) = (.hours(1), .hours(1))
@@ -122,7 +122,7 @@ import Testing
     }
 
     @Test func `when more hosts have requests than the limit allows, they are served round-robin`() async {
-        let servers = (0..<6).map { _ in LoopbackServer { _ in .answer(200) } }
+        let servers = (0..<6).map { _ in LoopbackServer { _ in .respond(200) } }
         var limits = ClientLimits()
         (limits.total, limits.hungAfter) = (2, .hours(1))
         let client = HTTPClient(limits: limits)
@@ -168,7 +168,7 @@ import Testing
     }
 
     @Test func `clients and files leave no descriptor open`() async throws {
-        let server = LoopbackServer { _ in .answer(200) }
+        let server = LoopbackServer { _ in .respond(200) }
         func openFiles() -> Int {
             (0..<8_000).count { fcntl(Int32($0), F_GETFD) >= 0 }
         }

@@ -31,9 +31,9 @@ import Testing
     }
 
     @Test func `a POST has the headers that Go sends and no others`() async throws {
-        let server = LoopbackServer { _ in .answer(200, [("X-Trace", " abc ")], "fine") }
+        let server = LoopbackServer { _ in .respond(200, [("X-Trace", " abc ")], "fine") }
         let client = HTTPClient()
-        let answer = try await client.send(Self.post(server.url("/hook?a=1#part"), "{\"ä\":1}\n"))
+        let response = try await client.send(Self.post(server.url("/hook?a=1#part"), "{\"ä\":1}\n"))
         let request = try #require(server.received.first)
         #expect(Self.names(request) == ["Content-Length", "Content-Type", "Host", "User-Agent"])
         #expect(
@@ -41,14 +41,15 @@ import Testing
                 == ["POST", "/hook?a=1", "127.0.0.1:\(server.port)", "9"])
         #expect(request.body == Array("{\"ä\":1}\n".utf8))
         #expect(
-            answer.status == 200 && answer.body == Array("fine".utf8) && answer.headers["x-trace"] == "abc")
-        #expect(answer.bodyFailure == nil)
+            response.status == 200 && response.body == Array("fine".utf8)
+                && response.headers["x-trace"] == "abc")
+        #expect(response.bodyFailure == nil)
         client.stop(graceMilliseconds: 0)
         server.stop()
     }
 
     @Test func `each method is sent with its body, over one connection`() async throws {
-        let server = LoopbackServer { .answer(200, [], $0.method) }
+        let server = LoopbackServer { .respond(200, [], $0.method) }
         let client = HTTPClient()
         var seen: [String] = []
         for (method, body) in [
@@ -76,12 +77,12 @@ import Testing
     }
 
     @Test func `a large body is sent completely and without waiting`() async throws {
-        let server = LoopbackServer { .answer(200, [], "\($0.body.count)") }
+        let server = LoopbackServer { .respond(200, [], "\($0.body.count)") }
         let client = HTTPClient()
         let text = String(repeating: "0123456789", count: 250_000)
         for _ in 0..<2 {
-            let answer = try await client.send(Self.post(server.url(), text))
-            #expect(answer.body == Array("2500000".utf8))
+            let response = try await client.send(Self.post(server.url(), text))
+            #expect(response.body == Array("2500000".utf8))
         }
         #expect(server.received.allSatisfy { $0.headers["Expect"] == nil && $0.body == Array(text.utf8) })
         client.stop(graceMilliseconds: 0)
@@ -91,11 +92,11 @@ import Testing
     @Test func `redirects are followed as in Go`() async throws {
         let server = LoopbackServer { request in
             switch request.target {
-            case "/302": .answer(302, [("Location", "/moved")])
-            case "/307": .answer(307, [("Location", "/moved?x=1")])
-            case "/loop": .answer(302, [("Location", "/loop")])
-            case "/nowhere": .answer(302, [], "no way")
-            default: .answer(200)
+            case "/302": .respond(302, [("Location", "/moved")])
+            case "/307": .respond(307, [("Location", "/moved?x=1")])
+            case "/loop": .respond(302, [("Location", "/loop")])
+            case "/nowhere": .respond(302, [], "no way")
+            default: .respond(200)
             }
         }
         let client = HTTPClient()
@@ -128,8 +129,8 @@ import Testing
     }
 
     @Test func `credentials and sensitive headers do not go to another host`() async throws {
-        let second = LoopbackServer { .answer($0.target == "/a" ? 307 : 200, [("Location", "/b")]) }
-        let first = LoopbackServer { _ in .answer(307, [("Location", "http://localhost:\(second.port)/a")]) }
+        let second = LoopbackServer { .respond($0.target == "/a" ? 307 : 200, [("Location", "/b")]) }
+        let first = LoopbackServer { _ in .respond(307, [("Location", "http://localhost:\(second.port)/a")]) }
         let client = HTTPClient()
         var request = Self.post(first.url())
         request.options.authorization = .credentials(type: "Bearer", .inline("tok en"))
@@ -231,9 +232,9 @@ import Testing
         await client.catchUp()
         clock.advance(milliseconds: 10)
         var seen: [String] = []
-        for answer in try await [client.send(Self.post(server.url("/cut"))), slow.value] {
-            let text = String(decoding: answer.body, as: UTF8.self)
-            seen.append("\(answer.status) \(text) \(answer.bodyFailure?.cause ?? "whole")")
+        for response in try await [client.send(Self.post(server.url("/cut"))), slow.value] {
+            let text = String(decoding: response.body, as: UTF8.self)
+            seen.append("\(response.status) \(text) \(response.bodyFailure?.cause ?? "whole")")
         }
         #expect(seen == ["500 half unexpected EOF", "500 half context deadline exceeded"])
         client.stop(graceMilliseconds: 0)
@@ -244,16 +245,16 @@ import Testing
         let endless = "HTTP/1.1 200 OK\r\n\r\n" + String(repeating: "x", count: 900_000)
         let server = LoopbackServer { request in
             request.target == "/endless"
-                ? .bytesThenSilence(endless) : .answer(200, [], String(repeating: "y", count: 5_000))
+                ? .bytesThenSilence(endless) : .respond(200, [], String(repeating: "y", count: 5_000))
         }
         let client = HTTPClient()
         var sizes: [Int] = []
         for path in ["/", "/endless", "/"] {
             var request = Self.post(server.url(path))
             request.keptBodyLimit = 100
-            let answer = try await client.send(request)
-            sizes.append(answer.body.count)
-            #expect(answer.bodyFailure == nil)
+            let response = try await client.send(request)
+            sizes.append(response.body.count)
+            #expect(response.bodyFailure == nil)
         }
         #expect(sizes == [100, 100, 100])
         #expect(server.connections == 2)
@@ -302,7 +303,7 @@ import Testing
     ) async throws {
         let used = Mutex<Set<Int>>([])
         let server = LoopbackServer { request in
-            used.withLock { $0.insert(request.connection).inserted } ? .answer(200) : closing
+            used.withLock { $0.insert(request.connection).inserted } ? .respond(200) : closing
         }
         let client = HTTPClient()
         for _ in 0..<20 { #expect(try await client.send(Self.post(server.url())).status == 200) }

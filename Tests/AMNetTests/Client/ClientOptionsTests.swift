@@ -13,16 +13,16 @@ import Testing
     }
 
     @Test func `a changed password file is used at once, and a missing one is a failure`() async throws {
-        let server = LoopbackServer { _ in .answer(200) }
+        let server = LoopbackServer { _ in .respond(200) }
         let client = HTTPClient()
-        let folder = TestFolder()
-        let path = folder.path + "/password"
+        let directory = TestDirectory()
+        let path = directory.path + "/password"
         let request = Self.post(server.url()) {
             $0.authorization = .basic(username: .inline("me"), password: .file(path))
         }
         // Length and inode stay the same. Only the times may show the change.
-        for word in [" one \n", " two \n", " six \n"] {
-            TestFile.write(word, to: path)
+        for secret in [" one \n", " two \n", " six \n"] {
+            TestFile.write(secret, to: path)
             _ = try await client.send(request)
         }
         #expect(
@@ -44,10 +44,10 @@ import Testing
     }
 
     @Test func `http_headers are added in order, and values from files are trimmed`() async throws {
-        let server = LoopbackServer { _ in .answer(200) }
+        let server = LoopbackServer { _ in .respond(200) }
         let client = HTTPClient()
-        let folder = TestFolder()
-        let path = folder.path + "/header"
+        let directory = TestDirectory()
+        let path = directory.path + "/header"
         TestFile.write(" from file \n", to: path)
         let request = Self.post(server.url()) {
             $0.headers = [
@@ -69,7 +69,7 @@ import Testing
     }
 
     @Test func `a plain request through a proxy has the complete URL as its target`() async throws {
-        let proxy = LoopbackServer { _ in .answer(200) }
+        let proxy = LoopbackServer { _ in .respond(200) }
         let client = HTTPClient(
             environment: [
                 "HTTP_PROXY": "me:pw@127.0.0.1:\(proxy.port)", "NO_PROXY": "b.test",
@@ -102,12 +102,12 @@ import Testing
     }
 
     @Test func `requests with different options do not share settings`() async throws {
-        let server = LoopbackServer { .answer(200, [], $0.headers["Authorization"] ?? "-") }
+        let server = LoopbackServer { .respond(200, [], $0.headers["Authorization"] ?? "-") }
         let client = HTTPClient()
         var seen: [String] = []
-        for word in ["a", "b", "a", ""] {
+        for secret in ["a", "b", "a", ""] {
             let request = Self.post(server.url()) {
-                if !word.isEmpty { $0.authorization = .credentials(type: "Key", .inline(word)) }
+                if !secret.isEmpty { $0.authorization = .credentials(type: "Key", .inline(secret)) }
             }
             seen.append(String(decoding: try await client.send(request).body, as: UTF8.self))
         }

@@ -12,7 +12,7 @@ import Testing
         switch choice.route(to: try TargetURL(parsing: url)) {
         case .direct: return "direct"
         case .proxy(let proxy): return proxy.shown
-        case .refused(let words): return words
+        case .refused(let message): return message
         }
     }
 

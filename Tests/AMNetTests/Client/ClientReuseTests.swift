@@ -39,7 +39,7 @@ import Testing
             guard request.target == "/burst" else { return reply(request.connection <= Self.burstSize) }
             arrived.put(request.connection)
             _ = released.take()
-            return .answer(200)
+            return .respond(200)
         }
         LoopbackServer.thread {
             for connection in (0..<Self.burstSize).compactMap({ _ in arrived.take() }) {
@@ -64,14 +64,14 @@ import Testing
     func `a request that loses a reused connection is repeated on a new one`(
         closing: LoopbackServer.Reply
     ) async {
-        let server = await serverAfterBurst { $0 ? closing : .answer(200) }
+        let server = await serverAfterBurst { $0 ? closing : .respond(200) }
         defer { server.stop() }
         #expect(await result(Self.post(server.url())) == "200")
         #expect(Self.reuses(at: server) == [true, false])
     }
 
     @Test func `a request is repeated if its connection breaks while a large body is written`() async {
-        let server = await serverAfterBurst { _ in .answer(200) }
+        let server = await serverAfterBurst { _ in .respond(200) }
         defer { server.stop() }
         server.resetOpenConnectionsOnUse()
         #expect(await result(Self.post(server.url(), bytes: 1_000_000)) == "200")
@@ -102,8 +102,8 @@ import Testing
 
     @Test(arguments: ["", "HTTP/1.1 408 Request Timeout\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"])
     func `no request is sent on a connection that the server has closed`(farewell: String) async {
-        let server = await serverAfterBurst { _ in .answer(200) }
-        let other = LoopbackServer { _ in .answer(200) }
+        let server = await serverAfterBurst { _ in .respond(200) }
+        let other = LoopbackServer { _ in .respond(200) }
         defer { for one in [server, other] { one.stop() } }
         server.endOutput(after: farewell)
         // The client sees the hang-ups while it waits for this response.
@@ -114,8 +114,8 @@ import Testing
 
     @Test(arguments: ["{}", "\r\n", "HTTP/1.1 408 Request Timeout\r\nContent-Length: 0\r\n\r\n"])
     func `no request is sent on a connection that received data while it was idle`(data: String) async {
-        let server = await serverAfterBurst { _ in .answer(200) }
-        let other = LoopbackServer { _ in .answer(200) }
+        let server = await serverAfterBurst { _ in .respond(200) }
+        let other = LoopbackServer { _ in .respond(200) }
         defer { for one in [server, other] { one.stop() } }
         server.sendUnasked(data)
         // The client sees the data while it waits for this response.
@@ -138,7 +138,7 @@ import Testing
 
     @Test func `cookies and challenges do not change the next request`() async {
         let fields = [("Set-Cookie", "session=1"), ("WWW-Authenticate", #"Digest realm="r", nonce="n""#)]
-        let server = LoopbackServer { _ in .answer(401, fields) }
+        let server = LoopbackServer { _ in .respond(401, fields) }
         defer { server.stop() }
         var request = Self.post(server.url())
         request.options.authorization = .basic(username: .inline("user"), password: .inline("secret"))

@@ -130,8 +130,8 @@ import Testing
     @Test func `credentials are not sent again after a chain has left the first host`() throws {
         let start = try TargetURL(parsing: "http://a/")
         var hop = Hop(method: "POST", url: start, headers: HTTPFields())
-        for place in ["http://b/", "http://a/"] {
-            let decision = RedirectRule.decide(status: 307, location: place, after: hop, first: start)
+        for location in ["http://b/", "http://a/"] {
+            let decision = RedirectRule.decide(status: 307, location: location, after: hop, first: start)
             guard case .follow(let next) = decision else { continue }
             hop = next
         }
@@ -192,13 +192,14 @@ import Testing
     @Test func `the deadline heap returns the nearest deadline after removals`() throws {
         var heap = DeadlineHeap()
         var random = SystemRandomNumberGenerator()
-        let place = QueuedRequest.ParsedURL(try TargetURL(parsing: "http://a/"))
+        let parsedURL = QueuedRequest.ParsedURL(try TargetURL(parsing: "http://a/"))
         let jobs = (1...500).map { number in
             let request = OutgoingRequest(
                 method: "GET", url: "http://a/",
                 timeoutMilliseconds: Int.random(in: 1...1_000, using: &random))
             return QueuedRequest(
-                .init(id: SendID(number: UInt64(number)), request: request, accepted: 0) { _ in }, at: place)
+                .init(id: SendID(number: UInt64(number)), request: request, accepted: 0) { _ in },
+                at: parsedURL)
         }
         for job in jobs { heap.insert(job) }
         for job in jobs where job.id.number % 3 == 0 {

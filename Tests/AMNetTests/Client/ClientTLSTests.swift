@@ -23,9 +23,9 @@ import Testing
     }
 
     @Test func `certificates are verified against the given authorities and names`() async throws {
-        let folder = TestFolder()
-        let own = OpenSSLServer.identity(in: folder, "own", names: "DNS:a.test,DNS:b.test,IP:127.0.0.1")
-        let other = OpenSSLServer.identity(in: folder, "other", names: "DNS:a.test")
+        let directory = TestDirectory()
+        let own = OpenSSLServer.identity(in: directory, "own", names: "DNS:a.test,DNS:b.test,IP:127.0.0.1")
+        let other = OpenSSLServer.identity(in: directory, "other", names: "DNS:a.test")
         let server = try #require(OpenSSLServer(own))
         // A debug build takes long to read the system's CAs.
         var limits = ClientLimits()
@@ -34,8 +34,8 @@ import Testing
         let url = "https://127.0.0.1:\(server.port)/"
         let unknown = "tls: failed to verify certificate: x509: certificate signed by unknown authority"
         let missing =
-            "unable to read CA cert: unable to read file \(folder.path)/none.pem: "
-            + "open \(folder.path)/none.pem: no such file or directory"
+            "unable to read CA cert: unable to read file \(directory.path)/none.pem: "
+            + "open \(directory.path)/none.pem: no such file or directory"
         let table: [(String, (inout HTTPClientOptions) -> Void)] = [
             (unknown, { _ in }),
             ("200", { $0.tls.ca = .file(own.certificate) }),
@@ -67,7 +67,7 @@ import Testing
                     $0.tls.ca = .file(own.certificate); $0.tls.minVersion = "TLS13"
                 }
             ),
-            (missing, { $0.tls.ca = .file("\(folder.path)/none.pem") }),
+            (missing, { $0.tls.ca = .file("\(directory.path)/none.pem") }),
             ("unable to use specified CA cert inline", { $0.tls.ca = .inline("nothing") }),
         ]
         var found: [String] = []
@@ -83,9 +83,9 @@ import Testing
     }
 
     @Test func `the server name sets SNI but not the Host header`() async throws {
-        let folder = TestFolder()
-        let usual = OpenSSLServer.identity(in: folder, "usual", names: "DNS:usual.test,IP:127.0.0.1")
-        let special = OpenSSLServer.identity(in: folder, "special", names: "DNS:special.test")
+        let directory = TestDirectory()
+        let usual = OpenSSLServer.identity(in: directory, "usual", names: "DNS:usual.test,IP:127.0.0.1")
+        let special = OpenSSLServer.identity(in: directory, "special", names: "DNS:special.test")
         let server = try #require(
             OpenSSLServer(
                 usual, ["-servername", "special.test", "-cert2", special.certificate, "-key2", special.key]))
@@ -106,9 +106,9 @@ import Testing
     }
 
     @Test func `a client certificate is sent, and old TLS versions are refused`() async throws {
-        let folder = TestFolder()
-        let own = OpenSSLServer.identity(in: folder, "own", names: "IP:127.0.0.1")
-        let clientIdentity = OpenSSLServer.identity(in: folder, "client", names: "DNS:me.test")
+        let directory = TestDirectory()
+        let own = OpenSSLServer.identity(in: directory, "own", names: "IP:127.0.0.1")
+        let clientIdentity = OpenSSLServer.identity(in: directory, "client", names: "DNS:me.test")
         let mutual = try #require(
             OpenSSLServer(
                 own, ["-Verify", "1", "-verify_return_error", "-CAfile", clientIdentity.certificate]))
@@ -151,12 +151,12 @@ import Testing
     }
 
     @Test func `a replaced CA file is used for the next request`() async throws {
-        let folder = TestFolder()
-        let own = OpenSSLServer.identity(in: folder, "own", names: "IP:127.0.0.1")
-        let other = OpenSSLServer.identity(in: folder, "other", names: "IP:127.0.0.1")
+        let directory = TestDirectory()
+        let own = OpenSSLServer.identity(in: directory, "own", names: "IP:127.0.0.1")
+        let other = OpenSSLServer.identity(in: directory, "other", names: "IP:127.0.0.1")
         let server = try #require(OpenSSLServer(own))
         let client = HTTPClient()
-        let path = "\(folder.path)/ca.pem"
+        let path = "\(directory.path)/ca.pem"
         var found: [String] = []
         for identity in [own, other, own] {
             TestFile.write(TestFile.read(identity.certificate), to: path)
@@ -171,12 +171,12 @@ import Testing
     @Test func `https uses CONNECT, and only the proxy receives the proxy credentials`()
         async throws
     {
-        let folder = TestFolder()
-        let own = OpenSSLServer.identity(in: folder, "own", names: "DNS:far.test")
+        let directory = TestDirectory()
+        let own = OpenSSLServer.identity(in: directory, "own", names: "DNS:far.test")
         let server = try #require(OpenSSLServer(own))
         let port = server.port
         let proxy = LoopbackServer { request in
-            request.headers["Proxy-Authorization"] == nil ? .answer(407) : .tunnel(port)
+            request.headers["Proxy-Authorization"] == nil ? .respond(407) : .tunnel(port)
         }
         let client = HTTPClient()
         func ask(_ proxyURL: String) async -> String {

@@ -16,7 +16,7 @@ import Testing
         let all = Mutex<[String: String]>([:])
     }
 
-    private let folder = TestFolder()
+    private let directory = TestDirectory()
     private let clock = ManualClock()
     private lazy var client = clock.makeClient()
     private let outcomes = Outcomes()
@@ -61,10 +61,10 @@ import Testing
     /// Gives each connection through a proxy a server that stalls after this many responses. With nil, its
     /// handshake hangs, as do those of all further ones.
     private func serve(responses: [Int?]) throws {
-        let identity = OpenSSLServer.identity(in: folder, "own", names: "DNS:far.test")
+        let identity = OpenSSLServer.identity(in: directory, "own", names: "DNS:far.test")
         let ports = try responses.map { count -> UInt16 in
             guard let count else { return port }
-            let server = try #require(HTTP2LoopbackServer(identity, answers: count))
+            let server = try #require(HTTP2LoopbackServer(identity, responseCount: count))
             servers.append(server)
             return server.port
         }

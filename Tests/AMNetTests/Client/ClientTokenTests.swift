@@ -31,9 +31,9 @@ import Testing
     @Test func `one token serves many requests, concurrent ones included`() async throws {
         let server = LoopbackServer { request in
             Self.isToken(request)
-                ? .answer(
+                ? .respond(
                     200, [("Content-Type", "application/json")], #"{"access_token":"t","expires_in":60}"#)
-                : .answer(200)
+                : .respond(200)
         }
         let client = HTTPClient()
         let request = Self.post(server.url("/hook"), Self.options(server))
@@ -62,25 +62,25 @@ import Testing
 
     /// The responses of the endpoint to each form, and the resulting error text.
     private static let rejections:
-        [(first: LoopbackServer.Reply, second: LoopbackServer.Reply, words: String)] = [
+        [(first: LoopbackServer.Reply, second: LoopbackServer.Reply, message: String)] = [
             (
-                .answer(401, [("Content-Type", "application/json")], #"{"error":"invalid_client"}"#),
-                .answer(500, [], "boom"),
+                .respond(401, [("Content-Type", "application/json")], #"{"error":"invalid_client"}"#),
+                .respond(500, [], "boom"),
                 "oauth2: cannot fetch token: 500 Internal Server Error\nResponse: boom"
             ),
             (
-                .answer(400),
-                .answer(
+                .respond(400),
+                .respond(
                     400, [("Content-Type", "application/json")],
                     #"{"error":"invalid_client","error_description":"who \"are\" you"}"#),
                 #"oauth2: "invalid_client" "who \"are\" you""#
             ),
             (
-                .answer(400), .answer(200, [("Content-Type", "application/json")], "{}"),
+                .respond(400), .respond(200, [("Content-Type", "application/json")], "{}"),
                 "oauth2: server response missing access_token"
             ),
             (
-                .answer(400), .answer(200, [("Content-Type", "application/json")], "<html>"),
+                .respond(400), .respond(200, [("Content-Type", "application/json")], "<html>"),
                 "oauth2: cannot parse json: invalid character '<' looking for beginning of value"
             ),
         ]
@@ -89,13 +89,13 @@ import Testing
     func `without a token nothing is sent, and the failure gives the reason`(_ index: Int) async throws {
         let rejection = Self.rejections[index]
         let server = LoopbackServer { request in
-            guard Self.isToken(request) else { return .answer(200) }
+            guard Self.isToken(request) else { return .respond(200) }
             return request.headers["Authorization"] != nil ? rejection.first : rejection.second
         }
         let client = HTTPClient()
         let request = Self.post(server.url("/hook"), Self.options(server))
         let failure = await #expect(throws: TransportFailure.self) { try await client.send(request) }
-        #expect(failure?.redactedText == "Post \"<redacted>\": " + rejection.words)
+        #expect(failure?.redactedText == "Post \"<redacted>\": " + rejection.message)
         #expect(failure?.kind == .connection)
         #expect(server.received.allSatisfy(Self.isToken))
         client.stop(graceMilliseconds: 0)
@@ -103,19 +103,19 @@ import Testing
     }
 
     @Test func `an endpoint that requires the secret in the body is remembered`() async throws {
-        let folder = TestFolder()
-        let path = folder.path + "/secret"
+        let directory = TestDirectory()
+        let path = directory.path + "/secret"
         let server = LoopbackServer { request in
-            guard Self.isToken(request) else { return .answer(401) }
-            if request.headers["Authorization"] != nil { return .answer(400) }
-            return .answer(
+            guard Self.isToken(request) else { return .respond(401) }
+            if request.headers["Authorization"] != nil { return .respond(400) }
+            return .respond(
                 200, [("Content-Type", "application/x-www-form-urlencoded")],
                 "access_token=t&token_type=mac&expires_in=3600")
         }
         let client = HTTPClient()
         let request = Self.post(server.url("/hook"), Self.options(server, secret: .file(path)))
-        for word in [" one\n", " two\n"] {
-            TestFile.write(word, to: path)
+        for secret in [" one\n", " two\n"] {
+            TestFile.write(secret, to: path)
             // The 401 makes the next request fetch a new token.
             _ = try await client.send(request)
         }
@@ -184,9 +184,9 @@ import Testing
     @Test func `a shared proxy that cannot reach the endpoint is bypassed`()
         async
     {
-        let server = LoopbackServer { _ in .answer(200, [], #"{"access_token":"t"}"#) }
-        let open = LoopbackServer { _ in .answer(200, [], #"{"access_token":"p"}"#) }
-        let (shut, lost) = (LoopbackServer { _ in .hangUp }, LoopbackServer { _ in .answer(502) })
+        let server = LoopbackServer { _ in .respond(200, [], #"{"access_token":"t"}"#) }
+        let open = LoopbackServer { _ in .respond(200, [], #"{"access_token":"p"}"#) }
+        let (shut, lost) = (LoopbackServer { _ in .hangUp }, LoopbackServer { _ in .respond(502) })
         var found: [String] = []
         for (proxy, isShared) in [(open, true), (shut, true), (lost, true), (shut, false), (lost, false)] {
             let client = HTTPClient()
@@ -194,9 +194,9 @@ import Testing
             options.proxy = .url(proxy.url(), noProxy: "")
             options.sharesProxy = isShared
             let before = server.received.count
-            let answer = try? await client.send(Self.post(server.url("/hook"), options))
+            let response = try? await client.send(Self.post(server.url("/hook"), options))
             let seen = server.received[before...].map { $0.headers["Authorization"]?.prefix(8) ?? "" }
-            found.append("\(answer?.status ?? 0) \(seen)")
+            found.append("\(response?.status ?? 0) \(seen)")
             client.stop(graceMilliseconds: 0)
         }
         let direct = #"200 ["Basic Yy", "Bearer t"]"#
@@ -224,11 +224,11 @@ import Testing
     @Test func `a signed assertion replaces the secret`() async throws {
         let server = LoopbackServer { request in
             Self.isToken(request)
-                ? .answer(200, [], #"{"access_token":"j","token_type":"bearer"}"#) : .answer(200)
+                ? .respond(200, [], #"{"access_token":"j","token_type":"bearer"}"#) : .respond(200)
         }
         let client = HTTPClient()
-        let folder = TestFolder()
-        let key = folder.path + "/key.pem"
+        let directory = TestDirectory()
+        let key = directory.path + "/key.pem"
         OpenSSLServer.run(["genrsa", "-out", key, "2048"])
         var options = Self.options(server)
         options.grant = .jwtBearer(
@@ -249,7 +249,7 @@ import Testing
         #expect(claims["sub"] == .string("c id"))
         #expect(claims["aud"] == .string(server.url("/token")))
         // OpenSSL verifies the signature.
-        let (text, signature) = (folder.path + "/text", folder.path + "/signature")
+        let (text, signature) = (directory.path + "/text", directory.path + "/signature")
         TestFile.write(String(assertion[..<(assertion.lastIndex(of: ".") ?? assertion.endIndex)]), to: text)
         TestFile.write(parts[2] ?? [], to: signature)
         #expect(

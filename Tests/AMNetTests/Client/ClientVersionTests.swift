@@ -8,8 +8,8 @@ import Testing
 
 /// Which connections are opened and shared, depending on the HTTP versions of a host's backends.
 @Suite(.exclusive, .timeLimit(.minutes(5))) final class ClientVersionTests {
-    private let folder = TestFolder()
-    private lazy var identity = OpenSSLServer.identity(in: folder, "own", names: "DNS:far.test")
+    private let directory = TestDirectory()
+    private lazy var identity = OpenSSLServer.identity(in: directory, "own", names: "DNS:far.test")
     private let clock = ManualClock()
     private lazy var client = clock.makeClient()
     private var http1: [HTTP1TLSServer] = []
@@ -38,7 +38,7 @@ import Testing
     }
 
     private func addHTTP2() throws -> LoopbackServer.Reply {
-        let server = try #require(HTTP2LoopbackServer(identity, answers: .max))
+        let server = try #require(HTTP2LoopbackServer(identity, responseCount: .max))
         http2.append(server)
         return .tunnel(server.port)
     }

@@ -9,12 +9,12 @@ final class HTTP2LoopbackServer: Sendable {
     /// The stream of each request.
     private let streams = Mutex<[[UInt8]]>([])
 
-    /// `answers` is the number of requests to answer.
-    init?(_ identity: OpenSSLServer.Identity, answers: Int) {
+    /// `responseCount` is the number of requests that get a response.
+    init?(_ identity: OpenSSLServer.Identity, responseCount: Int) {
         guard let server = OpenSSLServer(identity, mode: "-alpn", ["h2"], isTalking: true) else { return nil }
         self.server = server
         port = server.port
-        LoopbackServer.thread { [self] in serve(answers) }
+        LoopbackServer.thread { [self] in serve(responseCount) }
     }
 
     /// The number of requests received.
@@ -25,7 +25,7 @@ final class HTTP2LoopbackServer: Sendable {
 
     func stop() { server.stop() }
 
-    private func serve(_ answers: Int) {
+    private func serve(_ responseCount: Int) {
         var bytes = Bytes(server.output)
         // Skips what openssl prints about the handshake.
         guard bytes.skip(behind: Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)) else { return }
@@ -37,7 +37,7 @@ final class HTTP2LoopbackServer: Sendable {
             case 4 where head[4] & 1 == 0: send([0, 0, 0, 4, 1, 0, 0, 0, 0])
             case 1:
                 streams.withLock { $0.append(Array(head[5...])) }
-                if requests <= answers { respond() }
+                if requests <= responseCount { respond() }
             default: break
             }
         }

@@ -15,7 +15,7 @@ final class LoopbackServer: Sendable {
 
     /// How to respond.
     enum Reply: Sendable {
-        case answer(Int, [(String, String)] = [], String = "")
+        case respond(Int, [(String, String)] = [], String = "")
         /// Sends these bytes, then closes the connection.
         case bytes(String)
         /// Sends these bytes, then waits for the client to disconnect.
@@ -165,7 +165,7 @@ final class LoopbackServer: Sendable {
     /// Responds; false when the connection must be closed.
     private func act(_ reply: Reply, to request: Received, on fd: Int32) -> Bool {
         switch reply {
-        case .answer(let status, let fields, let body):
+        case .respond(let status, let fields, let body):
             var text = "HTTP/1.1 \(status) Some Words\r\n"
             for (name, value) in fields { text += "\(name): \(value)\r\n" }
             text += "Content-Length: \(body.utf8.count)\r\n\r\n"

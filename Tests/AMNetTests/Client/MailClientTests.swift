@@ -48,8 +48,8 @@ import Testing
         let port = Self.server(["220 here\r\n", "250-first\r\n250 AUTH PLAIN\r\n", "221\r\n"])
         let connection = try await client.connect(Self.settings(port))
         var replies = [try await connection.reply()]
-        for words in ["EHLO me\r\n", "QUIT\r\n"] {
-            try await connection.send(Array(words.utf8))
+        for line in ["EHLO me\r\n", "QUIT\r\n"] {
+            try await connection.send(Array(line.utf8))
             replies.append(try await connection.reply())
         }
         #expect(
@@ -65,7 +65,7 @@ import Testing
     }
 
     /// What a server sends, and the resulting error text.
-    private static let faults: [(reply: String, words: String)] = [
+    private static let faults: [(reply: String, message: String)] = [
         ("22\r\n", "short response: 22"), ("abc hello\r\n", "invalid response code: abc hello"),
         ("220-first\r\n", "unexpected EOF"),
         ("220 " + String(repeating: "x", count: 9_000), "a line of the mail server's reply is too long"),
@@ -77,7 +77,7 @@ import Testing
         let client = MailClient(environment: Self.withoutAuthorities)
         let connection = try await client.connect(Self.settings(Self.server([fault.reply])))
         let failure = await #expect(throws: TransportFailure.self) { try await connection.reply() }
-        #expect(failure?.text == fault.words)
+        #expect(failure?.text == fault.message)
         client.stop()
     }
 
@@ -154,8 +154,8 @@ import Testing
 
     @Test func `TLS from the first byte requires a trusted certificate with the server's name`() async throws
     {
-        let folder = TestFolder()
-        let identity = OpenSSLServer.identity(in: folder, "mail", names: "DNS:localhost")
+        let directory = TestDirectory()
+        let identity = OpenSSLServer.identity(in: directory, "mail", names: "DNS:localhost")
         // This server answers each line with its reverse.
         let server = try #require(OpenSSLServer(identity, mode: "-rev"))
         let client = MailClient(environment: Self.withoutAuthorities)

@@ -20,7 +20,7 @@ extension NameResolver {
     }
 
     private let time = Cell(SteadyTime(nanoseconds: 0))
-    private let answers = BlockingQueue<NameLookup.Found>()
+    private let results = BlockingQueue<NameLookup.Found>()
     private let resolver: NameResolver
     private let old = NameLookup.Found.addresses(["10.0.0.1"].compactMap { IPAddress(literal: $0) })
     private let new = NameLookup.Found.addresses(["10.0.0.2"].compactMap { IPAddress(literal: $0) })
@@ -28,14 +28,14 @@ extension NameResolver {
     init() {
         resolver = NameResolver(
             clock: { [time] in time.value.withLock { $0 } },
-            lookUp: { [answers] _ in answers.take(within: 120_000) ?? .failure("no answer") })
+            lookUp: { [results] _ in results.take(within: 120_000) ?? .failure("no answer") })
     }
 
     private func advance(_ seconds: Int64) { time.value.withLock { $0 = $0 + .seconds(seconds) } }
 
     /// Runs one lookup to its end. Returns the result that its caller got without waiting, if any.
     private func lookUp(
-        _ answer: NameLookup.Found, taking seconds: Int64, timeout: Int64 = 5, joinedWith other: Int64 = 30
+        _ outcome: NameLookup.Found, taking seconds: Int64, timeout: Int64 = 5, joinedWith other: Int64 = 30
     ) async throws -> NameLookup.Found? {
         let now = time.value.withLock { $0 }
         let result = Cell<NameLookup.Found?>(nil)
@@ -45,7 +45,7 @@ extension NameResolver {
         let immediate = result.value.withLock { $0 }
         #expect(resolver.join("a.test", by: now + .seconds(other)), "each use looks the name up")
         advance(seconds)
-        answers.put(answer)
+        results.put(outcome)
         try await pollWhile { resolver.join("a.test", by: now + .seconds(other)) }
         return immediate
     }

@@ -18,10 +18,11 @@ final class OpenSSLServer: Sendable {
     /// Starts a server; it listens when this returns.
     /// - Parameter isTalking: Whether the test writes the responses.
     init?(_ identity: Identity, mode: String = "-www", _ more: [String] = [], isTalking: Bool = false) {
-        let words = [
+        let arguments = [
             "s_server", "-accept", "127.0.0.1:0", "-cert", identity.certificate, "-key", identity.key,
         ]
-        guard let (process, output, input) = Self.spawn(words + [mode] + more, isTalking: isTalking) else {
+        guard let (process, output, input) = Self.spawn(arguments + [mode] + more, isTalking: isTalking)
+        else {
             return nil
         }
         self.process = process
@@ -45,8 +46,9 @@ final class OpenSSLServer: Sendable {
     }
 
     /// A self-signed certificate for these names, e.g. `DNS:a.test,IP:127.0.0.1`.
-    static func identity(in folder: TestFolder, _ name: String, names: String) -> Identity {
-        let made = Identity(certificate: "\(folder.path)/\(name).pem", key: "\(folder.path)/\(name).key")
+    static func identity(in directory: TestDirectory, _ name: String, names: String) -> Identity {
+        let made = Identity(
+            certificate: "\(directory.path)/\(name).pem", key: "\(directory.path)/\(name).key")
         run([
             "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
             "-subj", "/CN=\(name)", "-addext", "subjectAltName=\(names)", "-keyout", made.key, "-out",
@@ -57,8 +59,8 @@ final class OpenSSLServer: Sendable {
 
     /// Runs `openssl` and returns what it printed.
     @discardableResult
-    static func run(_ words: [String]) -> String {
-        guard let (process, output, _) = spawn(words, isTalking: false) else { return "" }
+    static func run(_ arguments: [String]) -> String {
+        guard let (process, output, _) = spawn(arguments, isTalking: false) else { return "" }
         var printed: [UInt8] = []
         var chunk = [UInt8](repeating: 0, count: 4_096)
         while true {
@@ -73,7 +75,7 @@ final class OpenSSLServer: Sendable {
 
     /// Starts `openssl` with both outputs in one pipe. Its input is another pipe or empty.
     private static func spawn(
-        _ words: [String], isTalking: Bool
+        _ options: [String], isTalking: Bool
     ) -> (process: pid_t, output: Int32, input: Int32)? {
         var ends: [Int32] = [0, 0]
         var inward: [Int32] = [-1, -1]
@@ -88,7 +90,7 @@ final class OpenSSLServer: Sendable {
         }
         posix_spawn_file_actions_adddup2(&actions, ends[1], 1)
         posix_spawn_file_actions_adddup2(&actions, ends[1], 2)
-        var arguments = (["openssl"] + words).map { strdup($0) } + [nil]
+        var arguments = (["openssl"] + options).map { strdup($0) } + [nil]
         var process = pid_t()
         let code = posix_spawnp(&process, "openssl", &actions, nil, &arguments, environ)
         posix_spawn_file_actions_destroy(&actions)
@@ -101,7 +103,7 @@ final class OpenSSLServer: Sendable {
 }
 
 /// A new directory under /tmp, deleted with this object.
-final class TestFolder {
+final class TestDirectory {
     let path: String
 
     init() {
@@ -113,14 +115,14 @@ final class TestFolder {
     }
 
     deinit {
-        guard let folder = opendir(path) else { return }
-        while let entry = readdir(folder) {
+        guard let directory = opendir(path) else { return }
+        while let entry = readdir(directory) {
             let name = withUnsafeBytes(of: entry.pointee.d_name) {
                 String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
             }
             unlink("\(path)/\(name)")
         }
-        closedir(folder)
+        closedir(directory)
         rmdir(path)
     }
 }

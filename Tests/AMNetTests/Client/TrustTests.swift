@@ -10,7 +10,7 @@ import Testing
 @Suite(.exclusive) struct TrustTests {
     /// A root CA, an intermediate CA, and a certificate for server and client that the latter issued.
     private struct Chain {
-        let folder = TestFolder()
+        let directory = TestDirectory()
 
         init() {
             make("root", "CA:true", [])
@@ -19,7 +19,7 @@ import Testing
             make("leaf", "CA:false", signedBy("lower") + names)
         }
 
-        func path(_ name: String) -> String { "\(folder.path)/\(name)" }
+        func path(_ name: String) -> String { "\(directory.path)/\(name)" }
 
         var identity: OpenSSLServer.Identity {
             OpenSSLServer.Identity(certificate: path("leaf.pem"), key: path("leaf.key"))
@@ -78,10 +78,12 @@ import Testing
     private static let unknown =
         "tls: failed to verify certificate: x509: certificate signed by unknown authority"
 
-    @Test func `the environment names a bundle and folders, whose files need no hashed links`() async throws {
+    @Test func `the environment names a bundle and directories, whose files need no hashed links`()
+        async throws
+    {
         let chain = Chain()
         let server = try #require(OpenSSLServer(chain.identity))
-        let (full, empty, odd) = (TestFolder(), TestFolder(), TestFolder())
+        let (full, empty, odd) = (TestDirectory(), TestDirectory(), TestDirectory())
         let authority = TestFile.read(chain.path("lower.pem"))
         TestFile.write(authority, to: "\(full.path)/company-authority.crt")
         // Files that cannot be read or hold no certificate do not affect the others.
@@ -92,14 +94,14 @@ import Testing
         defer { rmdir("\(odd.path)/c") }
         mkfifo("\(odd.path)/d", 0o600)
         symlink("nowhere", "\(odd.path)/e")
-        let table: [(file: String, folders: String, isTrusted: Bool)] = [
+        let table: [(file: String, directories: String, isTrusted: Bool)] = [
             ("/none", full.path, true), ("/none", "\(empty.path):/none:\(full.path)", true),
             (chain.path("lower.pem"), empty.path, true), ("/none", odd.path, true),
             ("/none", empty.path, false), (chain.path("root.key"), empty.path, false),
         ]
         var found: [[String]] = []
         for row in table {
-            let environment = ["SSL_CERT_FILE": row.file, "SSL_CERT_DIR": row.folders]
+            let environment = ["SSL_CERT_FILE": row.file, "SSL_CERT_DIR": row.directories]
             found.append([
                 await Self.get(server.port, environment), await Self.mail(server.port, environment),
             ])
@@ -153,12 +155,12 @@ import Testing
             let current = settings
             let server = try ServerUnderTest(
                 change: { $0.tls = { .success(current) } }, ServerUnderTest.echo)
-            let words = [
+            let arguments = [
                 "timeout", "60", "openssl", "s_client", "-connect", "127.0.0.1:\(server.port)", "-quiet",
                 "-cert", chain.path("leaf.pem"), "-key", chain.path("leaf.key"),
             ]
             let request = "GET / HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"
-            return Command.run(words, input: request).output.contains("HTTP/1.1 200 OK")
+            return Command.run(arguments, input: request).output.contains("HTTP/1.1 200 OK")
         }
         #expect(served == [true, false])
     }
@@ -184,9 +186,9 @@ import Testing
     }
 
     @Test func `a server with a small key is accepted`() async throws {
-        let folder = TestFolder()
+        let directory = TestDirectory()
         let small = OpenSSLServer.Identity(
-            certificate: "\(folder.path)/small.pem", key: "\(folder.path)/small.key")
+            certificate: "\(directory.path)/small.pem", key: "\(directory.path)/small.key")
         OpenSSLServer.run([
             "req", "-x509", "-newkey", "rsa:1024", "-nodes", "-days", "2", "-subj", "/CN=x", "-addext",
             "subjectAltName=IP:127.0.0.1", "-keyout", small.key, "-out", small.certificate,

@@ -9,7 +9,7 @@ import Testing
         "HTTP/1.1 101 Switching Protocols\r\nsec-websocket-accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n"
 
     /// Gives each response byte by byte. Returns the first hop, then the steps or the failure.
-    private static func play(_ url: String, proxy: String = "", _ answers: [String]) -> [String] {
+    private static func play(_ url: String, proxy: String = "", _ responses: [String]) -> [String] {
         var options = HTTPClientOptions()
         options.proxy = .url(proxy, noProxy: "near")
         options.proxyConnectHeaders = [HTTPHeaderSetting(name: "X-Team", values: [.inline("ops")])]
@@ -17,15 +17,15 @@ import Testing
         do throws(TransportFailure) {
             var handshake = try WebSocketHandshake(
                 url, options, environment: [:], nonce: Array("the sample nonce".utf8))
-            seen = ["\(handshake.firstHop.host):\(handshake.firstHop.port)"] + handshake.begin().map(words)
-            for byte in answers.joined().utf8 { seen += try handshake.take([byte]).map(words) }
+            seen = ["\(handshake.firstHop.host):\(handshake.firstHop.port)"] + handshake.begin().map(summary)
+            for byte in responses.joined().utf8 { seen += try handshake.take([byte]).map(summary) }
         } catch {
             seen.append(error.text)
         }
         return seen
     }
 
-    private static func words(_ step: WebSocketHandshake.Step) -> String {
+    private static func summary(_ step: WebSocketHandshake.Step) -> String {
         switch step {
         case .encrypt(let host, _): "TLS \(host)"
         case .send(let bytes) where bytes[0] < 6: Hex.encode(bytes)
@@ -54,9 +54,9 @@ import Testing
                 ["proxy:1080", "05020002", "0101750170", "05010003036661720050"]
             ),
         ] as [(String, String, [String], [String])])
-    func `the way leads through the proxy`(url: String, proxy: String, answers: [String], steps: [String]) {
+    func `the way leads through the proxy`(url: String, proxy: String, responses: [String], steps: [String]) {
         let upgrade = "GET \(url.hasSuffix("?b") ? "/a?b" : "/") HTTP/1.1"
-        #expect(Self.play(url, proxy: proxy, answers + [Self.accepted]) == steps + [upgrade, "open"])
+        #expect(Self.play(url, proxy: proxy, responses + [Self.accepted]) == steps + [upgrade, "open"])
     }
 
     @Test(arguments: [
@@ -69,8 +69,8 @@ import Testing
         ("socks5://proxy", "HTTP", "the proxy does not speak SOCKS 5"),
         ("ftp://proxy", "", "unsupported proxy scheme \"ftp\""),
     ])
-    func `a failure names its cause`(proxy: String, answer: String, text: String) {
-        #expect(Self.play("wss://far/secret", proxy: proxy, [answer]).last == text)
+    func `a failure names its cause`(proxy: String, response: String, text: String) {
+        #expect(Self.play("wss://far/secret", proxy: proxy, [response]).last == text)
     }
 
     @Test(arguments: ["https://far", "wss://", "wss://far:99999", "wss://far/\r\nX: y"])

@@ -21,7 +21,7 @@ import Testing
         for event in [first, second] { if case .datagram(let from, _)? = event { senders.append(from) } }
         #expect(senders == [v4.endpoint, all.endpoint])
         #expect(
-            [second.map(TestGossipNode.words), every.next()] == [
+            [second.map(TestGossipNode.summary), every.next()] == [
                 "packet 65507: [5, 5, 5, 5, 5, 5, 5, 5]", "packet 3: [1, 2, 3]",
             ])
     }

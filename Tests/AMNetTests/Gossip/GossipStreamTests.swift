@@ -8,18 +8,18 @@ import Testing
 @testable import AMNet
 
 @Suite(.exclusive) struct GossipStreamTests {
-    /// Sends a stream from one node to the other, which responds with `answer`. Returns the events of both.
+    /// Sends a stream from one node to the other, which responds with `reply`. Returns the events of both.
     private func exchange(
-        _ a: TestGossipNode, _ b: TestGossipNode, _ message: StreamMessage, answer: StreamMessage?
+        _ a: TestGossipNode, _ b: TestGossipNode, _ message: StreamMessage, reply: StreamMessage?
     ) -> [String] {
-        a.transport.perform(Sample.dial(1, message, to: b.endpoint, awaitsAnswer: answer != nil))
+        a.transport.perform(Sample.dial(1, message, to: b.endpoint, awaitsReply: reply != nil))
         let received = b.take()
-        guard let answer else {
+        guard let reply else {
             if case .received(let id, _)? = received { b.transport.perform(.close(id)) }
-            return [received.map(TestGossipNode.words) ?? "nothing", a.next() ?? "nothing"]
+            return [received.map(TestGossipNode.summary) ?? "nothing", a.next() ?? "nothing"]
         }
-        b.transport.perform(Sample.answer(received, answer))
-        return [received.map(TestGossipNode.words) ?? "nothing", a.next() ?? "nothing"]
+        b.transport.perform(Sample.reply(received, reply))
+        return [received.map(TestGossipNode.summary) ?? "nothing", a.next() ?? "nothing"]
     }
 
     @Test func `streams of every kind, and their replies, are exchanged`() throws {
@@ -37,10 +37,10 @@ import Testing
         ]
         var seen: [[String]] = []
         var wanted: [[String]] = []
-        for (message, answer) in cases {
-            seen.append(exchange(a, b, message, answer: answer))
-            let back = answer.map { "out " + TestGossipNode.words($0) } ?? "out written"
-            wanted.append(["in " + TestGossipNode.words(message), back])
+        for (message, reply) in cases {
+            seen.append(exchange(a, b, message, reply: reply))
+            let back = reply.map { "out " + TestGossipNode.summary($0) } ?? "out written"
+            wanted.append(["in " + TestGossipNode.summary(message), back])
         }
         #expect(seen == wanted)
     }
@@ -54,10 +54,10 @@ import Testing
         let other = Sample.state(11_000_000, seed: 2)
         a.transport.perform(Sample.dial(1, long, to: b.endpoint, form: form))
         let received = b.take()
-        b.transport.perform(Sample.answer(received, other, form: form))
+        b.transport.perform(Sample.reply(received, other, form: form))
         #expect(
-            [received.map(TestGossipNode.words), a.next()] == [
-                "in " + TestGossipNode.words(long), "out " + TestGossipNode.words(other),
+            [received.map(TestGossipNode.summary), a.next()] == [
+                "in " + TestGossipNode.summary(long), "out " + TestGossipNode.summary(other),
             ])
     }
 
@@ -74,10 +74,10 @@ import Testing
         a.transport.perform(.send(to: b.endpoint, [1]))
         let first = b.next()
         for _ in 0..<8 { gate.put(()) }
-        a.transport.perform(Sample.dial(1, Sample.ping(1), to: b.endpoint, awaitsAnswer: false))
+        a.transport.perform(Sample.dial(1, Sample.ping(1), to: b.endpoint, awaitsReply: false))
         let rest = Set((0..<5).map { _ in b.next() })
         #expect(first == "packet 1: [1]")
-        #expect(rest == ["in ping 1", "in " + TestGossipNode.words(zeros)])
+        #expect(rest == ["in ping 1", "in " + TestGossipNode.summary(zeros)])
     }
 
     @Test func `a state in pieces of any size is read, and the reply has no label`() throws {
@@ -94,12 +94,12 @@ import Testing
             rest = rest.dropFirst(count)
         }
         let received = b.take()
-        b.transport.perform(Sample.answer(received, Sample.ack(3), form: form))
+        b.transport.perform(Sample.reply(received, Sample.ack(3), form: form))
         while client.receive() {}
         var reader = StreamReader.dialling()
-        let answer = try reader.add(client.unread).map(TestGossipNode.words)
+        let reply = try reader.add(client.unread).map(TestGossipNode.summary)
         #expect(
-            [received.map(TestGossipNode.words), answer] == ["in " + TestGossipNode.words(state), "ack 3"])
+            [received.map(TestGossipNode.summary), reply] == ["in " + TestGossipNode.summary(state), "ack 3"])
     }
 
     @Test func `a stream with another label, or none, is reported and closed`() throws {
@@ -116,7 +116,7 @@ import Testing
             let client = try RawClient(b.port)
             client.send(input)
             let received = b.take()
-            seen.append(received.map(TestGossipNode.words) ?? "nothing")
+            seen.append(received.map(TestGossipNode.summary) ?? "nothing")
             if case .ended(let id, _)? = received { b.transport.perform(.close(id)) }
             seen.append(client.readToEnd() ?? "still open")
         }
@@ -138,8 +138,8 @@ import Testing
         a.transport.perform(Sample.dial(1, Sample.ping(77), to: b.endpoint))
         var pings = 0
         while let event = b.take() {
-            if case .received(_, let message) = event, TestGossipNode.words(message) == "ping 77" {
-                b.transport.perform(Sample.answer(event, Sample.ack(77)))
+            if case .received(_, let message) = event, TestGossipNode.summary(message) == "ping 77" {
+                b.transport.perform(Sample.reply(event, Sample.ack(77)))
                 pings += 1
                 break
             }
@@ -198,7 +198,7 @@ import Testing
             let client = try RawClient(b.port)
             client.send(message.encoded(WireForm(), isDialling: true))
         }
-        #expect(b.next() == "in " + TestGossipNode.words(message))
+        #expect(b.next() == "in " + TestGossipNode.summary(message))
     }
 
     @Test func `beyond the connection limit, the one that has been silent for longest is closed`() throws {
@@ -214,11 +214,11 @@ import Testing
         let refused = b.next()
         let closed = first.readToEnd()
         let last = b.take()
-        b.transport.perform(Sample.answer(received, Sample.ack(4)))
-        b.transport.perform(Sample.answer(last, Sample.ack(4)))
-        let answers = [second.readToEnd(), third.readToEnd()].map { $0?.isEmpty == false }
+        b.transport.perform(Sample.reply(received, Sample.ack(4)))
+        b.transport.perform(Sample.reply(last, Sample.ack(4)))
+        let replies = [second.readToEnd(), third.readToEnd()].map { $0?.isEmpty == false }
         #expect([refused, closed] == ["in failed: too many connections", ""])
-        #expect(answers == [true, true])
+        #expect(replies == [true, true])
         #expect(b.transport.counts.connectionsShed == 1)
     }
 
@@ -237,16 +237,16 @@ import Testing
             let client = try RawClient(b.port)
             client.send(small.encoded(form, isDialling: true))
             let received = b.take()
-            let words = received.map(TestGossipNode.words)
+            let summary = received.map(TestGossipNode.summary)
             if case .received(let id, _)? = received { b.transport.perform(.close(id)) }
             client.finish()
             _ = client.readToEnd()
             // The memory of the rejected stream is released only when its coder has finished.
-            if seen.isEmpty, words == refused { continue }
-            seen.append(words)
+            if seen.isEmpty, summary == refused { continue }
+            seen.append(summary)
         }
         #expect(refused == "in failed: too much data is being received at once")
-        #expect(seen == [String?](repeating: "in " + TestGossipNode.words(small), count: 5))
+        #expect(seen == [String?](repeating: "in " + TestGossipNode.summary(small), count: 5))
     }
 
     @Test func `streams beyond the limit wait, and all of them end`() throws {
@@ -254,7 +254,7 @@ import Testing
         let b = try TestGossipNode()
         for number in 1...20 {
             a.transport.perform(
-                Sample.dial(UInt64(number), .user([UInt8(number)]), to: b.endpoint, awaitsAnswer: false))
+                Sample.dial(UInt64(number), .user([UInt8(number)]), to: b.endpoint, awaitsReply: false))
         }
         var ended: [String] = []
         for _ in 0..<20 {

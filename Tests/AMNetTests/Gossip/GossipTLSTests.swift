@@ -33,8 +33,8 @@ import Testing
     /// connection.
     @discardableResult
     private static func send(_ bytes: [UInt8], to port: UInt16, _ options: [String] = []) -> Bool {
-        let words = ["timeout", "60", "openssl", "s_client", "-quiet", "-connect", "127.0.0.1:\(port)"]
-        return Command.run(words + options, bytes: bytes).output.contains("Payload")
+        let arguments = ["timeout", "60", "openssl", "s_client", "-quiet", "-connect", "127.0.0.1:\(port)"]
+        return Command.run(arguments + options, bytes: bytes).output.contains("Payload")
     }
 
     /// An invalid frame: the node closes the connection.
@@ -46,10 +46,10 @@ import Testing
 
     @Test func `packets and streams are exchanged over mutual TLS, and counted`() throws {
         let authority = try TestAuthority()
-        let a = try TestGossipNode(isAnswering: true) {
+        let a = try TestGossipNode(isReplying: true) {
             $0.tls = Self.tls(authority, shown: "other", asks: true)
         }
-        let b = try TestGossipNode(isAnswering: true) {
+        let b = try TestGossipNode(isReplying: true) {
             $0.tls = Self.tls(authority, own: "other", shown: "client", asks: true)
         }
         a.transport.perform(.send(to: b.endpoint, [1, 2, 3]))
@@ -59,15 +59,15 @@ import Testing
         a.transport.perform(Sample.dial(1, Sample.ping(9), to: b.endpoint))
         let third = [b.next(), a.next()]
         let state = Sample.state(300_000)
-        b.transport.perform(Sample.dial(2, state, to: a.endpoint, awaitsAnswer: false))
+        b.transport.perform(Sample.dial(2, state, to: a.endpoint, awaitsReply: false))
         let fourth = Set([a.next(), b.next()])
         guard case .datagram(let from, [1, 2, 3])? = first else {
-            Issue.record("no packet: \(first.map(TestGossipNode.words) ?? "nothing")")
+            Issue.record("no packet: \(first.map(TestGossipNode.summary) ?? "nothing")")
             return
         }
         #expect(from == a.endpoint && second == "packet 1: [4]")
         #expect(third == ["in ping 9", "out ack 9"])
-        #expect(fourth == ["in " + TestGossipNode.words(state), "out written"])
+        #expect(fourth == ["in " + TestGossipNode.summary(state), "out written"])
         let (left, right) = (a.transport.counts, b.transport.counts)
         let sent = [left.packetBytesSent, left.streamsSent, right.packetBytesSent, right.streamsSent]
         let came = [
@@ -97,7 +97,7 @@ import Testing
 
     @Test func `a certificate of an unknown authority, or for another name, is not trusted`() throws {
         let authority = try TestAuthority()
-        let b = try TestGossipNode(isAnswering: true) { $0.tls = Self.tls(authority) }
+        let b = try TestGossipNode(isReplying: true) { $0.tls = Self.tls(authority) }
         var unknown = Self.tls(authority)
         unknown.client.ca = .file(authority.path("stranger.pem"))
         var named = Self.tls(authority)
@@ -121,9 +121,9 @@ import Testing
         throws
     {
         let authority = try TestAuthority()
-        let b = try TestGossipNode(isAnswering: true) { $0.tls = Self.tls(authority) }
+        let b = try TestGossipNode(isReplying: true) { $0.tls = Self.tls(authority) }
         let stream = GossipFrame.stream.encoded + Sample.ping(5).encoded(WireForm(), isDialling: true)
-        let isAnswered = Self.send(Self.packet(1) + Self.packet(2) + stream, to: b.port)
+        let hasReply = Self.send(Self.packet(1) + Self.packet(2) + stream, to: b.port)
         let seen = (0..<3).map { _ in b.next() }
         // More than fits into one record.
         let many = (0..<2_000).flatMap { Self.packet(UInt8($0 & 0xFF)) }
@@ -131,17 +131,17 @@ import Testing
         var bytes: [UInt8] = []
         for _ in 0..<2_000 { if case .datagram(_, let packet)? = b.take() { bytes.append(packet[0]) } }
         #expect(seen == ["packet 2: [1, 1]", "packet 2: [2, 2]", "in ping 5"])
-        #expect(isAnswered && bytes == (0..<2_000).map { UInt8($0 & 0xFF) })
+        #expect(hasReply && bytes == (0..<2_000).map { UInt8($0 & 0xFF) })
         #expect(b.transport.counts.readErrors == 1)
     }
 
     @Test func `what arrives together with the certificate and the end of its connection is read`() throws {
         let authority = try TestAuthority()
-        let node = try TestGossipNode(isAnswering: true) { $0.tls = Self.tls(authority, asks: true) }
+        let node = try TestGossipNode(isReplying: true) { $0.tls = Self.tls(authority, asks: true) }
         let message = StreamMessage.user([1, 2, 3])
         let stream = GossipFrame.stream.encoded + message.encoded(WireForm(), isDialling: true)
         try #require(authority.sendWithHandshake(stream, to: node.port))
-        try #require(node.next() == "in " + TestGossipNode.words(message))
+        try #require(node.next() == "in " + TestGossipNode.summary(message))
         try #require(authority.sendWithHandshake(Self.packet(1), to: node.port))
         #expect(node.next() == "packet 2: [1, 1]")
     }
@@ -149,7 +149,7 @@ import Testing
     @Test func `user messages share a connection and its handshake`() throws {
         let authority = try TestAuthority()
         let a = try TestGossipNode { $0.tls = Self.tls(authority) }
-        let b = try TestGossipNode(isAnswering: true) { $0.tls = Self.tls(authority) }
+        let b = try TestGossipNode(isReplying: true) { $0.tls = Self.tls(authority) }
         try a.sendUntilConnectionIsKept(to: b)
         #expect(a.transport.counts.streamWriteErrors == 0)
         #expect(b.transport.counts.readErrors == 0)
@@ -157,7 +157,7 @@ import Testing
 
     @Test func `an invalid frame closes its connection only`() throws {
         let authority = try TestAuthority()
-        let b = try TestGossipNode(isAnswering: true) { $0.tls = Self.tls(authority) }
+        let b = try TestGossipNode(isReplying: true) { $0.tls = Self.tls(authority) }
         let bad: [[UInt8]] = [
             Self.badFrame, [0xFF, 0xFF, 0xFF, 0x7F], [4, 0, 0, 0, 0x0A, 2, 0x76, 0x32],
             Array("GET / HTTP/1.1\r\n\r\n".utf8),
@@ -181,7 +181,7 @@ import Testing
             }
             let bytes = Hex.decode(hex) ?? []
             let label = Array((file.hasPrefix("tls-label-") ? "green" : "").utf8)
-            let b = try TestGossipNode(isAnswering: true) {
+            let b = try TestGossipNode(isReplying: true) {
                 $0.tls = Self.tls(authority)
                 $0.label = label
             }
@@ -210,19 +210,19 @@ import Testing
         let authority = try TestAuthority()
         let a = try TestGossipNode { $0.tls = Self.tls(authority) }
         var b = try TestGossipNode { $0.tls = Self.tls(authority) }
-        let place = b.endpoint
+        let endpoint = b.endpoint
         var seen: [String?] = []
         for number in 1...3 {
-            a.transport.perform(.send(to: place, [UInt8(number)]))
+            a.transport.perform(.send(to: endpoint, [UInt8(number)]))
             seen.append(b.next())
         }
         b.transport.stop()
-        b = try TestGossipNode(port: place.port) { $0.tls = Self.tls(authority) }
+        b = try TestGossipNode(port: endpoint.port) { $0.tls = Self.tls(authority) }
         // The first packets may still use the old connection.
         var came: String?
         try await pollWhile {
-            a.transport.perform(.send(to: place, [9]))
-            came = b.take(within: 50).map(TestGossipNode.words)
+            a.transport.perform(.send(to: endpoint, [9]))
+            came = b.take(within: 50).map(TestGossipNode.summary)
             return came == nil
         }
         #expect(seen == ["packet 1: [1]", "packet 1: [2]", "packet 1: [3]"])
@@ -268,7 +268,7 @@ import Testing
         let isNew = Flag()
         let first = Self.tls(authority, own: "stranger").server
         let second = Self.tls(authority).server
-        let b = try TestGossipNode(isAnswering: true) {
+        let b = try TestGossipNode(isReplying: true) {
             $0.tls = Self.tls(authority)
             $0.tls?.server = { isNew.isSet ? second() : first() }
         }
@@ -329,7 +329,7 @@ import Testing
             server.clientCA = authority.bytes("ca.pem")
             server.allowedSANs = names
             let settings = server
-            return try TestGossipNode(isAnswering: true) {
+            return try TestGossipNode(isReplying: true) {
                 $0.tls = Self.tls(authority)
                 $0.tls?.server = { .success(settings) }
             }

@@ -20,13 +20,13 @@ import Testing
     @Test(arguments: ["", "green"])
     func `user messages share a connection`(label: String) throws {
         let a = try TestGossipNode()
-        let b = try TestGossipNode(isAnswering: true) { $0.label = Array(label.utf8) }
+        let b = try TestGossipNode(isReplying: true) { $0.label = Array(label.utf8) }
         try a.sendUntilConnectionIsKept(to: b, form: WireForm(label: Array(label.utf8)))
     }
 
     @Test func `a ping does not take a kept connection`() throws {
         let a = try TestGossipNode()
-        let b = try TestGossipNode(isAnswering: true)
+        let b = try TestGossipNode(isReplying: true)
         try a.sendUntilConnectionIsKept(to: b)
         a.transport.perform(Sample.dial(1, Sample.ping(7), to: b.endpoint))
         #expect(a.next() == "out ack 7")
@@ -41,7 +41,7 @@ import Testing
         defer { for connection in connections { close(connection) } }
         for number in 1...3 {
             let message = StreamMessage.user([UInt8(number)])
-            a.transport.perform(Sample.dial(UInt64(number), message, to: endpoint, awaitsAnswer: false))
+            a.transport.perform(Sample.dial(UInt64(number), message, to: endpoint, awaitsReply: false))
             var ready = pollfd(fd: listener.descriptor, events: Int16(POLLIN), revents: 0)
             try #require(poll(&ready, 1, 60_000) == 1)
             let connection = accept(listener.descriptor, nil, nil)
@@ -50,13 +50,13 @@ import Testing
             var bytes = [UInt8](repeating: 0, count: wanted.count)
             recv(connection, &bytes, wanted.count, CInt(MSG_WAITALL))
             #expect(bytes == wanted)
-            let answer: [UInt8] =
+            let reply: [UInt8] =
                 switch peer {
                 case .closes, .staysSilent: []
                 case .sendsSomethingElse: [13]
                 case .closesAfterReceipt, .staysSilentAfterReceipt: [0xA5]
                 }
-            send(connection, answer, answer.count, CInt(MSG_NOSIGNAL))
+            send(connection, reply, reply.count, CInt(MSG_NOSIGNAL))
             if peer == .closes || peer == .closesAfterReceipt { shutdown(connection, CInt(SHUT_RDWR)) }
             #expect(a.next() == "out written")
         }
@@ -65,10 +65,10 @@ import Testing
 
     @Test func `a message to a peer that has stopped fails`() throws {
         let a = try TestGossipNode()
-        let b = try TestGossipNode(isAnswering: true)
+        let b = try TestGossipNode(isReplying: true)
         try a.sendUntilConnectionIsKept(to: b)
         b.transport.stop()
-        a.transport.perform(Sample.dial(1, .user([1]), to: b.endpoint, awaitsAnswer: false))
+        a.transport.perform(Sample.dial(1, .user([1]), to: b.endpoint, awaitsReply: false))
         #expect(a.next()?.hasSuffix("connection refused") == true)
     }
 }
@@ -79,11 +79,11 @@ extension TestGossipNode {
         for number in 0..<200 where transport.counts.streamsOnKeptConnections < 3 {
             let message = StreamMessage.user([UInt8(number)])
             transport.perform(
-                Sample.dial(UInt64(number), message, to: peer.endpoint, awaitsAnswer: false, form: form))
+                Sample.dial(UInt64(number), message, to: peer.endpoint, awaitsReply: false, form: form))
             try #require(next() == "out written")
             // On a busy machine a receipt may be late, and an earlier message arrive again.
             var arrived = peer.next()
-            while let words = arrived, words != "in " + Self.words(message) { arrived = peer.next() }
+            while let summary = arrived, summary != "in " + Self.summary(message) { arrived = peer.next() }
             try #require(arrived != nil)
         }
         #expect(transport.counts.streamsOnKeptConnections == 3)

@@ -20,8 +20,8 @@ import Testing
     private func resolve(_ resolver: PeerResolver, _ request: PeerResolver.Request) -> [String] {
         let results = BlockingQueue<PeerResolver.ResolvedPeers>()
         resolver.resolve(request) { results.put($0) }
-        guard let answer = results.take() else { return ["nothing"] }
-        return answer.endpoints.map { "\($0)" } + answer.failures.map { "\($0.peer): \($0.text)" }
+        guard let resolved = results.take() else { return ["nothing"] }
+        return resolved.endpoints.map { "\($0)" } + resolved.failures.map { "\($0.peer): \($0.text)" }
     }
 
     @Test func `peers are looked up in order, without duplicates and the node's own addresses`() {

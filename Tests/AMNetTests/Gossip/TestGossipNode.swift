@@ -9,30 +9,30 @@ final class TestGossipNode: Sendable {
     let transport: GossipTransport
     private let events = BlockingQueue<GossipEvent>()
 
-    /// Starts a transport on a free port; `change` may modify the settings first. With `isAnswering` the node
+    /// Starts a transport on a free port; `change` may modify the settings first. With `isReplying` the node
     /// replies to pings on streams and closes other accepted streams.
     init(
-        host: String = "127.0.0.1", port: UInt16 = 0, isAnswering: Bool = false, starts: Bool = true,
+        host: String = "127.0.0.1", port: UInt16 = 0, isReplying: Bool = false, starts: Bool = true,
         _ change: (inout GossipTransportSettings) -> Void = { _ in }
     ) throws {
         var settings = GossipTransportSettings(host: host, port: port)
         settings.streamTimeout = .seconds(120)
         change(&settings)
         transport = try GossipTransport(settings)
-        if starts { start(isAnswering: isAnswering) }
+        if starts { start(isReplying: isReplying) }
     }
 
     /// Begins to accept. Until then, connections and their bytes wait in the kernel.
-    func start(isAnswering: Bool = false) {
+    func start(isReplying: Bool = false) {
         let (transport, events) = (transport, events)
         // `stop` releases the closure, and with it the transport.
         transport.start { event in
             events.put(event)
-            guard isAnswering else { return }
+            guard isReplying else { return }
             switch event {
             case .received(.accepted, .ping(let ping)):
                 let plain = WireForm(isCompressing: false)
-                transport.perform(Sample.answer(event, Sample.ack(ping.sequence), form: plain))
+                transport.perform(Sample.reply(event, Sample.ack(ping.sequence), form: plain))
             case .received(.accepted(let number), _): transport.perform(.close(.accepted(number)))
             case .ended(.accepted(let number), .unreadable): transport.perform(.close(.accepted(number)))
             default: break
@@ -50,15 +50,15 @@ final class TestGossipNode: Sendable {
     }
 
     /// The next event as text, or nil if there is none within a minute.
-    func next() -> String? { take().map(Self.words) }
+    func next() -> String? { take().map(Self.summary) }
 
     func take(within milliseconds: CInt = 60_000) -> GossipEvent? { events.take(within: milliseconds) }
 
     /// An event as text, without ports and numbers that vary.
-    static func words(_ event: GossipEvent) -> String {
+    static func summary(_ event: GossipEvent) -> String {
         switch event {
         case .datagram(_, let bytes): "packet \(bytes.count): \(bytes.prefix(8))"
-        case .received(let id, let message): "\(side(id)) \(words(message))"
+        case .received(let id, let message): "\(side(id)) \(summary(message))"
         case .ended(let id, .written): "\(side(id)) written"
         case .ended(let id, .failed(let text)): "\(side(id)) failed: \(text)"
         case .ended(let id, .unreadable(let error)): "\(side(id)) unreadable: \(error)"
@@ -66,7 +66,7 @@ final class TestGossipNode: Sendable {
         }
     }
 
-    static func words(_ message: StreamMessage) -> String {
+    static func summary(_ message: StreamMessage) -> String {
         switch message {
         case .ping(let ping): "ping \(ping.sequence)"
         case .ack(let ack): "ack \(ack.sequence)"
@@ -112,20 +112,20 @@ enum Sample {
     }
 
     static func dial(
-        _ number: UInt64, _ message: StreamMessage, to endpoint: Endpoint, awaitsAnswer: Bool = true,
+        _ number: UInt64, _ message: StreamMessage, to endpoint: Endpoint, awaitsReply: Bool = true,
         timeout: Nanoseconds = .seconds(120), form: WireForm = form
     ) -> GossipAction {
         .dial(
             Dial(
-                id: .dialled(number), to: endpoint, message: message, awaitsAnswer: awaitsAnswer,
+                id: .dialled(number), to: endpoint, message: message, awaitsReply: awaitsReply,
                 timeout: timeout, form: form))
     }
 
     /// The reply to a received message.
-    static func answer(_ event: GossipEvent?, _ message: StreamMessage, form: WireForm = form) -> GossipAction
+    static func reply(_ event: GossipEvent?, _ message: StreamMessage, form: WireForm = form) -> GossipAction
     {
         guard case .received(let id, _)? = event else { return .close(.accepted(0)) }
-        return .answer(StreamReply(id: id, message: message, form: form))
+        return .reply(StreamReply(id: id, message: message, form: form))
     }
 }
 

@@ -16,7 +16,7 @@ import Testing
         let configuration = try ConfigurationLoader<any Integration>(
             catalogue: .known, environment: environment
         )
-        .load(Array(text.utf8), folder: "/")
+        .load(Array(text.utf8), directory: "/")
         let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
         return try LoadedConfiguration(configuration, IntegrationResources(files: files), ackKeys: .simulated)
     }

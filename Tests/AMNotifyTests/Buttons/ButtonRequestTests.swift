@@ -25,7 +25,7 @@ import Testing
         return SlackButton(AckConnection(.slack, url: url, client: client, token: "xapp"))
     }
 
-    private static func press(answeredAt url: String) throws -> SlackPress {
+    private static func press(responseURL url: String) throws -> SlackPress {
         var mode = SlackSocketMode()
         let text = """
             {"envelope_id":"e","payload":{"type":"block_actions","actions":[{"action_id":"amserver_ack"}],
@@ -64,33 +64,33 @@ import Testing
         throws
     {
         let slack = Self.slack(scheme + "://far/api/chat.postMessage")
-        let answer = Attempts.response(200, #"{"ok":true,"url":"ws\#(s)://far/link"}"#)
-        #expect(((try? slack.address(in: answer, at: .zero).get()) != nil) == isUsed)
+        let response = Attempts.response(200, #"{"ok":true,"url":"ws\#(s)://far/link"}"#)
+        #expect(((try? slack.address(in: response, at: .zero).get()) != nil) == isUsed)
         #expect(
-            (slack.answer(to: try Self.press(answeredAt: "http\(s)://far/r"), Self.held) != nil) == isUsed)
+            (slack.reply(to: try Self.press(responseURL: "http\(s)://far/r"), Self.held) != nil) == isUsed)
     }
 
     @Test(arguments: [200, 429])
     func `Slack refuses with any status, and may ask for a pause`(status: Int) {
-        let answer = IncomingResponse(
+        let response = IncomingResponse(
             status: status, headers: HTTPFields([.init("Retry-After", "30")]),
             body: Array(#"{"ok":false,"error":"ratelimited"}"#.utf8))
         let text = "apps.connections.open: status \(status): ratelimited"
         let expected = AckChannelFailure(text, retryAfter: .seconds(30))
-        #expect(Self.slack("https://far/x").address(in: .success(answer), at: .zero) == .failure(expected))
-        #expect(SlackButton.failure(ofAnswer: .success(answer)) != nil)
+        #expect(Self.slack("https://far/x").address(in: .success(response), at: .zero) == .failure(expected))
+        #expect(SlackButton.failure(ofReply: .success(response)) != nil)
     }
 
-    @Test func `the answer in Slack has no credentials, and a name stays text`() throws {
-        let press = try Self.press(answeredAt: "https://far/r")
-        let request = try #require(Self.slack("https://far/x").answer(to: press, Self.held))
+    @Test func `the reply in Slack has no credentials, and a name stays text`() throws {
+        let press = try Self.press(responseURL: "https://far/r")
+        let request = try #require(Self.slack("https://far/x").reply(to: press, Self.held))
         #expect(request.options == HTTPClientOptions())
         let body = try JSONValue(parsing: request.body)
         #expect(body["text"]?.string?.hasPrefix("Acknowledged by &lt;!here&gt;. If") == true)
         #expect(body["mrkdwn"]?.bool == false)
     }
 
-    @Test mutating func `the offset passes each update, and is dropped by an empty answer`() throws {
+    @Test mutating func `the offset passes each update, and is dropped by an empty response`() throws {
         #expect(poll.request.url == "https://far/bot1:hush/getUpdates")
         let updates = try poll.updates(in: Self.updates, at: .zero)
         #expect(updates.map(\.press?.author) == [nil, "duty", "On call"])
@@ -135,7 +135,7 @@ import Testing
         #expect(failure(429, #"{"ok":false,"parameters":{"retry_after":7}}"#)?.retryAfter == .seconds(7))
     }
 
-    @Test mutating func `an answer in Telegram has at most 200 characters`() throws {
+    @Test mutating func `a reply in Telegram has at most 200 characters`() throws {
         let update = try poll.updates(in: Self.updates, at: .zero)[1]
         let name = String(repeating: "🔥", count: 100)
         var texts: [String] = []

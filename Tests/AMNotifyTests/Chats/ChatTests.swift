@@ -7,13 +7,13 @@ import Testing
 
 /// AMServer's own chat integrations.
 @Suite struct ChatTests {
-    private static func pod(_ number: Int, _ words: String, isResolved: Bool = false) -> NotifiedAlert {
+    private static func pod(_ number: Int, _ description: String, isResolved: Bool = false) -> NotifiedAlert {
         Attempts.alert(
             [
                 "alertname": "A", "cluster": "eu1", "container": "api", "namespace": "shop",
                 "node": "node-\(number % 7)", "pod": "api-\(number)", "severity": "warning",
                 "uid": "0b6c1f0e-\(number)",
-            ], annotations: ["summary": "Pod is crash looping.", "description": "\(words) \(number)."],
+            ], annotations: ["summary": "Pod is crash looping.", "description": "\(description) \(number)."],
             isResolved: isResolved)
     }
 
@@ -80,13 +80,13 @@ import Testing
     }
 
     @Test(arguments: MockChat.chats + ["wecom text"], ["<Restarted> & failed", "容器反复重启，请立即检查"])
-    func `a long message lists whole alerts, and keeps title and mentions`(name: String, words: String)
+    func `a long message lists whole alerts, and keeps title and mentions`(name: String, filler: String)
         async throws
     {
         let kind = String(name.prefix { $0 != " " })
         let keys = kind == "ntfy" ? "" : "mentions: '\(kind == "matrix" ? "@duty:far" : "duty")'"
         let chat = try MockChat(kind, keys + (kind == name ? "" : ", message_type: text"))
-        let alerts = (1...150).map { Self.pod($0, String(repeating: words, count: 12)) }
+        let alerts = (1...150).map { Self.pod($0, String(repeating: filler, count: 12)) }
         #expect(await chat.attempt { $0.alerts = alerts } == "delivered")
         let items = chat.text.split(separator: "\n").filter { $0.hasPrefix("- ") }
         #expect(!items.isEmpty)
@@ -223,7 +223,7 @@ import Testing
     @Test(arguments: verdicts.indices)
     func `the verdict is read from the body`(row: Int) async throws {
         let (kind, status, body, expected) = Self.verdicts[row]
-        let outcome = try await MockChat(kind, answer: (status, body)).attempt()
+        let outcome = try await MockChat(kind, response: (status, body)).attempt()
         #expect(outcome.hasPrefix(expected))
         #expect(outcome.count < 550)
     }
@@ -302,10 +302,10 @@ import Testing
 
     /// `+` stands for the keys that the kind needs.
     @Test(arguments: rejections)
-    func `an entry that cannot work is refused`(kind: String, keys: String, words: String) {
+    func `an entry that cannot work is refused`(kind: String, keys: String, expected: String) {
         let entry = keys.replacing("+", with: "\(MockChat.entries[kind] ?? ""), ")
         let error = #expect(throws: ConfigError.self) { try SecretEchoTests.load(kind, entry) }
-        #expect(error?.text.contains(words) == true)
+        #expect(error?.text.contains(expected) == true)
     }
 
     @Test(arguments: MockChat.chats)

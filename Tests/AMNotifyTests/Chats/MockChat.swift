@@ -31,16 +31,16 @@ final class MockChat: Sendable {
     private let kind: String
     private let configuration: Configuration<any Integration>
     private let integration: any Integration
-    private let answer: IncomingResponse?
+    private let response: IncomingResponse?
     private let state = Mutex(State())
 
     /// - Parameters:
     ///   - keys: More keys of the entry.
     ///   - entry: Replaces the usual keys.
-    ///   - answer: Replaces the service's own.
-    init(_ kind: String, _ keys: String = "", entry: String? = nil, answer: (Int, String)? = nil) throws {
+    ///   - response: Replaces the service's own.
+    init(_ kind: String, _ keys: String = "", entry: String? = nil, response: (Int, String)? = nil) throws {
         self.kind = kind
-        self.answer = answer.map { IncomingResponse(status: $0, body: Array($1.utf8)) }
+        self.response = response.map { IncomingResponse(status: $0, body: Array($1.utf8)) }
         configuration = try SecretEchoTests.load(kind, "\(entry ?? Self.entries[kind] ?? ""), \(keys)")
         let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
         integration = try configuration.receivers[0].build(IntegrationResources(files: files))[0].integration
@@ -77,16 +77,16 @@ final class MockChat: Sendable {
 
     private static func text(_ json: JSONValue) -> String? {
         let markdown = json["markdown"]
-        let places: [JSONValue?] = [
+        let candidates: [JSONValue?] = [
             markdown?["text"], markdown?["content"], json["card"]?["body"]?["elements"]?[0]?["content"],
             json["text"]?["content"], json["text"], json["body"], json["message"],
         ]
-        return places.compactMap { $0?.string }.first
+        return candidates.compactMap { $0?.string }.first
     }
 
     private func respond(_ request: OutgoingRequest, _ state: inout State) -> IncomingResponse {
         state.sent.append(request)
-        if let answer { return answer }
+        if let response { return response }
         let recent = state.posts.count { state.now - $0 < .seconds(60) }
         if kind == "dingtalk", recent >= 20 { state.blockedUntil = state.now + .minutes(10) }
         let rejection = rejections(request, state, recent: recent).first { $0.0 }

@@ -49,7 +49,7 @@ struct BlocksCheckTests {
     func `blocks that the sender rejects get one warning with the cause`(blocks: String, cause: String) throws
     {
         let found: [ReviewFinding] = try Self.findings("blocks: \(blocks)")
-        #expect(found.map { "\($0.severity.word) \($0.code)" } == ["warning template-fails"])
+        #expect(found.map { "\($0.severity.name) \($0.code)" } == ["warning template-fails"])
         #expect(found.first?.message.contains(cause) == true, "\(found)")
     }
 

@@ -23,7 +23,7 @@ struct EndingServiceTests {
         if let rejection = checked.rejection { return [rejection.text] }
         return checked.findings.filter { $0.code.hasPrefix("service-") }.map { finding in
             let key = finding.path.description.split(separator: "].").last ?? ""
-            return "\(key): \(finding.severity.word) \(finding.code)"
+            return "\(key): \(finding.severity.name) \(finding.code)"
         }
     }
 

@@ -83,8 +83,8 @@ struct TemplateCheckTests {
         var faults: [String] = []
         for (template, expected) in Self.table {
             let found = Self.check(template).findings.map { finding in
-                let place = finding.place.map { "\($0.line):\($0.column)" } ?? "-"
-                return "\(place) \(finding.severity.word) \(finding.code)"
+                let location = finding.location.map { "\($0.line):\($0.column)" } ?? "-"
+                return "\(location) \(finding.severity.name) \(finding.code)"
             }
             if found != expected { faults.append("\(template): \(found)") }
         }
@@ -121,15 +121,15 @@ struct TemplateCheckTests {
     }
 
     /// The findings about templates in the files of a directory of vectors, `FILE: CODE`.
-    private static func findings(in folder: String) throws -> [String] {
+    private static func findings(in directory: String) throws -> [String] {
         let nothing = FileAccess(
             read: { (path) throws(FileAccess.Failure) in throw FileAccess.Failure("open \(path)") },
             glob: { (_) throws(FileAccess.Failure) in [] })
         let options = ConfigCheck.Options(
             environment: DecodingEnvironment(dialect: .fallback, zones: zones), explains: true)
         let check = ConfigCheck(options, files: nothing)
-        return try VectorFile.list(folder).filter { $0.hasSuffix(".yml") }.flatMap { name in
-            check.check(try VectorFile.read(folder + "/" + name), path: name).findings
+        return try VectorFile.list(directory).filter { $0.hasSuffix(".yml") }.flatMap { name in
+            check.check(try VectorFile.read(directory + "/" + name), path: name).findings
                 .filter { $0.code.hasPrefix("template-") }.map { "\(name): \($0.code)" }
         }
     }
@@ -191,7 +191,7 @@ struct TemplateCheckTests {
             """
         let loader = ConfigurationLoader(
             catalogue: .known, environment: DecodingEnvironment(dialect: .fallback, zones: Self.zones))
-        let configuration = try loader.load(Array(source.utf8), folder: ".")
+        let configuration = try loader.load(Array(source.utf8), directory: ".")
         let set = try TemplateLoading(zones: Self.zones).load([], files: Self.files)
         let faults = TemplateCheck(set).faults(of: configuration)
         let path = "receivers[0].webhook_configs[0].payload.text"

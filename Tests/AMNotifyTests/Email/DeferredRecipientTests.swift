@@ -9,7 +9,7 @@ import Testing
     /// `a` has the mail, `b` is deferred.
     private static func deferred(_ alerts: [NotifiedAlert] = [Attempts.firing]) async throws -> MailRig {
         let rig = try MailRig()
-        rig.answer("b", 451)
+        rig.setReply("b", 451)
         await rig.attempt(alerts)
         return rig
     }
@@ -19,14 +19,14 @@ import Testing
     @Test(arguments: [450, 451, 452])
     func `a deferred recipient is retried alone until it gets the mail`(_ code: Int) async throws {
         let rig = try MailRig()
-        rig.answer("b", code)
+        rig.setReply("b", code)
         let failure = "the mail has not reached b@x.test yet, the others have it: \(code) \"later\""
         for minute in 0..<30 {
             let alert = Attempts.alert(annotations: ["description": "full for \(minute) minutes"])
             #expect(await rig.attempt([alert]) == "retry, some reached: \(failure)")
             rig.wait(.minutes(1))
         }
-        rig.answer("b", 250)
+        rig.setReply("b", 250)
         #expect(await rig.attempt() == "delivered")
         #expect(rig.seen.mails == ["a", "b"])
         #expect(await rig.attempt() == "delivered")
@@ -59,7 +59,7 @@ import Testing
     @Test func `the others get their repetitions and no more, until the recipient is given up`() async throws
     {
         let rig = try MailRig()
-        rig.answer("b", 452, "mailbox full")
+        rig.setReply("b", 452, "mailbox full")
         var results: [String] = []
         for _ in 0...48 {
             results.append(await rig.attempt { $0.repeatInterval = .minutes(90) })
@@ -76,7 +76,7 @@ import Testing
         rig.change { $0.greets = false }
         #expect(await rig.attempt().hasPrefix("retry, some reached"))
         rig.change { $0.greets = true }
-        rig.answer("b", 250)
+        rig.setReply("b", 250)
         await rig.attempt()
         #expect(rig.seen.mails == ["a", "b"])
     }
@@ -90,10 +90,10 @@ import Testing
 
     @Test func `a refused recipient is reported once, and makes the delivery partial`() async throws {
         let rig = try MailRig("to: 'a@x.test, b@x.test, c@x.test'")
-        rig.answer("b", 451)
-        rig.answer("c", 550, "unknown")
+        rig.setReply("b", 451)
+        rig.setReply("c", 550, "unknown")
         for _ in 0..<3 { await rig.attempt() }
-        rig.answer("b", 550, "gone")
+        rig.setReply("b", 550, "gone")
         let names = #"b@x.test (550 "gone"), c@x.test (550 "unknown")"#
         #expect(await rig.attempt() == "partial: the mail did not reach 2 of 3 recipients: \(names)")
         #expect(rig.seen.reported == ["c@x.test", "b@x.test"])
@@ -104,7 +104,7 @@ import Testing
         let rig = try MailRig(
             "to: 'a@x.test, b@x.test', auth_username: u, auth_xoauth2: {client_id: i, token_url: 'http://t'}")
         rig.change { $0.token = "Bearer HUSH-HUSH" }
-        rig.answer("b", 550, String(repeating: "Bearer HUSH-HUSH ", count: 200))
+        rig.setReply("b", 550, String(repeating: "Bearer HUSH-HUSH ", count: 200))
         let result = await rig.attempt()
         #expect(result.utf8.count <= "partial: ".count + DeliveryAttempt.maxUnreachedBytes)
         #expect(result.contains("<secret>"))

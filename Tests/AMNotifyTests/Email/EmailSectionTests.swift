@@ -20,7 +20,7 @@ import Testing
         let text =
             "{global: {smtp_smarthost: 'h:25', smtp_from: a@a.test, \(global)}, route: {receiver: a}, "
             + "receivers: [{name: a, email_configs: [\(list)]}]}"
-        let configuration = try loader.load(Array(text.utf8), folder: "/etc/am")
+        let configuration = try loader.load(Array(text.utf8), directory: "/etc/am")
         let access = FileAccess(
             read: { (path) throws(FileAccess.Failure) in throw FileAccess.Failure("open \(path)") },
             glob: { (_) throws(FileAccess.Failure) in [] })
@@ -72,9 +72,9 @@ import Testing
             ("auth_username: a, auth_xoauth2: {token_url: 'http://t'}", "client_id"),
             ("auth_username: a, auth_xoauth2: {client_id: i}", "token_url"),
         ]
-        for (entry, word) in table {
+        for (entry, expected) in table {
             let error = #expect(throws: ConfigError.self) { try Self.email(entry, global: "smtp_hello: x") }
-            #expect(error?.text.contains(word) == true)
+            #expect(error?.text.contains(expected) == true)
         }
     }
 }

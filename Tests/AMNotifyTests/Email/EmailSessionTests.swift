@@ -21,12 +21,13 @@ import Testing
         let rig = try Self.example(name)
         let token = "Bearer " + String(repeating: "t", count: length)
         rig.change { $0.token = token }
-        let words = Base64.standard.encode(Array("user=alerts@example.org\u{1}auth=\(token)\u{1}\u{1}".utf8))
+        let credentials = Base64.standard.encode(
+            Array("user=alerts@example.org\u{1}auth=\(token)\u{1}\u{1}".utf8))
         #expect(await rig.attempt() == "delivered")
         #expect(rig.seen.servers.map(\.host) == [host])
         #expect(
             Array(rig.seen.lines.dropFirst().prefix(4)) == [
-                "STARTTLS", "EHLO localhost", "AUTH XOAUTH2", words,
+                "STARTTLS", "EHLO localhost", "AUTH XOAUTH2", credentials,
             ])
     }
 

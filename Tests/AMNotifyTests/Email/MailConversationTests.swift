@@ -154,12 +154,12 @@ import Testing
         transport.password = { .success("secret") }
         let token = LoginToken(authorization: "Bearer T") { forgotten.withLock { $0 += 1 } }
         transport.token = { .success(token) }
-        let words = Base64.standard.encode(Array("user=am@a.test\u{1}auth=Bearer T\u{1}\u{1}".utf8))
+        let credentials = Base64.standard.encode(Array("user=am@a.test\u{1}auth=Bearer T\u{1}\u{1}".utf8))
         var results: [String] = []
-        for answer in ["235 welcome", "535 5.7.3 unsuccessful"] {
-            let script = #"{"ehlo": ["AUTH LOGIN XOAUTH2"], "replies": {"AUTH": ["\#(answer)"]}}"#
+        for reply in ["235 welcome", "535 5.7.3 unsuccessful"] {
+            let script = #"{"ehlo": ["AUTH LOGIN XOAUTH2"], "replies": {"AUTH": ["\#(reply)"]}}"#
             let session = try await Self.session(script, to: ["a@a.test"], isEncrypted: true, transport)
-            #expect(session.dialog.contains("AUTH XOAUTH2 \(words)"))
+            #expect(session.dialog.contains("AUTH XOAUTH2 \(credentials)"))
             results.append(session.failure ?? "delivered")
         }
         #expect(results == ["delivered", #"XOAUTH2 auth: 535 "5.7.3 unsuccessful""#])

@@ -31,7 +31,7 @@ final class MailRig: Sendable {
     init(configuration text: String) throws {
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         let configuration = try ConfigurationLoader(catalogue: .known, environment: environment)
-            .load(Array(text.utf8), folder: "/")
+            .load(Array(text.utf8), directory: "/")
         let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
         ready = try configuration.receivers[0].build(IntegrationResources(files: files))[0]
         var mail = MailConnector(hostname: "h", zone: .utc) { [unowned self] server in
@@ -59,7 +59,7 @@ final class MailRig: Sendable {
     func change<Value: Sendable>(_ body: (inout State) -> Value) -> Value { state.withLock { body(&$0) } }
 
     /// Sets the reply to a recipient; code 250 accepts it.
-    func answer(_ recipient: String, _ code: Int, _ text: String = "later") {
+    func setReply(_ recipient: String, _ code: Int, _ text: String = "later") {
         change { $0.replies[recipient] = MailReply(code: code, lines: [text]) }
     }
 
@@ -111,12 +111,12 @@ final class MailRig: Sendable {
 
         func send(_ bytes: [UInt8]) async throws(TransportFailure) {
             var next = session.withLock { $0 }
-            let reply = answer(String(decoding: bytes.dropLast(2), as: UTF8.self), &next)
+            let reply = respond(String(decoding: bytes.dropLast(2), as: UTF8.self), &next)
             next.reply = reply
             session.withLock { [next] in $0 = next }
         }
 
-        private func answer(_ line: String, _ session: inout Session) -> MailReply {
+        private func respond(_ line: String, _ session: inout Session) -> MailReply {
             func code(_ number: Int) -> MailReply { MailReply(code: number, lines: [""]) }
             if session.reply.code == 354 {
                 let names = session.recipients.joined(separator: " ")

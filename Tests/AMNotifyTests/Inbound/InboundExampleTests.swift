@@ -6,14 +6,14 @@ import Testing
 
 /// The files of `examples/inbound`, with the bodies beside them.
 struct InboundExampleTests {
-    private static let folder = "../../examples/inbound/"
+    private static let directory = "../../examples/inbound/"
 
     private static func body(_ service: String, _ name: String) throws -> String {
-        try VectorFile.text(folder + "bodies/\(service)-\(name).json")
+        try VectorFile.text(directory + "bodies/\(service)-\(name).json")
     }
 
     private static func event(_ service: String, sent: String, warns: Bool = false) throws -> InboundEvent {
-        let webhooks = try InboundScene.webhooks(file: try VectorFile.text(folder + service + ".yml"))
+        let webhooks = try InboundScene.webhooks(file: try VectorFile.text(directory + service + ".yml"))
         let post = try #require(webhooks[service]).post(from: Array(sent.utf8), at: InboundScene.now)
         #expect(post.events.count == 1 && post.warnings.isEmpty != warns, "\(post.warnings)")
         return try #require(post.events.first)

@@ -13,7 +13,7 @@ enum InboundScene {
     static func load(_ file: String) throws(ConfigError) -> Configuration<any Integration> {
         let loader = ConfigurationLoader<any Integration>(
             catalogue: .known, environment: DecodingEnvironment(dialect: .fallback, zones: zones))
-        return try loader.load(Array(file.utf8), folder: "/")
+        return try loader.load(Array(file.utf8), directory: "/")
     }
 
     static func webhooks(file: String) throws(ConfigError) -> [String: InboundWebhook] {

@@ -8,7 +8,7 @@ import Testing
         let long = String(repeating: "x", count: 600_000)
         let attempts = try Attempts(
             "incidentio", "{url: 'http://h/', alert_source_token: t}",
-            answer: StrictService.answers(to: "incidentio"))
+            service: StrictService.service(to: "incidentio"))
         let alert = Attempts.alert(annotations: ["description": long, "summary": "full"])
         #expect(await attempts.attempt([alert, Attempts.firing]) == "delivered")
         #expect(attempts.sent.last?.text.contains(#""summary":"full""#) == true)

@@ -109,7 +109,7 @@ import Testing
     @Test func `the search follows the settings`() async throws {
         func first(_ change: (String) -> String) async throws -> (url: String, jql: String) {
             let end = try await OneAttempt(
-                "jira", change(Self.entry), service: OneAttempt.answering(200, #"{"issues":[]}"#))
+                "jira", change(Self.entry), service: OneAttempt.responding(200, #"{"issues":[]}"#))
             let request = end.sent.first
             let jql = try JSONValue(parsing: request?.body ?? [])["jql"]?.string ?? ""
             return (request?.url ?? "", String(jql.split(separator: " and project").first ?? ""))
@@ -143,7 +143,7 @@ import Testing
             let entry = Self.entry.replacing("/2/", with: "/3/")
                 .replacing("description: d", with: "description: '\(description)'")
             let end = try await OneAttempt(
-                "jira", entry, service: OneAttempt.answering(200, #"{"issues":[]}"#))
+                "jira", entry, service: OneAttempt.responding(200, #"{"issues":[]}"#))
             guard let body = end.sent.last?.body, end.sent.count == 2 else { return end.outcome }
             let text = String(decoding: body, as: UTF8.self)
             return String(text[..<(text.firstRange(of: #""issuetype"#)?.lowerBound ?? text.endIndex)])

@@ -7,11 +7,11 @@ import Testing
 /// Issues that Jira accepts, and only one for each group.
 @Suite struct JiraIssueTests {
     private static func attempts(
-        _ version: Int, _ entry: String = "", answer: Attempts.Answer? = nil
+        _ version: Int, _ entry: String = "", service: Attempts.Service? = nil
     ) throws -> Attempts {
         try Attempts(
             "jira", "{api_url: 'http://h/rest/api/\(version)/', project: P, issue_type: Bug\(entry)}",
-            answer: answer ?? StrictService.answers(to: "jira"))
+            service: service ?? StrictService.service(to: "jira"))
     }
 
     private static func fields(_ attempts: Attempts) -> JSONValue? {
@@ -112,9 +112,9 @@ import Testing
 
     /// A Jira that rejects these fields of new issues by name. If the list is empty, its error names no
     /// field.
-    private static func rejecting(_ names: [String]) -> Attempts.Answer {
+    private static func rejecting(_ names: [String]) -> Attempts.Service {
         { request in
-            guard request.url.hasSuffix("/issue") else { return StrictService.answers(to: "jira")(request) }
+            guard request.url.hasSuffix("/issue") else { return StrictService.service(to: "jira")(request) }
             let fields = StrictService.json(request)["fields"]?.object ?? []
             let refused = fields.map { $0.0 }.filter { names.isEmpty ? $0 == "priority" : names.contains($0) }
             if refused.isEmpty { return Attempts.response(201, #"{"key":"P-1"}"#) }
@@ -137,7 +137,7 @@ import Testing
         ]
         var faults: [String] = []
         for (refused, expected) in table {
-            let attempts = try Self.attempts(2, entry, answer: Self.rejecting(refused))
+            let attempts = try Self.attempts(2, entry, service: Self.rejecting(refused))
             let result = await attempts.attempt([alert])
             let sent = (Self.fields(attempts)?.object ?? []).map { $0.0 }
             let isRight = expected.map { result == "delivered" && sent == $0 } ?? result.hasPrefix("failed")

@@ -31,7 +31,7 @@ import Testing
         for kind in Self.kinds {
             for count in [1, 50, 400, 3_000] {
                 let attempts = try Attempts(
-                    kind, "{webhook_url: 'http://h/'}", answer: StrictService.answers(to: kind))
+                    kind, "{webhook_url: 'http://h/'}", service: StrictService.service(to: kind))
                 let result = await attempts.attempt(Self.pods(count))
                 let text = Self.text(attempts)
                 let listed = text.split(separator: "pod = ").count - 1
@@ -55,7 +55,7 @@ import Testing
         for kind in Self.kinds {
             for entry in ["", ", text: '{{ .CommonAnnotations.summary }}'", ", title: '\(long)'"] {
                 let attempts = try Attempts(
-                    kind, "{webhook_url: 'http://h/'\(entry)}", answer: StrictService.answers(to: kind))
+                    kind, "{webhook_url: 'http://h/'\(entry)}", service: StrictService.service(to: kind))
                 let result = await attempts.attempt(Self.pods(1, annotation: long))
                 let size = attempts.sent.last?.body.count ?? 0
                 if result != "delivered" || size < 20_000 {

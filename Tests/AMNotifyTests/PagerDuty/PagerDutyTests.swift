@@ -48,7 +48,7 @@ import Testing
         for field in ["class: ?", "client: ?", "details: {a: ?}", "links: [{href: ?}]", "source: ?"] {
             let entry = "{routing_key: k, url: 'http://h/', \(field.replacing("?", with: long))}"
             let attempts = try Attempts(
-                "pagerduty", entry, answer: StrictService.answers(to: "pagerduty"))
+                "pagerduty", entry, service: StrictService.service(to: "pagerduty"))
             let result = await attempts.attempt()
             if result != "delivered" { faults.append("\(field): \(result)") }
         }
@@ -81,7 +81,7 @@ import Testing
         ]
         var faults: [String] = []
         for (entry, expected) in table {
-            let result = await (try Attempts("pagerduty", entry, answer: Attempts.refuses)).attempt()
+            let result = await (try Attempts("pagerduty", entry, service: Attempts.refuses)).attempt()
             if result != expected { faults.append(result) }
         }
         #expect(faults == [])

@@ -93,10 +93,10 @@ struct PushoverReceiptTests {
     ])
     func `only Pushover's own confirmation counts`(status: Int, body: String, expected: String) async throws {
         let receipts = try #require(try Self.build("ack_button: true").1.receipts)
-        let answer =
+        let outcome =
             "\(await receipts.send(.read(try await Self.receipt()), over: Self.context(status, body)))"
-        #expect(answer.hasPrefix(expected))
-        #expect(!answer.contains("HUSH"))
+        #expect(outcome.hasPrefix(expected))
+        #expect(!outcome.contains("HUSH"))
     }
 
     @Test func `with a button, the token cannot be a template`() {

@@ -31,7 +31,8 @@ import Testing
         var faults: [String] = []
         for entry in table {
             let attempts = try Attempts(
-                "pushover", "{user_key: u, token: t, \(entry)}", answer: StrictService.answers(to: "pushover")
+                "pushover", "{user_key: u, token: t, \(entry)}",
+                service: StrictService.service(to: "pushover")
             )
             let result = await attempts.attempt()
             if result != "delivered" { faults.append("\(entry.prefix(30)): \(result)") }
@@ -54,7 +55,7 @@ import Testing
         ]
         var faults: [String] = []
         for (entry, expected) in table {
-            let result = await (try Attempts("pushover", entry, answer: Attempts.refuses)).attempt()
+            let result = await (try Attempts("pushover", entry, service: Attempts.refuses)).attempt()
             if result != expected { faults.append(result) }
         }
         #expect(faults == [])

@@ -33,12 +33,12 @@ final class LoopbackMailServer: Sendable {
 
     /// A connection, or why there is none.
     func connect(_ server: MailServer, at seconds: Double) -> Result<any MailConnection, TransportFailure> {
-        let place = "\(server.host):\(server.port)"
-        if place == "127.0.0.1:1" {
+        let address = "\(server.host):\(server.port)"
+        if address == "127.0.0.1:1" {
             return .failure(
-                TransportFailure(.connection, "dial tcp \(place): connect: connection refused"))
+                TransportFailure(.connection, "dial tcp \(address): connect: connection refused"))
         }
-        let isPlain = place == ReplayTokens.smtp || place.hasSuffix(":33333")
+        let isPlain = address == ReplayTokens.smtp || address.hasSuffix(":33333")
         let index = state.withLock { state in
             state.sessions.append(
                 Session(
@@ -129,9 +129,9 @@ final class LoopbackMailConnection: MailConnection {
 
     func startTLS() async throws(TransportFailure) {
         guard isTrusted else {
-            let words = "tls: failed to verify certificate: x509: certificate signed by unknown authority"
+            let message = "tls: failed to verify certificate: x509: certificate signed by unknown authority"
             state.withLock { end(&$0, "error: SSLError") }
-            throw TransportFailure(.connection, words)
+            throw TransportFailure(.connection, message)
         }
         state.withLock { $0.isEncrypted = true }
         server.change(index) { $0.tls = "starttls" }
@@ -164,7 +164,7 @@ final class LoopbackMailConnection: MailConnection {
 
     /// Replies with the script's text for a verb, or with the usual one. Returns the code.
     @discardableResult
-    private func answer(_ verb: String, _ usual: String, _ state: inout State) -> Int {
+    private func respond(to verb: String, _ usual: String, _ state: inout State) -> Int {
         let text = server.scripted(verb) ?? usual
         if text == "drop" {
             end(&state, "drop")
@@ -184,7 +184,7 @@ final class LoopbackMailConnection: MailConnection {
             $0.dialog += ["C: (message)", "C: ."]
         }
         state.data = nil
-        let code = answer("EOD", "250 queued", &state)
+        let code = respond(to: "EOD", "250 queued", &state)
         server.change(index) { $0.isAccepted = code / 100 == 2 }
     }
 
@@ -200,32 +200,32 @@ final class LoopbackMailConnection: MailConnection {
             let offers = verb == "EHLO" ? server.offers(isEncrypted: state.isEncrypted) : []
             let lines = ["sink greets you"] + offers
             let shown = lines.enumerated().map { i, line in "250\(i + 1 < lines.count ? "-" : " ")\(line)" }
-            answer(verb, shown.joined(separator: "\n"), &state)
-        case "STARTTLS": answer(verb, "220 go ahead", &state)
+            respond(to: verb, shown.joined(separator: "\n"), &state)
+        case "STARTTLS": respond(to: verb, "220 go ahead", &state)
         case "AUTH": authenticate(line, &state)
-        case "MAIL": answer(verb, "250 ok", &state)
+        case "MAIL": respond(to: verb, "250 ok", &state)
         case "RCPT":
-            if answer(verb, "250 ok", &state) / 100 == 2 {
+            if respond(to: verb, "250 ok", &state) / 100 == 2 {
                 server.change(index) { $0.recipients.append(line) }
             }
-        case "DATA": if answer(verb, "354 end with a dot", &state) == 354 { state.data = [] }
+        case "DATA": if respond(to: verb, "354 end with a dot", &state) == 354 { state.data = [] }
         case "QUIT":
             server.change(index) { $0.end = "quit" }
-            answer(verb, "221 bye", &state)
+            respond(to: verb, "221 bye", &state)
             state.isOver = true
         default: respond("500 unknown command", &state)
         }
     }
 
     private func authenticate(_ line: String, _ state: inout State) {
-        let words = line.split(separator: " ").map(String.init)
+        let fields = line.split(separator: " ").map(String.init)
         if let scripted = server.scripted("AUTH") {
             if scripted == "drop" { end(&state, "drop") } else { respond(scripted, &state) }
             return
         }
-        switch words.count > 1 ? words[1] : "" {
+        switch fields.count > 1 ? fields[1] : "" {
         case "PLAIN":
-            let parts = Self.decoded(words.last ?? "").components(by: "\0")
+            let parts = Self.decoded(fields.last ?? "").components(by: "\0")
             finish(parts.count == 3 && server.knows(parts[1]) { $0 == parts[2] }, &state)
         case "LOGIN":
             state.login = ["LOGIN"]

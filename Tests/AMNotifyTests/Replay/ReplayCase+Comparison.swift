@@ -54,8 +54,8 @@ extension ReplayCase {
             $0.string ?? $0["raw"]?.string ?? ""
         }
         var body = ReplayTokens.filled(newBody ?? request["body"]?["raw"]?.string ?? "")
-        if newer?["routeLabels"]?.bool == true, let place = body.ranges(of: #","externalURL":"#).last {
-            body.insert(contentsOf: #","routeLabels":{}"#, at: place.lowerBound)
+        if newer?["routeLabels"]?.bool == true, let range = body.ranges(of: #","externalURL":"#).last {
+            body.insert(contentsOf: #","routeLabels":{}"#, at: range.lowerBound)
         }
         // Alertmanager does not ask Discord to wait until the message is posted.
         let more = json["integration"]?.string == "discord" ? "?wait=true" : ""

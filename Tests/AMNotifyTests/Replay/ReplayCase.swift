@@ -35,15 +35,15 @@ struct ReplayCase {
         network = ReplayNetwork(
             rules: try (json["script"]?["http"]?.array ?? []).map { try ReplayNetwork.Rule($0) },
             mail: json["script"]?["smtp"], variables: variables)
-        network.write(ReplayTokens.folder + "/ca.pem", "-----BEGIN CERTIFICATE-----\n")
+        network.write(ReplayTokens.directory + "/ca.pem", "-----BEGIN CERTIFICATE-----\n")
         for (file, text) in json["files"]?.object ?? [] {
-            network.write(ReplayTokens.folder + "/" + file, ReplayTokens.filled(text.string ?? ""))
+            network.write(ReplayTokens.directory + "/" + file, ReplayTokens.filled(text.string ?? ""))
         }
         let loader = ConfigurationLoader(
             catalogue: .known,
             environment: DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil }))
         let text = ReplayTokens.filled(json["config"]?.string ?? "")
-        let configuration = try loader.load(Array(text.utf8), folder: ReplayTokens.folder)
+        let configuration = try loader.load(Array(text.utf8), directory: ReplayTokens.directory)
         for receiver in configuration.receivers {
             for ready in try receiver.build(IntegrationResources(files: network.files)) {
                 let reference = ready.reference
@@ -91,7 +91,7 @@ struct ReplayCase {
                 try await post(alerts)
             }
             for (file, text) in step["write"]?.object ?? [] {
-                network.write(ReplayTokens.folder + "/" + file, ReplayTokens.filled(text.string ?? ""))
+                network.write(ReplayTokens.directory + "/" + file, ReplayTokens.filled(text.string ?? ""))
             }
             if let count = step["wait_requests"]?.integer {
                 let end = now.steady + Self.seconds(step["timeout"], default: 15)

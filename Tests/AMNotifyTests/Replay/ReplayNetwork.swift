@@ -59,7 +59,7 @@ final class ReplayNetwork: Sendable {
         }
 
         func matches(_ request: OutgoingRequest) -> Bool {
-            let (host, path) = ReplayNetwork.place(request.url)
+            let (host, path) = ReplayNetwork.hostAndPath(request.url)
             return self.method?.matches(request.method) ?? true && self.host?.matches(host) ?? true
                 && self.path?.matches(path) ?? true
         }
@@ -129,7 +129,7 @@ final class ReplayNetwork: Sendable {
 
     private func web(start: SteadyTime) -> IntegrationContext {
         IntegrationContext(
-            http: { [self] request in answer(request, start: start) },
+            http: { [self] request in response(request, start: start) },
             readFile: { [self] path in read(path) },
             externalURL: "http://am.example.test:9093", userAgent: "Alertmanager/@VERSION@",
             millisecondsLeft: { [self] notification in
@@ -150,7 +150,7 @@ final class ReplayNetwork: Sendable {
                 }))
     }
 
-    private func answer(
+    private func response(
         _ request: OutgoingRequest, start: SteadyTime
     ) -> Result<IncomingResponse, TransportFailure> {
         let operation = request.method.prefix(1) + request.method.dropFirst().lowercased()
@@ -170,10 +170,10 @@ final class ReplayNetwork: Sendable {
             sent.at = (state.now + state.took - start).inSeconds
             state.sent.append(sent)
             var response = JSONValue.object([])
-            if let place = rules.firstIndex(where: { $0.matches(request) }) {
-                let responses = rules[place].responses
-                let count = state.used[place, default: 0]
-                state.used[place] = count + 1
+            if let index = rules.firstIndex(where: { $0.matches(request) }) {
+                let responses = rules[index].responses
+                let count = state.used[index, default: 0]
+                state.used[index] = count + 1
                 response = responses[min(count, responses.count - 1)]
             }
             let delay = Int((response["delay"]?.double ?? 0.001) * 1000)
@@ -187,7 +187,7 @@ final class ReplayNetwork: Sendable {
 
     /// Why a request cannot reach the server, or nil if it can.
     private static func obstacle(_ request: OutgoingRequest) -> String? {
-        let host = place(request.url).host
+        let host = hostAndPath(request.url).host
         if host == "127.0.0.1:1" { return "dial tcp 127.0.0.1:1: connect: connection refused" }
         let tls = request.options.tls
         if host == ReplayTokens.https && tls.ca == nil && !tls.insecureSkipVerify {
@@ -214,7 +214,7 @@ final class ReplayNetwork: Sendable {
     }
 
     /// Host with port, and path without query.
-    private static func place(_ url: String) -> (host: String, path: String) {
+    private static func hostAndPath(_ url: String) -> (host: String, path: String) {
         let parts = url.split(separator: "/", maxSplits: 3, omittingEmptySubsequences: false)
         let rest = parts.count > 3 ? String(parts[3]) : ""
         let path = "/" + (rest.split(separator: "?", omittingEmptySubsequences: false).first ?? "")

@@ -4,7 +4,7 @@ import AMText
 /// The tokens in captured strings, which stand for values that differ from run to run.
 enum ReplayTokens {
     /// The directory with the files of a case.
-    static let folder = "/case"
+    static let directory = "/case"
     /// The addresses of the servers.
     static let http = "127.0.0.1:11111"
     static let https = "127.0.0.1:22222"
@@ -14,8 +14,8 @@ enum ReplayTokens {
     /// The time of the first post.
     static let start = Timestamp(seconds: 1_800_000_000, nanoseconds: 623_000_000)
 
-    private static let places = [
-        "@DIR@": folder, "@CA@": folder + "/ca.pem",
+    private static let replacements = [
+        "@DIR@": directory, "@CA@": directory + "/ca.pem",
         "@HTTP@": http, "@HTTPS@": https, "@SMTP@": smtp, "@SMTPS@": smtps,
         "@HTTP|url@": http.replacing(":", with: "%3A"), "@HTTPS|url@": https.replacing(":", with: "%3A"),
         "@HTTPPORT@": "11111", "@HTTPSPORT@": "22222", "@SMTPPORT@": "33333", "@SMTPSPORT@": "44444",
@@ -25,7 +25,7 @@ enum ReplayTokens {
     static func filled(_ text: String) -> String {
         guard text.contains("@") else { return text }
         var text = text
-        for (token, place) in places { text = text.replacing(token, with: place) }
+        for (token, replacement) in replacements { text = text.replacing(token, with: replacement) }
         guard text.contains("@T") else { return text }
         for seconds in -60...60 {
             let shift = seconds == 0 ? "" : seconds > 0 ? "+\(seconds)s" : "\(seconds)s"
@@ -64,8 +64,8 @@ enum ReplayTokens {
         }
         var rest = text.dropFirst(first.count)
         for piece in pieces[1..<(pieces.count - 1)] where !piece.isEmpty {
-            guard let place = rest.firstRange(of: piece) else { return false }
-            rest = rest[place.upperBound...]
+            guard let range = rest.firstRange(of: piece) else { return false }
+            rest = rest[range.upperBound...]
         }
         return rest.count >= last.count && rest.hasSuffix(last)
     }

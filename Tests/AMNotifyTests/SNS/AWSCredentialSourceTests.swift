@@ -48,7 +48,7 @@ import Testing
         ]
         let attempts = try Attempts(
             "sns", "{topic_arn: a, sigv4: {\(signing)}, \(entry)}", files: files,
-            variables: machine.merging(variables) { $1 }, answer: { change($0) ?? response(to: $0) })
+            variables: machine.merging(variables) { $1 }, service: { change($0) ?? response(to: $0) })
         let result: String = await attempts.attempt()
         guard result == "delivered" else { return (result, attempts.sent) }
         let authorization: String = attempts.sent.last?.headers["Authorization"] ?? ""

@@ -39,14 +39,16 @@ import Testing
     private static let container = "{\"AccessKeyId\":\"BOX\",\"SecretAccessKey\":\"s\",\"Token\":\"t\"}"
 
     /// A machine at AWS: its token service, its container service and its metadata service.
-    private static let machine: Attempts.Answer = { request in
-        let place = "\(request.method) \(request.url)"
-        if place.hasSuffix("/latest/api/token") { return Attempts.response(200, "word") }
-        if place.hasSuffix("/security-credentials/") { return Attempts.response(200, "role-of-machine\n") }
-        if place.hasSuffix("/role-of-machine") {
+    private static let machine: Attempts.Service = { request in
+        let requestLine = "\(request.method) \(request.url)"
+        if requestLine.hasSuffix("/latest/api/token") { return Attempts.response(200, "word") }
+        if requestLine.hasSuffix("/security-credentials/") {
+            return Attempts.response(200, "role-of-machine\n")
+        }
+        if requestLine.hasSuffix("/role-of-machine") {
             return Attempts.response(200, container.replacing("BOX", with: "MACHINE"))
         }
-        if place.contains("169.254.170.2") { return Attempts.response(200, container) }
+        if requestLine.contains("169.254.170.2") { return Attempts.response(200, container) }
         return Attempts.response(200, request.text.contains("AssumeRole") ? assumed : "")
     }
 
@@ -57,7 +59,7 @@ import Testing
         var variables = variables
         variables["HOME"] = "/home"
         let attempts = try Attempts(
-            "sns", "{topic_arn: a, \(entry)}", files: files, variables: variables, answer: machine)
+            "sns", "{topic_arn: a, \(entry)}", files: files, variables: variables, service: machine)
         let result = await attempts.attempt()
         guard result == "delivered", let last = attempts.sent.last else { return result }
         let scope = last.headers["Authorization"]?.split(separator: "Credential=").last?.split(separator: ",")
@@ -137,9 +139,9 @@ import Testing
                 ),
             ]
         var faults: [String] = []
-        for (expected, answer, count) in table {
+        for (expected, service, count) in table {
             let attempts = try Attempts(
-                "sns", "{topic_arn: a, api_url: 'http://h'}", variables: Self.keyed, answer: answer)
+                "sns", "{topic_arn: a, api_url: 'http://h'}", variables: Self.keyed, service: service)
             let result = await attempts.attempt()
             let numbers = attempts.sent.map { $0.headers["Amz-Sdk-Request"] ?? "" }
             let wanted = (1...count).map { "attempt=\($0); max=3" }

@@ -9,7 +9,7 @@ import Testing
     private static let access = "sigv4: {region: r, access_key: a, secret_key: s}"
 
     private static func attempts(_ entry: String) throws -> Attempts {
-        try Attempts("sns", "{\(access), \(entry)}", answer: StrictService.answers(to: "sns"))
+        try Attempts("sns", "{\(access), \(entry)}", service: StrictService.service(to: "sns"))
     }
 
     private static func form(_ request: OutgoingRequest?) -> [String: String] {

@@ -55,25 +55,25 @@ import Testing
         let text = "route: {receiver: r}\nreceivers: [{name: r, \(kind)_configs: [{\(settings)}]}]\n"
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         return try ConfigurationLoader(catalogue: .known, environment: environment)
-            .load(Array(text.utf8), folder: "/")
+            .load(Array(text.utf8), directory: "/")
     }
 
     /// Everything in a request, as a careless service might repeat it in a rejection.
     private static func echo(_ request: OutgoingRequest) -> String {
-        var words = "\(request.method) \(request.url)\n"
-        for header in request.headers.all { words += "\(header.name): \(header.value)\n" }
+        var text = "\(request.method) \(request.url)\n"
+        for header in request.headers.all { text += "\(header.name): \(header.value)\n" }
         for header in request.options.headers + request.options.proxyConnectHeaders {
-            for value in header.values { words += "\(header.name): \(plain(value))\n" }
+            for value in header.values { text += "\(header.name): \(plain(value))\n" }
         }
         switch request.options.authorization {
         case .basic(_, let password?):
-            words += "Authorization: Basic \(Base64.standard.encode(Array("me:\(plain(password))".utf8)))\n"
-        case .credentials(let type, let secret?): words += "Authorization: \(type) \(plain(secret))\n"
-        case .oauth2(let tokens): words += "\(tokens)\n"
+            text += "Authorization: Basic \(Base64.standard.encode(Array("me:\(plain(password))".utf8)))\n"
+        case .credentials(let type, let secret?): text += "Authorization: \(type) \(plain(secret))\n"
+        case .oauth2(let tokens): text += "\(tokens)\n"
         default: break
         }
-        if case .url(let proxy, _) = request.options.proxy { words += "Via: \(proxy)\n" }
-        return words + String(decoding: request.body, as: UTF8.self)
+        if case .url(let proxy, _) = request.options.proxy { text += "Via: \(proxy)\n" }
+        return text + String(decoding: request.body, as: UTF8.self)
     }
 
     private static func plain(_ secret: HTTPClientOptions.Secret) -> String {
@@ -123,9 +123,9 @@ import Testing
                 .success(IncomingResponse(status: 400, body: Array(Self.echo(request).utf8)))
             }
             texts += try await Self.texts(configuration) { request in
-                let words = "lost after: \(Self.echo(request))"
+                let text = "lost after: \(Self.echo(request))"
                 return .failure(
-                    TransportFailure(.connection, operation: "Post", url: request.url, cause: words))
+                    TransportFailure(.connection, operation: "Post", url: request.url, cause: text))
             }
             if texts.count < 2 || texts.contains(where: { $0.contains("delivered") }) {
                 faults.append("\(entry.kind): did not fail")

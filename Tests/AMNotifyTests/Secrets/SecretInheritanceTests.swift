@@ -32,7 +32,7 @@ struct SecretInheritanceTests {
                 route: {receiver: r}
                 receivers: [{name: r, \(kind)_configs: [{\(entry)}]}]
                 """
-            let lines = try loader.load(Array(text.utf8), folder: "/").original.split(separator: "\n")
+            let lines = try loader.load(Array(text.utf8), directory: "/").original.split(separator: "\n")
                 .map { String($0.drop { " -".contains($0) }) }
             #expect(lines.filter(shown.contains) == [shown[own ?? global]], "\(text)")
         }

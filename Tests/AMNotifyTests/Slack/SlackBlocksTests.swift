@@ -33,10 +33,10 @@ import Testing
     private static func shapes(_ slack: Attempts) -> [String] {
         slack.sent.map { request in
             let body = StrictService.json(request)
-            let place = body["ts"] != nil ? "update" : body["thread_ts"] != nil ? "reply" : "post"
+            let placement = body["ts"] != nil ? "update" : body["thread_ts"] != nil ? "reply" : "post"
             let counts = ["blocks", "attachments"].map { key in body[key]?.array.map { "\($0.count)" } ?? "-"
             }
-            return "\(place) \(counts[0]) \(counts[1])"
+            return "\(placement) \(counts[0]) \(counts[1])"
         }
     }
 
@@ -111,12 +111,12 @@ import Testing
     }
 
     @Test func `a temporary failure causes no fallback`() async throws {
-        let answers: [Result<IncomingResponse, TransportFailure>] = [
+        let responses: [Result<IncomingResponse, TransportFailure>] = [
             .failure(TransportFailure(.timeout, "timeout")), Attempts.response(408), Attempts.response(429),
             Attempts.response(500), Attempts.response(200, #"{"ok":false,"error":"internal_error"}"#),
         ]
-        for answer in answers {
-            let slack = try Attempts("slack", "{\(Self.app), \(Self.blocks)}") { _ in answer }
+        for response in responses {
+            let slack = try Attempts("slack", "{\(Self.app), \(Self.blocks)}") { _ in response }
             for _ in 1...2 { #expect(await slack.attempt() != "delivered") }
             #expect(Self.shapes(slack) == ["post 1 0", "post 1 0"] && slack.failures == [])
         }

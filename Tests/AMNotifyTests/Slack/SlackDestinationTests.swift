@@ -16,7 +16,7 @@ import Testing
     }
 
     private static func destinations(_ source: [UInt8]) throws -> [UInt64?] {
-        try ConfigurationLoader(catalogue: .known, environment: environment).load(source, folder: "/")
+        try ConfigurationLoader(catalogue: .known, environment: environment).load(source, directory: "/")
             .settings.receivers[0].integrations.map(\.destination)
     }
 

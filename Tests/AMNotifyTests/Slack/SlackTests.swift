@@ -40,20 +40,20 @@ import Testing
     }
 
     @Test func `the URL of a webhook is never shown`() async throws {
-        let attempts = try Attempts("slack", Self.hook, answer: Attempts.refuses)
+        let attempts = try Attempts("slack", Self.hook, service: Attempts.refuses)
         let result = await attempts.attempt()
         let cause = "dial tcp 127.0.0.1:1: connect: connection refused"
         #expect(result == "retry, other: Post \"<redacted>\": \(cause)")
     }
 
     @Test func `a message is remembered only if Slack identifies it and it is to be updated`() async throws {
-        let place = "{\"ok\":true,\"ts\":\"1.2\",\"channel\":\"C1\"}"
+        let posted = "{\"ok\":true,\"ts\":\"1.2\",\"channel\":\"C1\"}"
         let kept = [
             LogEntry.ReceiverPair(key: "channelId", value: .text("C1")),
             LogEntry.ReceiverPair(key: "threadTs", value: .text("1.2")),
         ]
         let table: [(String, String, [LogEntry.ReceiverPair]?)] = [
-            (Self.updating, place, kept), (Self.updating, "{\"ok\":true}", nil), (Self.hook, place, nil),
+            (Self.updating, posted, kept), (Self.updating, "{\"ok\":true}", nil), (Self.hook, posted, nil),
         ]
         var faults: [String] = []
         for (entry, body, expected) in table {
@@ -61,7 +61,7 @@ import Testing
             let result = await attempts.attempt()
             if result != "delivered" || attempts.kept != expected { faults.append("\(body): \(result)") }
         }
-        let attempts = try Attempts("slack", Self.updating) { _ in Attempts.response(200, place) }
+        let attempts = try Attempts("slack", Self.updating) { _ in Attempts.response(200, posted) }
         _ = await attempts.attempt(kept: kept)
         let changed = attempts.sent.first
         #expect(faults == [] && changed?.url == "https://slack.com/api/chat.update")

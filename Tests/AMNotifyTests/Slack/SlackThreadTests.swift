@@ -34,15 +34,15 @@ import Testing
     }
 
     /// Where each request has put its message.
-    private static func places(_ attempts: Attempts) -> [String] {
+    private static func placements(_ attempts: Attempts) -> [String] {
         attempts.sent.map { request in
             let body = StrictService.json(request)
-            let words = [
+            let parts = [
                 body["channel"]?.string, body["thread_ts"]?.string.map { "reply to \($0)" },
                 body["ts"]?.string.map { "update of \($0)" },
                 body["reply_broadcast"]?.bool == true ? "in channel" : nil,
             ]
-            return words.compactMap(\.self).joined(separator: " ")
+            return parts.compactMap(\.self).joined(separator: " ")
         }
     }
 
@@ -56,13 +56,13 @@ import Testing
     private static func load(file: String) throws -> Configuration<any Integration> {
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         return try ConfigurationLoader(catalogue: .known, environment: environment)
-            .load(Array(file.utf8), folder: "/")
+            .load(Array(file.utf8), directory: "/")
     }
 
     @Test func `the first message is posted in the channel and kept`() async throws {
         let slack = try Self.slack()
         #expect(await slack.attempt() == "delivered")
-        #expect(Self.places(slack) == ["#a"] && slack.kept == Self.values("2.2"))
+        #expect(Self.placements(slack) == ["#a"] && slack.kept == Self.values("2.2"))
     }
 
     @Test(arguments: NotifyReason.examples)
@@ -72,11 +72,11 @@ import Testing
         ]
         let plain = try Self.slack()
         #expect(await plain.attempt(kept: Self.first, reason: reason) == "delivered")
-        #expect(Self.places(plain) == ["C1 reply to 1.1" + (quiet.contains(reason) ? "" : " in channel")])
+        #expect(Self.placements(plain) == ["C1 reply to 1.1" + (quiet.contains(reason) ? "" : " in channel")])
         #expect(plain.kept == (reason == .allAlertsResolved ? [] : nil))
         let slack = try Self.slack(Self.button)
         #expect(await slack.attempt(kept: Self.first, reason: reason) == "delivered")
-        #expect(Self.places(slack) == [quiet.contains(reason) ? "C1 reply to 1.1" : "#a"])
+        #expect(Self.placements(slack) == [quiet.contains(reason) ? "C1 reply to 1.1" : "#a"])
         #expect(
             slack.kept
                 == (reason == .allAlertsResolved ? [] : quiet.contains(reason) ? nil : Self.values("2.2")))
@@ -85,26 +85,26 @@ import Testing
     @Test func `a reply that Slack posts in the channel is the new first message`() async throws {
         let slack = try Self.slack(reply: Self.unthreaded)
         #expect(await slack.attempt(kept: Self.first, reason: .repeatIntervalElapsed) == "delivered")
-        #expect(Self.places(slack) == ["C1 reply to 1.1"] && slack.kept == Self.values("2.2"))
+        #expect(Self.placements(slack) == ["C1 reply to 1.1"] && slack.kept == Self.values("2.2"))
     }
 
     @Test(arguments: ["cannot_reply_to_message", "restricted_action_thread_locked", "channel_not_found"])
     func `a reply that is refused is posted as the new first message`(error: String) async throws {
         let slack = try Self.slack(reply: Self.rejection(error))
         #expect(await slack.attempt(kept: Self.first, reason: .repeatIntervalElapsed) == "delivered")
-        #expect(Self.places(slack) == ["C1 reply to 1.1", "#a"] && slack.kept == Self.values("2.2"))
+        #expect(Self.placements(slack) == ["C1 reply to 1.1", "#a"] && slack.kept == Self.values("2.2"))
     }
 
     @Test func `a reply that fails for a moment is tried again as a reply`() async throws {
         let slack = try Self.slack(reply: Self.rejection("internal_error"))
         #expect(await slack.attempt(kept: Self.first, reason: .repeatIntervalElapsed).hasPrefix("retry"))
-        #expect(Self.places(slack) == ["C1 reply to 1.1"])
+        #expect(Self.placements(slack) == ["C1 reply to 1.1"])
     }
 
     @Test func `another channel gets a thread of its own`() async throws {
         let slack = try Self.slack()
         _ = await slack.attempt(kept: Self.values("1.1", channel: "#former"), reason: .repeatIntervalElapsed)
-        #expect(Self.places(slack) == ["#a"] && slack.kept == Self.values("2.2"))
+        #expect(Self.placements(slack) == ["#a"] && slack.kept == Self.values("2.2"))
     }
 
     @Test(arguments: [
@@ -113,10 +113,10 @@ import Testing
     func `the update comes first, so that a retry repeats no reply`(reason: NotifyReason) async throws {
         let busy = try Self.slack(Self.updating, update: Self.rejection("ratelimited"))
         #expect(await busy.attempt(kept: Self.first, reason: reason).hasPrefix("retry, rateLimited"))
-        #expect(Self.places(busy) == ["C1 update of 1.1"])
+        #expect(Self.placements(busy) == ["C1 update of 1.1"])
         let slack = try Self.slack(Self.updating)
         #expect(await slack.attempt(kept: Self.first, reason: reason) == "delivered")
-        #expect(Self.places(slack) == ["C1 update of 1.1", "C1 reply to 1.1"])
+        #expect(Self.placements(slack) == ["C1 update of 1.1", "C1 reply to 1.1"])
         let attachments = slack.sent.map { StrictService.json($0)["attachments"] }
         #expect(attachments[0] != nil && attachments[0] == attachments[1])
     }
@@ -127,14 +127,14 @@ import Testing
     {
         let slack = try Self.slack(Self.updating, update: Self.rejection(error))
         #expect(await slack.attempt(kept: Self.first, reason: .allAlertsResolved) == "delivered")
-        #expect(Self.places(slack) == ["C1 update of 1.1", "#a"] && slack.kept == [])
+        #expect(Self.placements(slack) == ["C1 update of 1.1", "#a"] && slack.kept == [])
     }
 
     @Test func `a new first message is copied to its thread, and the previous one points to it`() async throws
     {
         let slack = try Self.slack(Self.updating + Self.button)
         #expect(await slack.attempt(kept: Self.first, reason: .newAlertsAdded) == "delivered")
-        #expect(Self.places(slack) == ["#a", "C1 reply to 2.2", "C1 update of 1.1"])
+        #expect(Self.placements(slack) == ["#a", "C1 reply to 2.2", "C1 update of 1.1"])
         let bodies = slack.sent.map(StrictService.json)
         #expect(bodies[0]["attachments"] == bodies[1]["attachments"] && slack.kept == Self.values("2.2"))
         #expect(bodies[2]["text"]?.string == "Disk continues in a newer message.")
@@ -151,7 +151,7 @@ import Testing
         #expect(await busy.attempt(kept: Self.first, reason: .newAlertsAdded) == "delivered")
         let slack = try Self.slack(Self.updating)
         #expect(await slack.attempt(kept: busy.kept ?? [], reason: .allAlertsResolved) == "delivered")
-        #expect(Self.places(slack) == ["C1 update of 2.2", "C1 update of 1.1", "C1 reply to 2.2"])
+        #expect(Self.placements(slack) == ["C1 update of 2.2", "C1 update of 1.1", "C1 reply to 2.2"])
         #expect(slack.sent.map { $0.text.contains("status 502") } == [false, false, true])
     }
 
@@ -197,7 +197,7 @@ import Testing
             "{app_token: t, update_message: true}", usual,
         ]
         let keys = try Self.load(entries.joined(separator: ",\n ")).ownKeys
-        #expect(keys.map(\.place.line) == [4])
+        #expect(keys.map(\.location.line) == [4])
         #expect(keys.first?.reason.hasPrefix("update_message can only be used with bot tokens") == true)
     }
 

@@ -8,7 +8,7 @@ import Synchronization
 /// One integration, built from the text of a configuration, and a service whose responses the test defines.
 final class Attempts: Sendable {
     /// The service's response to a request.
-    typealias Answer = @Sendable (OutgoingRequest) -> Result<IncomingResponse, TransportFailure>
+    typealias Service = @Sendable (OutgoingRequest) -> Result<IncomingResponse, TransportFailure>
 
     private struct State {
         var sent: [OutgoingRequest] = []
@@ -24,20 +24,20 @@ final class Attempts: Sendable {
     private let files: [String: String]
     private let variables: [String: String]
     private let state = Mutex(State())
-    private let answer: Answer
+    private let service: Service
 
     /// - Parameters:
     ///   - kind: The name of the integration.
     ///   - entry: The entry of `KIND_configs`, as YAML on one line.
     init(
         _ kind: String, _ entry: String, files: [String: String] = [:], variables: [String: String] = [:],
-        answer: @escaping Answer = { _ in .success(IncomingResponse(status: 200)) }
+        service: @escaping Service = { _ in .success(IncomingResponse(status: 200)) }
     ) throws {
         let loader = ConfigurationLoader(
             catalogue: .known,
             environment: DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil }))
         let text = "{route: {receiver: a}, receivers: [{name: a, \(kind)_configs: [\(entry)]}]}"
-        let configuration = try loader.load(Array(text.utf8), folder: "/")
+        let configuration = try loader.load(Array(text.utf8), directory: "/")
         let access = FileAccess(
             read: { (path) throws(FileAccess.Failure) in
                 throw FileAccess.Failure("open \(path): no such file or directory")
@@ -47,7 +47,7 @@ final class Attempts: Sendable {
         self.kind = kind
         self.files = files
         self.variables = variables
-        self.answer = answer
+        self.service = service
     }
 
     /// The requests so far.
@@ -87,7 +87,7 @@ final class Attempts: Sendable {
         var context = IntegrationContext(
             http: { [self] request in
                 state.withLock { $0.sent.append(request) }
-                return answer(request)
+                return service(request)
             },
             readFile: { [self] path in
                 files[path].map { .success(Array($0.utf8)) }

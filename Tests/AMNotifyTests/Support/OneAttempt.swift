@@ -35,7 +35,7 @@ struct OneAttempt {
                 }
                 return Array(text.utf8)
             }, glob: { (_) throws(FileAccess.Failure) in [] })
-        let configuration = try loader.load(Array(text.utf8), folder: "/")
+        let configuration = try loader.load(Array(text.utf8), directory: "/")
         let ready = try configuration.receivers[0].build(IntegrationResources(files: access))
         let requests = Mutex<[OutgoingRequest]>([])
         let lines = Mutex<[LogLine]>([])
@@ -75,7 +75,7 @@ struct OneAttempt {
     }
 
     /// A service that gives the same response to every request.
-    static func answering(_ status: Int, _ body: String = "") -> Service {
+    static func responding(_ status: Int, _ body: String = "") -> Service {
         { _ in .success(IncomingResponse(status: status, body: Array(body.utf8))) }
     }
 }

@@ -61,7 +61,7 @@ struct SampleEntry: Sendable, CustomStringConvertible {
     func load() throws -> Configuration<any Integration> {
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         return try ConfigurationLoader(catalogue: .known, environment: environment)
-            .load(Array(description.utf8), folder: "/")
+            .load(Array(description.utf8), directory: "/")
     }
 
     /// A configuration whose only receiver has this entry.

@@ -8,13 +8,13 @@ enum StrictService {
     typealias Rule = @Sendable (OutgoingRequest) -> String?
 
     /// The responses of an integration's service: 400 with the reason if it rejects a request.
-    static func answers(to kind: String) -> Attempts.Answer {
+    static func service(to kind: String) -> Attempts.Service {
         let rule = rules[kind] ?? { _ in nil }
         let success = kind == "rocketchat" ? #"{"success":true}"# : kind == "telegram" ? #"{"ok":true}"# : ""
         return { request in
             if let reason = rule(request) { return Attempts.response(400, reason) }
             if kind == "slack" { return Attempts.response(200, "ok") }
-            if kind == "jira" { return Attempts.response(200, jiraAnswer(request)) }
+            if kind == "jira" { return Attempts.response(200, jiraResponse(request)) }
             if kind == "wechat" { return Attempts.response(200, #"{"access_token":"t","errcode":0}"#) }
             return Attempts.response(200, success)
         }
@@ -153,8 +153,8 @@ enum StrictService {
         let isV2 = json(request)["parse_mode"]?.string == "MarkdownV2"
         let bare = (text ?? "").replacing("\\\\", with: "").split(
             separator: "\\", omittingEmptySubsequences: false)
-        let reserved = bare.enumerated().contains { place, part in
-            part.dropFirst(place > 0 ? 1 : 0).contains { "[]()~`>#+-=|{}.!".contains($0) }
+        let reserved = bare.enumerated().contains { index, part in
+            part.dropFirst(index > 0 ? 1 : 0).contains { "[]()~`>#+-=|{}.!".contains($0) }
         }
         let isHTML = json(request)["parse_mode"]?.string == "HTML"
         return first([
@@ -210,7 +210,7 @@ enum StrictService {
         ])
     }
 
-    private static func jiraAnswer(_ request: OutgoingRequest) -> String {
+    private static func jiraResponse(_ request: OutgoingRequest) -> String {
         request.url.hasSuffix("/search") ? #"{"issues":[]}"# : #"{"id":"1","key":"P-1"}"#
     }
 }

@@ -11,8 +11,8 @@ import Testing
         "{api_url: 'http://h', bot_token: t, chat_id: -5\(more)}"
     }
 
-    private static func rejection(_ words: String, _ more: String = "") -> String {
-        #"{"ok":false,"error_code":400,"description":"Bad Request: \#(words)"\#(more)}"#
+    private static func rejection(_ description: String, _ more: String = "") -> String {
+        #"{"ok":false,"error_code":400,"description":"Bad Request: \#(description)"\#(more)}"#
     }
 
     private static func field(_ request: OutgoingRequest, _ key: String) -> String? {
@@ -20,7 +20,7 @@ import Testing
     }
 
     @Test func `markup that cannot be read is left out`() async throws {
-        let answer: Attempts.Answer = { request in
+        let service: Attempts.Service = { request in
             Self.field(request, "parse_mode") == nil
                 ? Attempts.response(200, #"{"ok":true,"result":{}}"#)
                 : Attempts.response(400, Self.rejection("can't parse entities: Unsupported start tag"))
@@ -30,7 +30,7 @@ import Testing
             (#", parse_mode: MarkdownV2, message: '*Disk* a\_b\.'"#, "*Disk* a_b."),
         ]
         for (more, text) in table {
-            let attempts = try Attempts("telegram", Self.entry(more), answer: answer)
+            let attempts = try Attempts("telegram", Self.entry(more), service: service)
             #expect(await attempts.attempt() == "delivered")
             #expect(attempts.sent.count == 2 && Self.field(attempts.sent[1], "text") == text)
         }
@@ -65,11 +65,12 @@ import Testing
         }
         for more in ["", ", parse_mode: ''", ", parse_mode: MarkdownV2"] {
             let attempts = try Attempts(
-                "telegram", Self.entry(more), answer: StrictService.answers(to: "telegram"))
+                "telegram", Self.entry(more), service: StrictService.service(to: "telegram"))
             let result = await attempts.attempt(alerts)
             let text = Self.field(try #require(attempts.sent.first), "text") ?? ""
-            let words = ["alertname", "host", "more alerts are not shown"]
-            #expect(result == "delivered" && words.allSatisfy(text.contains), "\(result) \(text.prefix(500))")
+            let expected = ["alertname", "host", "more alerts are not shown"]
+            #expect(
+                result == "delivered" && expected.allSatisfy(text.contains), "\(result) \(text.prefix(500))")
             #expect(text.unicodeScalars.count > 2_000 && !text.contains("…"), "\(text.suffix(200))")
         }
     }
@@ -89,7 +90,7 @@ import Testing
     @Test(arguments: [20, 60])
     func `long links limit the number of alerts`(_ count: Int) async throws {
         let attempts = try Attempts(
-            "telegram", Self.entry(Self.linking), answer: StrictService.answers(to: "telegram"))
+            "telegram", Self.entry(Self.linking), service: StrictService.service(to: "telegram"))
         _ = await attempts.attempt(Self.alerts(count, link: String(repeating: "q", count: 700)))
         let sent = try #require(attempts.sent.first)
         #expect(Self.field(sent, "parse_mode") == "HTML")
@@ -100,19 +101,19 @@ import Testing
 
     @Test func `if one link is too long, all alerts are listed without links`() async throws {
         let attempts = try Attempts(
-            "telegram", Self.entry(Self.linking), answer: StrictService.answers(to: "telegram"))
+            "telegram", Self.entry(Self.linking), service: StrictService.service(to: "telegram"))
         _ = await attempts.attempt(Self.alerts(2, link: String(repeating: "q", count: 12_000)))
         #expect(attempts.sent.map { Self.field($0, "text") } == ["graph pod-0 graph pod-1 "])
     }
 
     @Test(arguments: ["ENTITIES_TOO_LONG", "Text is too long", "message is too long"], ["HTML", "Markdown"])
-    func `a message whose size is refused is sent without markup`(_ words: String, _ mode: String)
+    func `a message whose size is refused is sent without markup`(_ description: String, _ mode: String)
         async throws
     {
         let attempts = try Attempts("telegram", Self.entry(", parse_mode: \(mode)")) { request in
             Self.field(request, "parse_mode") == nil
                 ? Attempts.response(200, #"{"ok":true,"result":{}}"#)
-                : Attempts.response(400, Self.rejection(words))
+                : Attempts.response(400, Self.rejection(description))
         }
         #expect(await attempts.attempt() == "delivered")
     }
@@ -121,7 +122,7 @@ import Testing
         let long = Attempts.alert(annotations: ["summary": "<" + String(repeating: "x", count: 9_000)])
         let attempts = try Attempts(
             "telegram", Self.entry(", message: '<b>{{ .CommonAnnotations.summary }}</b>'"),
-            answer: StrictService.answers(to: "telegram"))
+            service: StrictService.service(to: "telegram"))
         let result = await attempts.attempt([long])
         let sent = try #require(attempts.sent.first)
         #expect(result == "delivered" && Self.field(sent, "parse_mode") == nil)

@@ -34,7 +34,7 @@ struct AnnotationURLTests {
         ("wechat", "api_secret: s, corp_id: c, message_type: markdown"),
     ])
     func `Markdown is escaped around a URL, and not within it`(kind: String, entry: String) async throws {
-        let attempts = try Attempts(kind, "{\(entry)}", answer: StrictService.answers(to: kind))
+        let attempts = try Attempts(kind, "{\(entry)}", service: StrictService.service(to: kind))
         for url in try SampleURLs.all() {
             #expect(await attempts.attempt([Self.alert(url)]) == "delivered")
             let sent = Self.texts(in: StrictService.json(try #require(attempts.sent.last))).joined()

@@ -20,7 +20,7 @@ struct CompilingOnceTests {
             + names.enumerated().map { "- {name: \($1), \(entry($0))}\n" }.joined()
         let environment = DecodingEnvironment(dialect: .fallback, zones: zones)
         let configuration = try ConfigurationLoader(catalogue: .known, environment: environment)
-            .load(Array(source.utf8), folder: ".")
+            .load(Array(source.utf8), directory: ".")
         let cache = TemplateCache(try TemplateLoading(zones: zones).load([], files: files))
         #expect(TemplateCheck(cache).faults(of: configuration).isEmpty)
         _ = try LoadedConfiguration(

@@ -24,9 +24,9 @@ struct ManualPageMessageTests {
     private static func message(_ kind: String, _ entry: String, _ alerts: [NotifiedAlert]) async throws
         -> String
     {
-        let accepted: Attempts.Answer = { _ in Attempts.response(200, #"{"id":"1"}"#) }
-        let answer = kind == "ntfy" ? accepted : StrictService.answers(to: kind)
-        let attempts = try Attempts(kind, "{\(entry)}", answer: answer)
+        let accepted: Attempts.Service = { _ in Attempts.response(200, #"{"id":"1"}"#) }
+        let service = kind == "ntfy" ? accepted : StrictService.service(to: kind)
+        let attempts = try Attempts(kind, "{\(entry)}", service: service)
         #expect(await attempts.attempt(alerts) == "delivered")
         return texts(in: StrictService.json(try #require(attempts.sent.last))).joined(separator: "\n")
     }

@@ -61,8 +61,8 @@ import Testing
             "Disk &lt;full&gt;</div>", "At h1.", #"href="https://am/ack/t""#, #"href="https://r/1""#,
             "Labels",
         ]
-        let places = try parts.map { try #require(page.firstRange(of: $0), "\($0)").lowerBound }
-        #expect(places == places.sorted())
+        let positions = try parts.map { try #require(page.firstRange(of: $0), "\($0)").lowerBound }
+        #expect(positions == positions.sorted())
         #expect(page.contains("All 7 are listed below.") == (count == 7))
     }
 

@@ -46,9 +46,9 @@ import Testing
     }
 
     @Test func `labels that use the next one twice take only a few steps`() throws {
-        let labels = (0...40).map { place in
-            let next = "routeLabels \"l\(place + 1)\""
-            return Label("l\(place)", place == 40 ? "end" : "{{ $x := \(next) }}{{ \(next) }}")
+        let labels = (0...40).map { index in
+            let next = "routeLabels \"l\(index + 1)\""
+            return Label("l\(index)", index == 40 ? "end" : "{{ $x := \(next) }}{{ \(next) }}")
         }
         let set = try TemplateLoading(zones: ZoneDatabase { _ in nil }).load(
             [], files: FileAccess(read: { _ in [] }, glob: { _ in [] }))

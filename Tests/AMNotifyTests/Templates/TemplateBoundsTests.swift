@@ -76,8 +76,8 @@ import Testing
                 let isRight = text.count > Self.limit && text.count <= Self.limit + Self.slack
                 return isRight ? nil : "\(name): \(text.count) bytes"
             } catch {
-                let words = "exceeded maximum text size (\(Self.limit) bytes)"
-                return error.message == words ? nil : "\(name): \(error.message)"
+                let expected = "exceeded maximum text size (\(Self.limit) bytes)"
+                return error.message == expected ? nil : "\(name): \(error.message)"
             }
         }
         #expect(faults == [])

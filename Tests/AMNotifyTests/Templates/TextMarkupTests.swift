@@ -95,7 +95,7 @@ import Testing
             let labels: LabelSet = ["alertname": "Disk", "instance": "plain1", "job": trap]
             for text in ["", ", \(field): '{{ .Mistake }}'"] {
                 let attempts = try Attempts(
-                    kind, "{\(entry)\(text)}", answer: StrictService.answers(to: kind))
+                    kind, "{\(entry)\(text)}", service: StrictService.service(to: kind))
                 let result = await attempts.attempt([Attempts.alert(labels)], group: labels)
                 var sent = attempts.sent.last?.text ?? ""
                 for (json, plain) in [("\\u003c", "<"), ("\\u003e", ">"), (#"\\"#, #"\"#)] {

@@ -158,13 +158,13 @@ struct DistinctTextTests {
 
     /// What a message says between the word for a change and the word for another state.
     private static func part(of text: String, about reason: NotifyReason) -> Substring {
-        let words: [NotifyReason: String] = [
+        let headings: [NotifyReason: String] = [
             .someAlertsResolved: "Resolved:", .silenced: "Silenced:", .acknowledged: "Acknowledged:",
         ]
         let marked = text.replacing("1 new alert", with: "New:")
-        guard let start = marked.firstRange(of: words[reason] ?? "New:") else { return "" }
+        guard let start = marked.firstRange(of: headings[reason] ?? "New:") else { return "" }
         let rest = marked[start.upperBound...]
-        let ends = (["Still ", "Also "] + words.values).compactMap { rest.firstRange(of: $0)?.lowerBound }
+        let ends = (["Still ", "Also "] + headings.values).compactMap { rest.firstRange(of: $0)?.lowerBound }
         return rest[..<(ends.min() ?? rest.endIndex)]
     }
 }

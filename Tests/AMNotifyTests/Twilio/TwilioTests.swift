@@ -15,7 +15,7 @@ struct TwilioAttempt {
     let request: OutgoingRequest
 
     init(
-        _ keys: String = "", answer: (Int, String) = (201, #"{"sid":"CA1"}"#),
+        _ keys: String = "", response: (Int, String) = (201, #"{"sid":"CA1"}"#),
         summary: String = "Disk is full.",
         change: (inout Notification) -> Void = { _ in }
     ) async throws {
@@ -31,7 +31,7 @@ struct TwilioAttempt {
         (notification.ackToken, notification.ackURL) = ("TOKEN", "http://am/ack/TOKEN")
         change(&notification)
         let requests = Mutex<[OutgoingRequest]>([])
-        var context = Self.context(answer)
+        var context = Self.context(response)
         context.http = { [http = context.http] request in
             requests.withLock { $0.append(request) }
             return await http(request)
@@ -40,9 +40,9 @@ struct TwilioAttempt {
         request = try #require(requests.withLock { $0.first })
     }
 
-    static func context(_ answer: (Int, String)) -> IntegrationContext {
+    static func context(_ response: (Int, String)) -> IntegrationContext {
         var context = IntegrationContext(
-            http: { _ in .success(IncomingResponse(status: answer.0, body: Array(answer.1.utf8))) },
+            http: { _ in .success(IncomingResponse(status: response.0, body: Array(response.1.utf8))) },
             readFile: { _ in .success([]) }, externalURL: "http://am", userAgent: "AM/1",
             millisecondsLeft: { _ in 9_000 })
         context.ackBaseURL = "https://ack"
@@ -314,7 +314,7 @@ struct TwilioTests {
         async throws
     {
         guard
-            case .failed(let text, let retry, let reason) = try await Sent(answer: (status, body)).ending
+            case .failed(let text, let retry, let reason) = try await Sent(response: (status, body)).ending
                 .result
         else { return #expect(Bool(false), "it was delivered") }
         #expect("\(retry ? "retry" : "failed") \(reason)" == verdict)
@@ -335,9 +335,9 @@ struct TwilioTests {
             (500, #"{"status":"failed"}"#, .unknown(#"unexpected status code 500: {"status":"failed"}"#)),
             (200, "{}", .unknown("status code 200 without a confirmation from Twilio: {}")),
         ]
-        func add(_ words: String, _ status: (String) -> MessageStatus) {
-            for word in words.split(separator: " ").map(String.init) {
-                table.append((200, #"{"status":"\#(word)","error_code":null}"#, status(word)))
+        func add(_ names: String, _ status: (String) -> MessageStatus) {
+            for name in names.split(separator: " ").map(String.init) {
+                table.append((200, #"{"status":"\#(name)","error_code":null}"#, status(name)))
             }
         }
         add("accepted queued sending sent ringing in-progress partially_delivered", MessageStatus.pending)
@@ -350,12 +350,12 @@ struct TwilioTests {
     }
 
     /// Returns the seconds at which it asks, and its result.
-    private static func inquire(taking seconds: Int64 = 0, _ answers: [MessageStatus]) -> (
+    private static func inquire(taking seconds: Int64 = 0, _ statuses: [MessageStatus]) -> (
         [Int64], MessageStatus
     ) {
         var (inquiry, times) = (StatusInquiry(acceptedAt: SteadyTime(nanoseconds: 0)), [Int64]())
         while let due = inquiry.nextAt {
-            inquiry.take(answers[min(times.count, answers.count - 1)], at: due + .seconds(seconds))
+            inquiry.take(statuses[min(times.count, statuses.count - 1)], at: due + .seconds(seconds))
             times.append(due.nanoseconds / 1_000_000_000)
         }
         return (times, inquiry.status)
@@ -391,7 +391,7 @@ struct TwilioTests {
             "global: {\(global)}\nroute: {receiver: r}\nreceivers: [{name: r, twilio_configs: [\(entries)]}]"
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         return try ConfigurationLoader(catalogue: .known, environment: environment).load(
-            Array(text.utf8), folder: "/")
+            Array(text.utf8), directory: "/")
     }
 
     @Test
@@ -416,7 +416,7 @@ struct TwilioTests {
         let shown = try Self.load("{\(Sent.account), to: '+12125550101'}").original
         #expect(shown.contains("***0101") && !shown.contains("212555"))
         let rejection = #"{"code":21211,"message":"Invalid 'To' Phone Number: +12125550101"}"#
-        let result = "\(try await Sent(answer: (400, rejection)).ending.result)"
+        let result = "\(try await Sent(response: (400, rejection)).ending.result)"
         #expect(result.contains("21211") && result.contains("***0101") && !result.contains("212555"))
     }
 

@@ -36,7 +36,7 @@ import Testing
         ]
         var faults: [String] = []
         for (entry, expected) in table {
-            let result = await (try Attempts("victorops", entry, answer: Attempts.refuses)).attempt()
+            let result = await (try Attempts("victorops", entry, service: Attempts.refuses)).attempt()
             if result != expected { faults.append(result) }
         }
         #expect(faults == [])

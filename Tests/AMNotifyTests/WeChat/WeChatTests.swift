@@ -8,14 +8,14 @@ import Testing
     private static let entry = "{corp_id: '{{ \"c\" }}', api_secret: s, api_url: 'http://h/?x=1'}"
 
     /// A service that issues a token, and responds to messages with a string.
-    private static func service(_ answer: String, token: String = "{\"access_token\":\"T\"}")
-        -> Attempts.Answer
+    private static func service(_ body: String, token: String = "{\"access_token\":\"T\"}")
+        -> Attempts.Service
     {
-        { request in Attempts.response(200, request.url.contains("gettoken") ? token : answer) }
+        { request in Attempts.response(200, request.url.contains("gettoken") ? token : body) }
     }
 
     @Test func `a token is used for two hours, and replaced when WeChat calls it expired`() async throws {
-        let good = try Attempts("wechat", Self.entry, answer: Self.service("{\"errcode\":0}"))
+        let good = try Attempts("wechat", Self.entry, service: Self.service("{\"errcode\":0}"))
         var results = [await good.attempt(), await good.attempt()]
         good.wait(.hours(2))
         results.append(await good.attempt())
@@ -23,7 +23,7 @@ import Testing
         results.append(await good.attempt())
         let methods = good.sent.map(\.method)
         let expired = try Attempts(
-            "wechat", Self.entry, answer: Self.service("{\"errcode\":42001,\"errmsg\":\"old\"}"))
+            "wechat", Self.entry, service: Self.service("{\"errcode\":42001,\"errmsg\":\"old\"}"))
         let failures = [await expired.attempt(), await expired.attempt()]
         #expect(results == ["delivered", "delivered", "delivered", "delivered"])
         #expect(methods == ["GET", "POST", "POST", "POST", "GET", "POST"])
@@ -32,11 +32,11 @@ import Testing
 
     @Test func `an invalid token is replaced, and a busy system is retried`() async throws {
         let invalid = try Attempts(
-            "wechat", Self.entry, answer: Self.service("{\"errcode\":40014,\"errmsg\":\"bad\"}"))
+            "wechat", Self.entry, service: Self.service("{\"errcode\":40014,\"errmsg\":\"bad\"}"))
         let busy = try Attempts(
-            "wechat", Self.entry, answer: Self.service("{\"errcode\":-1,\"errmsg\":\"busy\"}"))
+            "wechat", Self.entry, service: Self.service("{\"errcode\":-1,\"errmsg\":\"busy\"}"))
         let busyToken = try Attempts(
-            "wechat", Self.entry, answer: Self.service("", token: "{\"errcode\":-1,\"errmsg\":\"busy\"}"))
+            "wechat", Self.entry, service: Self.service("", token: "{\"errcode\":-1,\"errmsg\":\"busy\"}"))
         var results: [String] = []
         for attempts in [invalid, busy, busyToken] {
             for _ in 0..<2 { results.append(await attempts.attempt()) }
@@ -53,14 +53,14 @@ import Testing
         let message = String(repeating: "磁盘", count: 400)
         let attempts = try Attempts(
             "wechat", "{corp_id: c, api_secret: s, message_type: \(type), message: \(message)}",
-            answer: Self.service("{}"))
+            service: Self.service("{}"))
         _ = await attempts.attempt()
         let sent = StrictService.json(try #require(attempts.sent.last))[type]?["content"]?.string
         #expect(sent == String(message.prefix(681)) + "…")
     }
 
     @Test func `the query of the URL is used only for the message`() async throws {
-        let attempts = try Attempts("wechat", Self.entry, answer: Self.service("{}"))
+        let attempts = try Attempts("wechat", Self.entry, service: Self.service("{}"))
         let result = await attempts.attempt()
         let urls = attempts.sent.map(\.url)
         #expect(
@@ -72,7 +72,7 @@ import Testing
 
     @Test func `failures say whether a retry makes sense, and show no URL`() async throws {
         let refused = "Get \"<redacted>\": dial tcp 127.0.0.1:1: connect: connection refused"
-        let table: [(String, Attempts.Answer)] = [
+        let table: [(String, Attempts.Service)] = [
             ("retry, other: \(refused)", Attempts.refuses),
             (
                 "failed, other: invalid APISecret for CorpID: {{ \"c\" }}",
@@ -91,8 +91,8 @@ import Testing
             ),
         ]
         var faults: [String] = []
-        for (expected, answer) in table {
-            let result = await (try Attempts("wechat", Self.entry, answer: answer)).attempt()
+        for (expected, service) in table {
+            let result = await (try Attempts("wechat", Self.entry, service: service)).attempt()
             if result != expected { faults.append(result) }
         }
         #expect(faults == [])

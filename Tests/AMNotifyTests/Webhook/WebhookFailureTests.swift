@@ -26,11 +26,11 @@ import Testing
     private static func attempt(
         _ address: Webhook.Address = .url(resources.text("http://h/secret")), timeout: GoDuration = .zero,
         file: Result<[UInt8], TextFailure> = .failure(TextFailure("open /u: no such file or directory")),
-        _ answer: @escaping @Sendable (OutgoingRequest) -> Result<IncomingResponse, TransportFailure>
+        _ service: @escaping @Sendable (OutgoingRequest) -> Result<IncomingResponse, TransportFailure>
     ) async -> String {
         let webhook = Webhook(address: address, maxAlerts: 0, timeout: timeout, client: HTTPClientOptions())
         let context = IntegrationContext(
-            http: { answer($0) }, readFile: { _ in file }, externalURL: "http://am", userAgent: "AM/1",
+            http: { service($0) }, readFile: { _ in file }, externalURL: "http://am", userAgent: "AM/1",
             millisecondsLeft: { _ in 9_000 })
         return await DeliveryAttempt.make(notification, by: webhook, over: context).summary
     }

@@ -78,7 +78,7 @@ import Testing
         (#"{"code":7}"#, ""),
     ])
     func `a refusal inside a 200 is a success, with one warning`(body: String, warning: String) async throws {
-        let hook = try MockChat("webhook", answer: (200, body))
+        let hook = try MockChat("webhook", response: (200, body))
         for _ in 1...2 { #expect(await hook.attempt() == "delivered") }
         #expect(hook.logged.map { $0.contains(warning) } == (warning.isEmpty ? [] : [true]))
     }
@@ -86,9 +86,9 @@ import Testing
     @Test func `a body without the pattern fails, and is cut after its secrets are hidden`() async throws {
         let keys = #"success_pattern: '"errcode":\s*0\b', signing_secret: whsec_MARKMARKMARK"#
         #expect(
-            try await MockChat("webhook", keys, answer: (200, #"{"errcode": 0}"#)).attempt() == "delivered")
+            try await MockChat("webhook", keys, response: (200, #"{"errcode": 0}"#)).attempt() == "delivered")
         let start = String(repeating: "x", count: 190)
-        let outcome = try await MockChat("webhook", keys, answer: (200, start + "MARKMARKMARK" + start))
+        let outcome = try await MockChat("webhook", keys, response: (200, start + "MARKMARKMARK" + start))
             .attempt()
         #expect(outcome.hasPrefix("failed other: the response with status code 200 does not match"))
         #expect(outcome.hasSuffix(": \(start)<secret>x…"))

@@ -74,7 +74,7 @@ struct AccessScene {
     mutating func ask(_ person: Person, _ method: String, _ target: String, _ json: String? = nil)
         -> HTTPResponse
     {
-        server.answer(Self.request(person, method, target, json))
+        server.respond(Self.request(person, method, target, json))
     }
 
     /// Posts a silence that begins now.

@@ -153,7 +153,8 @@ struct RouteAccessTests {
     }
 
     @Test(arguments: ["null", "https://ntfy.example.org"], [AccessScene.rules, nil])
-    func `a page of any origin may press a link and read the answer`(origin: String, rules: String?) throws {
+    func `a page of any origin may press a link and read the response`(origin: String, rules: String?) throws
+    {
         var scene = try AccessScene(rules: rules)
         let person = Person().with("Origin", origin).with("Sec-Fetch-Site", "cross-site")
         let responses = [
@@ -179,8 +180,8 @@ struct RouteAccessTests {
             (.proxied("guest", "db|web, sales"), #"the groups are \"db|web\", \"sales\""#),
             (Person.proxied("guest", "db").with("X-Groups", "x"), "from the last of 2 headers"),
         ] {
-            let answer = text(scene.ask(person, "GET", "/metrics"))
-            #expect(answer.contains(seen), "\(answer)")
+            let response = text(scene.ask(person, "GET", "/metrics"))
+            #expect(response.contains(seen), "\(response)")
         }
     }
 

@@ -167,12 +167,12 @@ import Testing
     @Test func `a read-only server refuses changes of silences and nothing else`() throws {
         var server = try TestServer("--web.read-only")
         let expire = HTTPRequest("DELETE", "/api/v2/silence/0fe17737-81ec-487d-92c0-77a077b71815")
-        for response in [server.silence("A"), server.answer(expire)] {
+        for response in [server.silence("A"), server.respond(expire)] {
             #expect(response.status == 403 && text(response).contains("--web.read-only"))
         }
         server.fire("A")
         #expect(server.call("routes/test", #"{"labels":{}}"#).status == 200)
-        #expect(server.answer(HTTPRequest("POST", "/-/reload")).status == 200)
+        #expect(server.respond(HTTPRequest("POST", "/-/reload")).status == 200)
         #expect(try server.json("bootstrap").shown("readOnly") == "true")
     }
 
@@ -181,7 +181,7 @@ import Testing
         var server = try TestServer("--web.user-header=" + header)
         let headers = [("X-User", "client"), ("X-User", "on-call")]
         server.silence("A", headers: headers)
-        let bootstrap = server.answer(HTTPRequest("GET", "/api/amserver/v1/bootstrap", headers))
+        let bootstrap = server.respond(HTTPRequest("GET", "/api/amserver/v1/bootstrap", headers))
         #expect(try JSONValue(parsing: bytes(bootstrap)).shown("user") == user)
         #expect(try server.json("silences").shown("0.createdBy") == author)
     }
@@ -189,12 +189,12 @@ import Testing
     @Test func `the page is compressed and revalidated, under a policy that the operator can replace`() throws
     {
         var server = try TestServer()
-        let plain = server.answer(HTTPRequest("GET", "/"))
-        let compressed = server.answer(HTTPRequest("GET", "/", [("Accept-Encoding", "gzip")]))
+        let plain = server.respond(HTTPRequest("GET", "/"))
+        let compressed = server.respond(HTTPRequest("GET", "/", [("Accept-Encoding", "gzip")]))
         #expect(Gzip.decompress(bytes(compressed), limit: 1 << 20) == bytes(plain))
         #expect(plain.headers["Content-Security-Policy"]?.hasPrefix("default-src 'self'") == true)
         server.security.headers = [.init("Content-Security-Policy", "frame-ancestors 'none'")]
-        let again = server.answer(HTTPRequest("GET", "/", [("If-None-Match", plain.headers["ETag"] ?? "")]))
+        let again = server.respond(HTTPRequest("GET", "/", [("If-None-Match", plain.headers["ETag"] ?? "")]))
         #expect(again.status == 304)
         #expect(again.headers.values("Content-Security-Policy") == ["frame-ancestors 'none'"])
     }

@@ -26,7 +26,7 @@ extension TestServer {
 
     /// A request below `/api/amserver/v1/`; with a body, a POST.
     mutating func call(_ path: String, _ body: String? = nil) -> HTTPResponse {
-        answer(HTTPRequest(body == nil ? "GET" : "POST", "/api/amserver/v1/" + path, json: body))
+        respond(HTTPRequest(body == nil ? "GET" : "POST", "/api/amserver/v1/" + path, json: body))
     }
 
     mutating func json(_ path: String, _ body: String? = nil) throws -> JSONValue {
@@ -42,7 +42,7 @@ extension TestServer {
             [{"labels":{"alertname":"\(name)","team":"\(team)"},"startsAt":"\(now.wall.apiText())",
             "endsAt":"\((now.wall + duration).apiText())"}]
             """
-        let response = answer(HTTPRequest("POST", "/api/v2/alerts", json: body))
+        let response = respond(HTTPRequest("POST", "/api/v2/alerts", json: body))
         #expect(response.status == 200)
         return Fingerprint(of: ["alertname": name, "team": team]).description
     }
@@ -62,7 +62,7 @@ extension TestServer {
             {"matchers":[{"name":"alertname","value":"\(name)","isRegex":false}],"createdBy":"posted",
             "comment":"c","startsAt":"\(now.wall.apiText())","endsAt":"\((now.wall + .minutes(1)).apiText())"}
             """
-        return answer(HTTPRequest("POST", "/api/v2/silences", headers, json: body))
+        return respond(HTTPRequest("POST", "/api/v2/silences", headers, json: body))
     }
 }
 

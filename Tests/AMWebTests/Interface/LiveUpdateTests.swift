@@ -80,7 +80,7 @@ import Testing
         var server = try TestServer()
         let fingerprint = server.fire("A")
         let before = try server.json("alerts").shown("revision")
-        _ = server.answer(HTTPRequest("POST", "/-/reload"))
+        _ = server.respond(HTTPRequest("POST", "/-/reload"))
         for since in [before, before + "9", "peer-2", "%00"] {
             let changes = try server.json("alerts?since=" + since)
             #expect(changes.shown("full", "generation", "alerts.0.fingerprint") == "true 1 \(fingerprint)")
@@ -106,7 +106,7 @@ import Testing
         let until = try #require(try events(stream, server)["alerts"])
         let target = "/api/amserver/v1/alerts?since=\(since)&until=\(until)"
         let action = server.app.route(HTTPRequest("GET", target, [("Accept-Encoding", "gzip")])).action
-        let prepared: [UInt8] = if case .answer(let response) = action { bytes(response) } else { [] }
+        let prepared: [UInt8] = if case .respond(let response) = action { bytes(response) } else { [] }
         #expect(Gzip.decompress(prepared, limit: 1 << 20) == bytes(server.call("alerts?since=\(since)")))
     }
 
@@ -119,7 +119,7 @@ import Testing
         server.silence("A")
         #expect(try events(stream, server).keys.sorted() == ["silences"])
         server.file = "route:"
-        _ = server.answer(HTTPRequest("POST", "/-/reload"))
+        _ = server.respond(HTTPRequest("POST", "/-/reload"))
         #expect(try events(stream, server).keys.sorted() == ["status"])
         server.pass(.seconds(15))
         #expect(try events(stream, server) == ["heartbeat": server.now.wall.apiText()])
@@ -138,7 +138,7 @@ import Testing
         var server = try TestServer()
         var tag = "\"none\""
         func status() -> Int {
-            let response = server.answer(HTTPRequest("GET", "/api/" + path, [("If-None-Match", tag)]))
+            let response = server.respond(HTTPRequest("GET", "/api/" + path, [("If-None-Match", tag)]))
             tag = response.headers["ETag"] ?? ""
             return response.status
         }

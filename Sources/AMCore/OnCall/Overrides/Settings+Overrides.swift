@@ -32,8 +32,8 @@ extension Settings {
                 candidate.receiver?.sameBytes(as: $0.name) != false && $0.hasParticipant(name)
             })
         {
-            let place = candidate.receiver.map { Quote.quote($0) } ?? "any on-call receiver"
-            return "\(Quote.quote(name)) is not a participant of \(place)"
+            let scope = candidate.receiver.map { Quote.quote($0) } ?? "any on-call receiver"
+            return "\(Quote.quote(name)) is not a participant of \(scope)"
         }
         return fault(ofStandIn: candidate.standIn, among: eligible)
     }

@@ -25,12 +25,12 @@ struct DeadlineHeap {
         job.heapIndex = -1
         let last = jobs.removeLast()
         guard index < jobs.count else { return }
-        place(last, at: index)
+        store(last, at: index)
         rise(index)
         sink(last.heapIndex)
     }
 
-    private mutating func place(_ job: QueuedRequest, at index: Int) {
+    private mutating func store(_ job: QueuedRequest, at index: Int) {
         jobs[index] = job
         job.heapIndex = index
     }
@@ -41,10 +41,10 @@ struct DeadlineHeap {
         while index > 0 {
             let parent = (index - 1) / 2
             if jobs[parent].deadline <= job.deadline { break }
-            place(jobs[parent], at: index)
+            store(jobs[parent], at: index)
             index = parent
         }
-        place(job, at: index)
+        store(job, at: index)
     }
 
     private mutating func sink(_ start: Int) {
@@ -55,9 +55,9 @@ struct DeadlineHeap {
             if child >= jobs.count { break }
             if child + 1 < jobs.count, jobs[child + 1].deadline < jobs[child].deadline { child += 1 }
             if jobs[child].deadline >= job.deadline { break }
-            place(jobs[child], at: index)
+            store(jobs[child], at: index)
             index = child
         }
-        place(job, at: index)
+        store(job, at: index)
     }
 }

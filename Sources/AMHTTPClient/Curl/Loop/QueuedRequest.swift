@@ -6,12 +6,12 @@ final class QueuedRequest {
     let id: SendID
     var request: OutgoingRequest
     let completion: @Sendable (Result<IncomingResponse, TransportFailure>) -> Void
-    private let firstPlace: ParsedURL
+    private let firstParsedURL: ParsedURL
     /// The current *hop*: the original request at first, and after a redirect the request to the new
     /// location.
-    var hop: Hop { didSet { place = ParsedURL(hop.url) } }
+    var hop: Hop { didSet { parsedURL = ParsedURL(hop.url) } }
     /// The URL of `hop` with the strings derived from it.
-    private(set) var place: ParsedURL
+    private(set) var parsedURL: ParsedURL
     /// The deadline of the whole request, in nanoseconds of the steady clock, or 0 if there is none.
     let end: UInt64
     /// The current deadline: `end`, or an earlier one while the request waits for a file, a DNS lookup, a
@@ -59,14 +59,15 @@ final class QueuedRequest {
         }
     }
 
-    init(_ command: TransferCommand.Sending, at place: ParsedURL) {
+    init(_ command: TransferCommand.Sending, at parsedURL: ParsedURL) {
         id = command.id
         request = command.request
         completion = command.completion
-        self.place = place
-        firstPlace = place
+        self.parsedURL = parsedURL
+        firstParsedURL = parsedURL
         hop = Hop(
-            method: request.method.isEmpty ? "GET" : request.method, url: place.url, headers: request.headers)
+            method: request.method.isEmpty ? "GET" : request.method, url: parsedURL.url,
+            headers: request.headers)
         let limit = request.timeoutMilliseconds
         end = limit > 0 ? command.accepted &+ UInt64(limit) &* 1_000_000 : 0
         deadline = end
@@ -76,11 +77,11 @@ final class QueuedRequest {
     func dropPlan() { plan.take()?.dial?.failed(.unknown) }
 
     func destination(with profile: ClientProfile) -> ConnectionDestination {
-        ConnectionDestination(origin: place.origin, connectionKey: profile.connectionKey)
+        ConnectionDestination(origin: parsedURL.origin, connectionKey: profile.connectionKey)
     }
 
     /// The URL that the caller requested.
-    var first: TargetURL { firstPlace.url }
+    var first: TargetURL { firstParsedURL.url }
 
     /// The method as Go writes it in error messages: `Post`. Source: Go net/http urlErrorOp.
     var operation: String { Self.operation(of: request) }
@@ -104,7 +105,7 @@ final class QueuedRequest {
     func failure(_ kind: TransportFailure.Kind, _ cause: String) -> TransportFailure {
         // After a redirect, show the URL without its query, because it comes from a server and may hold a
         // secret.
-        let shown = hop.before > 0 ? hop.url.place : hop.url.shown
+        let shown = hop.before > 0 ? hop.url.redactedText : hop.url.shown
         return TransportFailure(kind, operation: operation, url: shown, cause: cause)
     }
 }

@@ -5,9 +5,9 @@ import CCurl
 extension TransferLoop {
     /// Accepts a request: starts it, or lets it wait in the queue.
     func accept(_ command: TransferCommand.Sending) {
-        let place: QueuedRequest.ParsedURL
+        let parsedURL: QueuedRequest.ParsedURL
         do {
-            place = try target(command.request.url)
+            parsedURL = try target(command.request.url)
         } catch {
             let url = command.request.url
             var failure = TransportFailure(
@@ -17,7 +17,7 @@ extension TransferLoop {
             command.completion(.failure(failure))
             return
         }
-        let job = QueuedRequest(command, at: place)
+        let job = QueuedRequest(command, at: parsedURL)
         jobs[job.id] = job
         if job.deadline != 0 { deadlines.insert(job) }
         route(job)
@@ -26,10 +26,10 @@ extension TransferLoop {
 
     private func target(_ text: String) throws(URLError) -> QueuedRequest.ParsedURL {
         if let known = targets[text] { return known }
-        let place = QueuedRequest.ParsedURL(try TargetURL(parsing: text))
+        let parsedURL = QueuedRequest.ParsedURL(try TargetURL(parsing: text))
         if targets.count >= 512 { targets.removeAll(keepingCapacity: true) }
-        if text.utf8.count <= 512 { targets[text] = place }
-        return place
+        if text.utf8.count <= 512 { targets[text] = parsedURL }
+        return parsedURL
     }
 
     /// Queues the request for its current URL, or fails it if the URL is unusable or the queue is full.
@@ -40,7 +40,7 @@ extension TransferLoop {
             finish(job, .failure(failure))
             return
         }
-        job.ticket = queue.add(job, owner: job.request.owner, host: job.place.origin, at: clock())
+        job.ticket = queue.add(job, owner: job.request.owner, host: job.parsedURL.origin, at: clock())
         if job.ticket == nil {
             finish(job, .failure(job.failure(.connection, "too many requests are waiting")))
         }
@@ -82,7 +82,7 @@ extension TransferLoop {
             if profile.needsRoots, rootsText == nil { return wait(job, for: .authorities) }
             if holdAtGate(job, profile, through: proxyRoute) { return }
             job.handshake = handshakes.add(
-                job, owner: job.request.owner, host: job.place.origin, isLate: job.isLate)
+                job, owner: job.request.owner, host: job.parsedURL.origin, isLate: job.isLate)
             return
         }
         if !holdIfThrottled(job, profile) { start(job, profile, through: proxyRoute) }
@@ -97,7 +97,8 @@ extension TransferLoop {
         useRecentLookup(for: job, through: proxyRoute)
         do {
             let store = proxyRoute.usesTLS(to: job.hop.url) ? try trustStore(of: profile) : nil
-            transfer.generation = store == nil ? nil : generations.current(of: job.place.origin, at: clock())
+            transfer.generation =
+                store == nil ? nil : generations.current(of: job.parsedURL.origin, at: clock())
             transfer.setVersion(versionOffer(for: job, profile, through: proxyRoute))
             try transfer.prepare(job, through: proxyRoute, trusting: store)
         } catch {
@@ -114,7 +115,7 @@ extension TransferLoop {
     private static func setupError(of proxyRoute: ProxyChoice.Route) -> String? {
         switch proxyRoute {
         case .direct: nil
-        case .refused(let words): words
+        case .refused(let message): message
         case .proxy(let url):
             ["http", "https", "socks5", "socks5h"].contains(url.scheme)
                 ? nil : "proxy: unknown scheme: \(url.scheme)"
@@ -172,7 +173,7 @@ extension TransferLoop {
     func endTransfer(of job: QueuedRequest) {
         defer { endHandshake(of: job) }
         guard let transfer = job.transfer else { return }
-        detachTransfer(transfer, from: job.place.origin)
+        detachTransfer(transfer, from: job.parsedURL.origin)
         job.transfer = nil
         transfer.profile.running -= 1
         release(transfer)

@@ -10,7 +10,7 @@ extension TransferLoop {
         }
         profile.trusted = store
         if let ca = profile.options.tls.ca, store.sample == nil, !profile.options.tls.insecureSkipVerify {
-            throw .init(text: "unable to use specified CA cert \(TLSMaterial.place(ca))")
+            throw .init(text: "unable to use specified CA cert \(TLSMaterial.source(ca))")
         }
         return store
     }

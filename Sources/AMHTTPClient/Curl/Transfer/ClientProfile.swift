@@ -93,15 +93,15 @@ final class ClientProfile {
             return nil
         case .basic(let username, let password):
             let name = try Self.read(username, as: "basic auth username", from: files)
-            let word = try password.map { (secret) throws(SecretFiles.Unreadable) in
+            let text = try password.map { (secret) throws(SecretFiles.Unreadable) in
                 try Self.read(secret, as: "basic auth password", from: files)
             }
-            return RequestLines.basic(name, word ?? "")
+            return RequestLines.basic(name, text ?? "")
         case .credentials(let type, let secret):
-            let word = try secret.map { (secret) throws(SecretFiles.Unreadable) in
+            let text = try secret.map { (secret) throws(SecretFiles.Unreadable) in
                 try Self.read(secret, as: "authorization credentials", from: files)
             }
-            return "\(type) \(word ?? "")"
+            return "\(type) \(text ?? "")"
         }
     }
 

@@ -65,9 +65,9 @@ struct CurlOutcome {
         case CURLE_SSL_CERTPROBLEM: "unable to use specified client cert: tls: \(detail.lowercased())"
         case CURLE_WEIRD_SERVER_REPLY, CURLE_UNSUPPORTED_PROTOCOL:
             "net/http: HTTP/1.x transport connection broken: malformed HTTP response"
-        case CURLE_HTTP2, CURLE_HTTP2_STREAM: "http2: \(words)"
-        case CURLE_PROXY: "socks connect tcp \(proxy?.hostHeader ?? "")->\(host): \(words)"
-        default: words
+        case CURLE_HTTP2, CURLE_HTTP2_STREAM: "http2: \(message)"
+        case CURLE_PROXY: "socks connect tcp \(proxy?.hostHeader ?? "")->\(host): \(message)"
+        default: message
         }
     }
 
@@ -75,7 +75,7 @@ struct CurlOutcome {
 
     private var dialFailure: String {
         let address = dialled.isEmpty ? host : dialled
-        if systemError == 0 { return "dial tcp \(address): connect: \(words)" }
+        if systemError == 0 { return "dial tcp \(address): connect: \(message)" }
         return "dial tcp \(address): connect: \(SystemError.text(systemError))"
     }
 
@@ -85,7 +85,7 @@ struct CurlOutcome {
         detail.contains("SSL") || detail.contains("unexpected eof") ? TLSAlert.cause(detail) : "EOF"
     }
 
-    private var words: String {
+    private var message: String {
         if !detail.isEmpty { return detail }
         return String(cString: curl_easy_strerror(code)).lowercased()
     }
@@ -98,7 +98,7 @@ struct CurlOutcome {
         switch result {
         // 0 (valid) or 1 (unspecified) means that the host name did not match: libcurl checks the name first,
         // and fails before it has stored OpenSSL's result.
-        case 0, 1: NameMismatch.words(certificateNames, expected: expectedName)
+        case 0, 1: NameMismatch.message(certificateNames, expected: expectedName)
         case 9, 10: "certificate has expired or is not yet valid: "
         case 26: "certificate specifies an incompatible key usage"
         default: "certificate signed by unknown authority"

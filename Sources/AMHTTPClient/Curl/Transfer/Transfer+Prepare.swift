@@ -17,7 +17,7 @@ extension Transfer {
         setFreshConnection(job.isRetry)
         setProxy(route, to: hop.url)
         try setLines(for: hop, hasBody: mayHaveBody)
-        setURL(of: job.place)
+        setURL(of: job.parsedURL)
         setAddresses(of: job.plan)
         setForm(mayHaveBody ? .withBody(hop.method) : .withoutBody(hop.method))
         if mayHaveBody { setBody(job.request.body) }
@@ -49,16 +49,16 @@ extension Transfer {
     /// uses the name for SNI and to verify the certificate. CONNECT_TO then directs the connection to the
     /// real host, and the Host header is set explicitly. libcurl does not share such a connection with other
     /// requests to the same host.
-    private func setURL(of place: QueuedRequest.ParsedURL) {
+    private func setURL(of parsedURL: QueuedRequest.ParsedURL) {
         let name = profile.options.tls.serverName
-        var text = place.requested
+        var text = parsedURL.requested
         var detour = ""
-        if place.url.scheme == "https", !name.isEmpty {
-            var renamed = place.url
+        if parsedURL.url.scheme == "https", !name.isEmpty {
+            var renamed = parsedURL.url
             renamed.host = name
             renamed.port = renamed.effectivePort
             text = renamed.requested
-            detour = "\(renamed.bracketedHost):\(renamed.port):\(place.url.bracketedHost):\(renamed.port)"
+            detour = "\(renamed.bracketedHost):\(renamed.port):\(parsedURL.url.bracketedHost):\(renamed.port)"
         }
         if text != url {
             url = text

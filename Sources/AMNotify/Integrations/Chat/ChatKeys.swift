@@ -50,5 +50,5 @@ extension ChatSection {
         chat.http = HTTPClientSettings.inherited(chat.http, from: global.http)
     }
 
-    mutating func resolvePaths(in folder: String) { chat.http?.resolvePaths(in: folder) }
+    mutating func resolvePaths(in directory: String) { chat.http?.resolvePaths(in: directory) }
 }

@@ -20,7 +20,7 @@ struct VerdictRule: Sendable {
 
     let service: String
     /// The JSON keys of the error code and the error message.
-    let keys: (code: String, words: String)
+    let keys: (code: String, message: String)
     let successMarker: SuccessMarker
     var rateLimitCodes: Set<String> = []
     /// Error codes that mean a rate limit only if the error message contains this lowercase substring.
@@ -33,22 +33,22 @@ struct VerdictRule: Sendable {
     /// Checks that the service accepted the message.
     /// - Throws: The service's error. Rate limits, `busy` codes, 5xx, and a 2xx without `successMarker` are
     ///   retryable.
-    func check(_ answer: IncomingResponse) throws(DeliveryFailure) {
-        let json = answer.boundedJSON
+    func check(_ response: IncomingResponse) throws(DeliveryFailure) {
+        let json = response.boundedJSON
         // Google nests its errors in an `error` object.
         let rejection = json["error"]?.object == nil ? json : json["error"] ?? .null
-        let (code, status) = (rejection[keys.code]?.code, answer.status)
+        let (code, status) = (rejection[keys.code]?.code, response.status)
         let isAccepted = status / 100 == 2
-        let body = String(decoding: answer.body, as: UTF8.self)
+        let body = String(decoding: response.body, as: UTF8.self)
         var failure = DeliveryFailure(
             "unexpected status code \(status)" + (body.isEmpty ? "" : ": " + body),
             mayRetry: status / 100 == 5, reason: isAccepted ? .clientError : StatusRule.reason(status))
         failure.maxTextLength = Self.maxTextLength
         if let code, code != "0" {
-            let words = rejection[keys.words]?.string.map { ": " + $0 } ?? ""
-            failure.text = "\(service) refused the message with status \(status), code \(code)\(words)"
+            let message = rejection[keys.message]?.string.map { ": " + $0 } ?? ""
+            failure.text = "\(service) refused the message with status \(status), code \(code)\(message)"
             if rateLimitCodes.contains(code)
-                || rateLimitMessages[code].map({ words.lowercased().contains($0) }) == true
+                || rateLimitMessages[code].map({ message.lowercased().contains($0) }) == true
             {
                 failure.reason = .rateLimited
             }

@@ -39,9 +39,9 @@ package struct Discord: Integration {
     ) async throws(DeliveryFailure) -> Receipt {
         let rendering = Rendering(notification, over: context, markup: .markdown)
         let url = Self.waiting(try await address.current(context))
-        let answer = try await AttemptHTTPClient(notification, over: context, by: client).post(
+        let response = try await AttemptHTTPClient(notification, over: context, by: client).post(
             body(rendering), to: url)
-        try StatusRule.check(answer)
+        try StatusRule.check(response)
         return Receipt()
     }
 

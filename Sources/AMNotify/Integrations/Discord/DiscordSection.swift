@@ -59,7 +59,7 @@ extension DiscordSection: IntegrationSection {
         http = HTTPClientSettings.inherited(http, from: global.http)
     }
 
-    package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+    package mutating func resolvePaths(in directory: String) { http?.resolvePaths(in: directory) }
 
     package static let rings = false
     package static let defaultPause = GoDuration.zero

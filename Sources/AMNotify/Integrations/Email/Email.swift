@@ -206,8 +206,8 @@ extension Email {
     static func parseSender(_ text: String) -> Result<String, MailConversation.Failure> {
         addresses(text, "parse 'from' addresses").flatMap { found in
             if found.count == 1 { return .success(found[0]) }
-            let words = "must be exactly one 'from' address (got: \(found.count))"
-            return .failure(.init(text: words, mayRetry: false))
+            let message = "must be exactly one 'from' address (got: \(found.count))"
+            return .failure(.init(text: message, mayRetry: false))
         }
     }
 

@@ -127,9 +127,9 @@ extension EmailSection: IntegrationSection {
     }
 
     /// The files of `tls_config` in an email entry are relative to the working directory.
-    package mutating func resolvePaths(in folder: String) {
+    package mutating func resolvePaths(in directory: String) {
         // Even a change that does nothing would copy the shared settings.
-        if smtp.authXOAuth2 != nil { smtp.authXOAuth2?.resolvePaths(in: folder) }
+        if smtp.authXOAuth2 != nil { smtp.authXOAuth2?.resolvePaths(in: directory) }
     }
 
     package mutating func completeForUse() {

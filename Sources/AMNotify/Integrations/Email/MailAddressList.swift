@@ -223,9 +223,9 @@ extension MailAddressList {
         return "[\(String(text))]"
     }
 
-    private static func badCharacter(_ scalar: Unicode.Scalar, _ place: String) -> Corruption {
+    private static func badCharacter(_ scalar: Unicode.Scalar, _ context: String) -> Corruption {
         let quoted = Quote.quote(String(scalar)).dropFirst().dropLast()
-        return Corruption("bad character in \(place): '\(quoted)'")
+        return Corruption("bad character in \(context): '\(quoted)'")
     }
 
     private static func isVisible(_ scalar: Unicode.Scalar) -> Bool {

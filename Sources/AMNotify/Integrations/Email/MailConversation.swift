@@ -104,10 +104,10 @@ struct MailConversation {
         try await introduce()
         if settings.requiresTLS && !connection.isEncrypted {
             guard offers["STARTTLS"] != nil else {
-                let place = Quote.quote(settings.smarthost)
+                let host = Quote.quote(settings.smarthost)
                 throw Failure(
                     text: """
-                        'require_tls' is true (default) but \(place) does not advertise the STARTTLS extension
+                        'require_tls' is true (default) but \(host) does not advertise the STARTTLS extension
                         """,
                     mayRetry: true)
             }
@@ -131,8 +131,8 @@ struct MailConversation {
             return
         }
         for offer in reply.lines.dropFirst() {
-            let words = offer.split(separator: " ", maxSplits: 1, omittingEmptySubsequences: false)
-            offers[String(words[0])] = words.count > 1 ? String(words[1]) : ""
+            let parts = offer.split(separator: " ", maxSplits: 1, omittingEmptySubsequences: false)
+            offers[String(parts[0])] = parts.count > 1 ? String(parts[1]) : ""
         }
     }
 
@@ -209,11 +209,11 @@ extension MailConversation {
     /// Whether a string can be part of a command.
     static func isOneLine(_ text: String) -> Bool { !text.utf8.contains { $0 == 0x0A || $0 == 0x0D } }
 
-    private mutating func command(_ words: String, _ name: String) async throws(Failure) -> MailReply {
-        guard Self.isOneLine(words) else {
+    private mutating func command(_ line: String, _ name: String) async throws(Failure) -> MailReply {
+        guard Self.isOneLine(line) else {
             throw Failure(text: "\(name): smtp: A line must not contain CR or LF", mayRetry: true)
         }
-        return try await exchange(Array("\(words)\r\n".utf8), name)
+        return try await exchange(Array("\(line)\r\n".utf8), name)
     }
 
     /// Sends bytes and waits for the response.
@@ -287,7 +287,7 @@ extension MailConversation {
         /// The client's initial response in Base64, or nil if the client waits for a challenge.
         var initialResponse: String?
         /// Returns the response to a challenge, or nil if the challenge is not understood.
-        var answer: (_ challenge: [UInt8]) -> [UInt8]?
+        var respond: (_ challenge: [UInt8]) -> [UInt8]?
     }
 
     /// Uses the first mechanism that the server offers and for which a secret is configured.
@@ -319,8 +319,8 @@ extension MailConversation {
             }
         case "PLAIN":
             return secret(settings.password, missing: "password", name).map { password in
-                let words = Array("\(settings.identity)\0\(settings.username)\0\(password)".utf8)
-                let first = Base64.standard.encode(words)
+                let credentials = Array("\(settings.identity)\0\(settings.username)\0\(password)".utf8)
+                let first = Base64.standard.encode(credentials)
                 return Mechanism(name: "*smtp.plainAuth", command: "AUTH PLAIN", initialResponse: first) {
                     _ in nil
                 }
@@ -356,10 +356,10 @@ extension MailConversation {
     /// server rejects the login after an empty response.
     /// Source: Google and Microsoft, "The SASL XOAUTH2 mechanism".
     private func xoauth2(_ token: String) -> Mechanism {
-        let words = "user=\(settings.username)\u{1}auth=\(token)\u{1}\u{1}"
+        let credentials = "user=\(settings.username)\u{1}auth=\(token)\u{1}\u{1}"
         return Mechanism(
             name: "XOAUTH2", command: "AUTH XOAUTH2",
-            initialResponse: Base64.standard.encode(Array(words.utf8))
+            initialResponse: Base64.standard.encode(Array(credentials.utf8))
         ) { _ in [] }
     }
 
@@ -386,13 +386,13 @@ extension MailConversation {
         var challenges = 0
         while reply.code == 334 {
             let challenge = try? Base64.standard.decode(reply.lines.joined(separator: "\n"))
-            guard let challenge, challenges < 8, let answer = mechanism.answer(challenge) else {
+            guard let challenge, challenges < 8, let response = mechanism.respond(challenge) else {
                 try? await giveUp()
-                let words = challenge == nil ? "illegal base64 data" : "unexpected server challenge"
-                throw Failure(text: "\(step): \(words)", mayRetry: true)
+                let cause = challenge == nil ? "illegal base64 data" : "unexpected server challenge"
+                throw Failure(text: "\(step): \(cause)", mayRetry: true)
             }
             challenges += 1
-            reply = try await command(Base64.standard.encode(answer), step)
+            reply = try await command(Base64.standard.encode(response), step)
         }
         guard reply.code == 235 else {
             try? await giveUp()

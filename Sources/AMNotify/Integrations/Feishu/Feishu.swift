@@ -35,18 +35,18 @@ struct Feishu: Integration {
             .line { "<at id=\($0)></at>" }
         let body = { Self.body(envelope, message, text: $0) }
         let text = message.text(before: line) { body($0).count <= Self.maxRequestBytes }
-        let answer = try await message.send(body(text), to: url)
-        guard !line.isEmpty, answer.boundedJSON["msg"]?.string?.contains(Self.unknownUser) == true else {
-            try Self.verdict.check(answer)
+        let response = try await message.send(body(text), to: url)
+        guard !line.isEmpty, response.boundedJSON["msg"]?.string?.contains(Self.unknownUser) == true else {
+            try Self.verdict.check(response)
             return Receipt()
         }
         // Resend without mentions, so that the ID of a former user does not block the alerts for everyone
         // else.
         let unmentioned = String(text.dropLast(line.count)).trimmingWhiteSpace()
         try Self.verdict.check(try await message.send(body(unmentioned), to: url))
-        let words = "Feishu rejected an ID in mentions; sending the message without mentions"
-        message.rendering.warn(words, [LogField("receiver", notification.receiver)])
-        return Receipt(unreached: words)
+        let warning = "Feishu rejected an ID in mentions; sending the message without mentions"
+        message.rendering.warn(warning, [LogField("receiver", notification.receiver)])
+        return Receipt(unreached: warning)
     }
 
     /// Returns the request's JSON without the card: the message type and, if a secret is set, the signature.

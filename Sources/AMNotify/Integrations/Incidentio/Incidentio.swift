@@ -53,8 +53,8 @@ package struct Incidentio: Integration {
         let url = try await address.current(context, key: "url_file")
         let sender = AttemptHTTPClient(notification, over: context, by: client).limited(
             to: timeout, of: "incident.io")
-        let answer = try await sender.post(body(notification, context), to: url)
-        try StatusRule.check(answer, details: Self.details(answer.body))
+        let response = try await sender.post(body(notification, context), to: url)
+        try StatusRule.check(response, details: Self.details(response.body))
         return Receipt()
     }
 
@@ -96,11 +96,11 @@ package struct Incidentio: Integration {
             LogField("original_size", .int(whole.count)), LogField("final_size", .int(short.count)),
             LogField("max_size", .int(Self.maxBodyBytes)),
         ]
-        let words = "Truncated alert content due to incident.io payload size limit"
+        let warning = "Truncated alert content due to incident.io payload size limit"
         if short.count > Self.maxBodyBytes {
-            context.log(.error, words + ", but still exceeds limit", notification, sizes)
+            context.log(.error, warning + ", but still exceeds limit", notification, sizes)
         } else {
-            context.log(.warn, words, notification, sizes)
+            context.log(.warn, warning, notification, sizes)
         }
         return short
     }

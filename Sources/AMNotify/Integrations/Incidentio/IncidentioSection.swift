@@ -92,8 +92,8 @@ extension IncidentioSection: IntegrationSection {
 
     /// Resolves relative paths only in an `http_config` that is inherited from `global`. As in Alertmanager,
     /// paths in the entry's own `http_config` stay relative to the working directory.
-    package mutating func resolvePaths(in folder: String) {
-        if isHTTPInherited { http?.resolvePaths(in: folder) }
+    package mutating func resolvePaths(in directory: String) {
+        if isHTTPInherited { http?.resolvePaths(in: directory) }
     }
 
     package static let rings = true

@@ -35,8 +35,8 @@ package struct Jira: Integration {
         guard issue != nil || notification.isFiring else { return Receipt() }
         let fields = try templates.fields(
             rendering, group: group, isUpdate: issue != nil, isVersion3: isVersion3)
-        let answer = try await save(fields, in: issue, rendering, context)
-        guard let issue else { return Receipt(keep: JiraIssue.created(answer).map(Self.kept)) }
+        let response = try await save(fields, in: issue, rendering, context)
+        guard let issue else { return Receipt(keep: JiraIssue.created(response).map(Self.kept)) }
         try await move(issue, notification, context)
         return Receipt(keep: issue.key.isEmpty ? nil : Self.kept(issue.key))
     }
@@ -52,16 +52,16 @@ package struct Jira: Integration {
         var isShort = false
         do throws(DeliveryFailure) {
             while !fields.isEmpty {
-                let answer = try await send(method, url(path), fields.body, rendering.notification, context)
+                let response = try await send(method, url(path), fields.body, rendering.notification, context)
                 let refused =
-                    answer.status == 400
-                    ? fields.fieldsToOmit(rejectedBy: answer.body, isUpdate: issue != nil) : []
-                if refused.isEmpty { return try Self.body(of: answer) }
+                    response.status == 400
+                    ? fields.fieldsToOmit(rejectedBy: response.body, isUpdate: issue != nil) : []
+                if refused.isEmpty { return try Self.body(of: response) }
                 rendering.warn(
                     "Omitted fields that Jira rejected",
                     [
                         LogField("fields", .list(refused)),
-                        LogField("answer", String(decoding: answer.body, as: UTF8.self)),
+                        LogField("answer", String(decoding: response.body, as: UTF8.self)),
                     ])
                 for name in refused { fields[name] = nil }
                 if refused.contains("description") && !isShort {
@@ -94,12 +94,12 @@ package struct Jira: Integration {
                 .value
         else { return nil }
         let url = url("issue/\(key)") + "?fields=status,resolution"
-        let answer = try await send("GET", url, [], notification, context)
+        let response = try await send("GET", url, [], notification, context)
         // It was deleted, or moved to where this user cannot see it.
-        if [403, 404, 410].contains(answer.status) { return nil }
-        _ = try Self.body(of: answer)
+        if [403, 404, 410].contains(response.status) { return nil }
+        _ = try Self.body(of: response)
         // A response that cannot be read still shows that the issue exists.
-        let json = (try? JSONValue(parsing: answer.body)) ?? .null
+        let json = (try? JSONValue(parsing: response.body)) ?? .null
         let issue = JiraIssue(json, key: key)
         let resolution = json["fields"]?["resolution"]?["name"]?.string ?? ""
         let isWontFix = !resolution.isEmpty && resolution == section.wontFixResolution
@@ -123,7 +123,7 @@ package struct Jira: Integration {
         body.text("jql", query(project, group, isFiring: rendering.notification.isFiring))
         body.integer("maxResults", 2)
         var found: IncomingResponse
-        let answer: [UInt8]
+        let responseBody: [UInt8]
         do throws(DeliveryFailure) {
             found = try await send(
                 "POST", searchURL(isCloud), body.body(), rendering.notification, context)
@@ -132,11 +132,11 @@ package struct Jira: Integration {
             if found.status == 410 && !isCloud {
                 found = try await send("POST", searchURL(true), body.body(), rendering.notification, context)
             }
-            answer = try Self.body(of: found)
+            responseBody = try Self.body(of: found)
         } catch {
             throw error.prefixed("HTTP request to JIRA API: ")
         }
-        let issues = try Self.list("issues", of: answer, "issueSearchResult", "issue")
+        let issues = try Self.list("issues", of: responseBody, "issueSearchResult", "issue")
         guard let first = issues.first else {
             try Self.checkLogin(found)
             return nil
@@ -216,8 +216,8 @@ package struct Jira: Integration {
         let name = notification.isFiring ? section.reopenTransition : section.resolveTransition
         guard !name.isEmpty else { return }
         let url = url("issue/\(issue.key)/transitions")
-        let answer = try await call("GET", url, [], notification, context)
-        let offered = try Self.list("transitions", of: answer, "issueTransitions", "idNameValue")
+        let response = try await call("GET", url, [], notification, context)
+        let offered = try Self.list("transitions", of: response, "issueTransitions", "idNameValue")
         let match = offered.first { transition in
             transition["name"]?.string?.sameBytes(as: name) ?? false
         }
@@ -245,9 +245,9 @@ package struct Jira: Integration {
     }
 
     /// The body of a successful response.
-    private static func body(of answer: IncomingResponse) throws(DeliveryFailure) -> [UInt8] {
-        try StatusRule.check(answer)
-        return answer.body
+    private static func body(of response: IncomingResponse) throws(DeliveryFailure) -> [UInt8] {
+        try StatusRule.check(response)
+        return response.body
     }
 
     /// Sends one request. The response may have any status.
@@ -259,18 +259,18 @@ package struct Jira: Integration {
             AttemptHTTPClient.libraryAgent)
         switch await sender.send(method, url, body, [.init("Accept-Language", "en")]) {
         case .failure(let failure): throw DeliveryFailure(failure.text, mayRetry: false)
-        case .success(let answer): return answer
+        case .success(let response): return response
         }
     }
 
     /// A list in a response; empty if there is none.
     /// - Throws: What is wrong with the response, with the error message of Go's encoding/json.
     private static func list(
-        _ key: String, of answer: [UInt8], _ type: String, _ element: String
+        _ key: String, of body: [UInt8], _ type: String, _ element: String
     ) throws(DeliveryFailure) -> [JSONValue] {
         let json: JSONValue
         do throws(JSONError) {
-            json = try JSONValue(parsing: answer)
+            json = try JSONValue(parsing: body)
         } catch {
             throw DeliveryFailure(error.text, mayRetry: false)
         }
@@ -310,8 +310,8 @@ struct JiraIssue {
     let statusCategory: String?
 
     /// The key, or else the id, of the issue that was created, or nil if the response has neither.
-    static func created(_ answer: [UInt8]) -> String? {
-        let json = (try? JSONValue(parsing: answer)) ?? .null
+    static func created(_ body: [UInt8]) -> String? {
+        let json = (try? JSONValue(parsing: body)) ?? .null
         return [json["key"], json["id"]].compactMap { $0?.string }.first { !$0.isEmpty }
     }
 
@@ -325,9 +325,9 @@ struct JiraIssue {
 
 extension DeliveryFailure {
     /// Returns a copy with a prefix added to the error message.
-    func prefixed(_ words: String) -> DeliveryFailure {
+    func prefixed(_ prefix: String) -> DeliveryFailure {
         var copy = self
-        copy.text = words + text
+        copy.text = prefix + text
         return copy
     }
 }

@@ -30,11 +30,11 @@ struct JiraFields: Sendable {
     /// - If the response only reports a length limit, the result is the description.
     /// - Otherwise the result is all optional fields except the labels, by which the next notification finds
     ///   the issue.
-    func fieldsToOmit(rejectedBy answer: [UInt8], isUpdate: Bool) -> [String] {
-        let errors = (try? JSONValue(parsing: answer))?["errors"]?.object ?? []
+    func fieldsToOmit(rejectedBy body: [UInt8], isUpdate: Bool) -> [String] {
+        let errors = (try? JSONValue(parsing: body))?["errors"]?.object ?? []
         let named = Set(errors.map { $0.0 })
         if !isUpdate && !named.isDisjoint(with: Self.needed) { return [] }
-        let isTooLong = String(decoding: answer, as: UTF8.self).contains("CONTENT_LIMIT_EXCEEDED")
+        let isTooLong = String(decoding: body, as: UTF8.self).contains("CONTENT_LIMIT_EXCEEDED")
         if named.isEmpty && isTooLong && values["description"] != nil { return ["description"] }
         let refused = named.isEmpty ? Set(values.keys).subtracting(Self.needed.union(["labels"])) : named
         return refused.filter { values[$0] != nil }.sorted()

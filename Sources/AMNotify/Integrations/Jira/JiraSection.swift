@@ -89,7 +89,7 @@ extension JiraSection: IntegrationSection {
         apiURL = shared
     }
 
-    package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+    package mutating func resolvePaths(in directory: String) { http?.resolvePaths(in: directory) }
 
     package static let rings = false
     package static let defaultPause = GoDuration.zero

@@ -64,8 +64,8 @@ struct JiraTemplates: Sendable {
 
     /// The labels without whitespace, which Jira rejects in them.
     private func labelTexts(_ rendering: Rendering, _ group: String) -> [String] {
-        let own = labels.enumerated().map { place, label in
-            rendering.optional(label, "labels[\(place)]")
+        let own = labels.enumerated().map { index, label in
+            rendering.optional(label, "labels[\(index)]")
                 .unicodeScalars.split(whereSeparator: \.properties.isWhitespace)
                 .map { String($0) }.joined(separator: "_")
         }.map { Truncate.utf16($0, Self.maxLabelLength).text }

@@ -47,8 +47,9 @@ package struct MSTeams: Integration {
             )
             return card.body()
         }
-        let answer = try await AttemptHTTPClient(notification, over: context, by: client).post(body, to: url)
-        try TeamsCard.check(answer)
+        let response = try await AttemptHTTPClient(notification, over: context, by: client).post(
+            body, to: url)
+        try TeamsCard.check(response)
         return Receipt()
     }
 }

@@ -30,8 +30,9 @@ package struct MSTeamsV2: Integration {
         let body = TeamsCard.fitting(rendering, title: rendering.title(title, "title"), text: text) {
             Self.body(title: $0, text: $1, color: color)
         }
-        let answer = try await AttemptHTTPClient(notification, over: context, by: client).post(body, to: url)
-        try TeamsCard.check(answer)
+        let response = try await AttemptHTTPClient(notification, over: context, by: client).post(
+            body, to: url)
+        try TeamsCard.check(response)
         return Receipt()
     }
 

@@ -62,7 +62,7 @@ extension MSTeamsV2Section: IntegrationSection {
         }
     }
 
-    package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+    package mutating func resolvePaths(in directory: String) { http?.resolvePaths(in: directory) }
 
     package static let rings = false
     package static let defaultPause = GoDuration.zero

@@ -53,10 +53,10 @@ package struct Mattermost: Integration {
         let rendering = Rendering(notification, over: context, markup: .markdown)
         let url = try await address.current(context)
         let channel = try rendering.required(channel, "channel")
-        let answer = try await AttemptHTTPClient(notification, over: context, by: client)
+        let response = try await AttemptHTTPClient(notification, over: context, by: client)
             .post(body(rendering, channel), to: url)
         do throws(DeliveryFailure) {
-            try StatusRule.check(answer)
+            try StatusRule.check(response)
         } catch {
             var failure = error
             failure.text = "channel \(Quote.quote(channel)): \(error.text)"

@@ -51,10 +51,10 @@ struct MattermostCard: Sendable {
             case .detail(let key, let template): object.textIfAny(key, optional(template, key))
             case .fields(let list):
                 var objects: [JSONObject] = []
-                for (place, item) in list.enumerated() {
+                for (index, item) in list.enumerated() {
                     var field = JSONObject()
-                    field.text("title", optional(item.title, "fields[\(place)].title"))
-                    field.text("value", optional(item.value, "fields[\(place)].value"))
+                    field.text("title", optional(item.title, "fields[\(index)].title"))
+                    field.text("value", optional(item.value, "fields[\(index)].value"))
                     if let isShort = item.isShort { field.bool("short", isShort) }
                     objects.append(field)
                 }

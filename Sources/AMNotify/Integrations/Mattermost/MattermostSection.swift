@@ -98,7 +98,7 @@ extension MattermostSection: IntegrationSection {
         }
     }
 
-    package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+    package mutating func resolvePaths(in directory: String) { http?.resolvePaths(in: directory) }
 
     package static let rings = false
     package static let defaultPause = GoDuration.zero

@@ -85,15 +85,16 @@ package struct OpsGenie: Integration {
         for (position, step) in steps.enumerated() {
             let authorization = HTTPFields.Field("Authorization", "GenieKey \(key)")
             switch await sender.send(step.method, step.url, step.body, [authorization]) {
-            case .success(let answer) where position > 0 && answer.status / 100 == 4 && answer.status != 429:
+            case .success(let response)
+            where position > 0 && response.status / 100 == 4 && response.status != 429:
                 // The first request created the alert, and a later request to update it was rejected. Report
                 // a success anyway. If the attempt failed, each flush would create the alert again. No
                 // resolved notification would close it, because the alert would count as never notified.
-                let words =
-                    "the alert was created, but update_alerts was refused with status \(answer.status)"
-                rendering.warn(words, [LogField("receiver", notification.receiver)])
-                return Receipt(unreached: words + ": " + String(decoding: answer.body, as: UTF8.self))
-            case .success(let answer): try StatusRule.check(answer)
+                let message =
+                    "the alert was created, but update_alerts was refused with status \(response.status)"
+                rendering.warn(message, [LogField("receiver", notification.receiver)])
+                return Receipt(unreached: message + ": " + String(decoding: response.body, as: UTF8.self))
+            case .success(let response): try StatusRule.check(response)
             case .failure(let failure): throw failure.delivery(ownLimit: nil, isURLShown: true)
             }
         }
@@ -194,11 +195,11 @@ package struct OpsGenie: Integration {
     private func responders(_ rendering: Rendering) throws(DeliveryFailure) -> [JSONObject] {
         var objects: [JSONObject] = []
         var failures: [TemplateFailure] = []
-        for (place, responder) in responders.enumerated() {
+        for (index, responder) in responders.enumerated() {
             do throws(DeliveryFailure) {
                 objects += try Self.objects(responder, rendering)
             } catch {
-                failures.append(TemplateFailure(field: "responders[\(place)]", error: error.text))
+                failures.append(TemplateFailure(field: "responders[\(index)]", error: error.text))
             }
         }
         if objects.isEmpty, let first = failures.first {

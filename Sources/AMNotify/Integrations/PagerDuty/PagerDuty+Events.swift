@@ -121,10 +121,10 @@ extension PagerDuty {
 
     /// Images without a source are left out.
     private func images(_ rendering: Rendering) -> [JSONObject] {
-        images.enumerated().compactMap { place, image in
-            let source = Self.short(image.source, "images[\(place)].src", rendering)
-            let alt = Self.short(image.alt, "images[\(place)].alt", rendering)
-            let href = Self.short(image.href, "images[\(place)].href", rendering)
+        images.enumerated().compactMap { index, image in
+            let source = Self.short(image.source, "images[\(index)].src", rendering)
+            let alt = Self.short(image.alt, "images[\(index)].alt", rendering)
+            let href = Self.short(image.href, "images[\(index)].href", rendering)
             guard !source.isEmpty else { return nil }
             var object = JSONObject()
             object.text("src", source)
@@ -136,9 +136,9 @@ extension PagerDuty {
 
     /// Links without a URL are left out.
     private func links(_ rendering: Rendering) -> [JSONObject] {
-        links.enumerated().compactMap { place, link in
-            let href = Self.short(link.href, "links[\(place)].href", rendering)
-            let text = Self.short(link.text, "links[\(place)].text", rendering)
+        links.enumerated().compactMap { index, link in
+            let href = Self.short(link.href, "links[\(index)].href", rendering)
+            let text = Self.short(link.text, "links[\(index)].text", rendering)
             guard !href.isEmpty else { return nil }
             var object = JSONObject()
             object.text("href", href)
@@ -156,9 +156,9 @@ extension PagerDuty {
         let size = Self.metric(whole.count)
         let limit = Self.metric(Self.maxEventBytes)
         rendering.warn("Truncated Details because message of size \(size) exceeds limit \(limit)")
-        let words =
+        let message =
             "Custom details have been removed because the original event exceeds the maximum size of \(limit)"
-        return event(.object([("error", .string(words))]))
+        return event(.object([("error", .string(message))]))
     }
 
     /// A number of bytes in decimal units, `556KB879B`. Source: Go alecthomas/units MetricBytes.

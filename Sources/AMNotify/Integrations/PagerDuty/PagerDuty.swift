@@ -85,11 +85,11 @@ package struct PagerDuty: Integration {
             }
         let sender = AttemptHTTPClient(notification, over: context, by: http).limited(
             to: timeout, of: "pagerduty")
-        let words = sender.timeoutText.map { "\($0): \($0)" }
+        let message = sender.timeoutText.map { "\($0): \($0)" }
         switch await sender.send("POST", url, body) {
-        case .success(let answer): try check(answer)
+        case .success(let response): try check(response)
         case .failure(let cause):
-            var failure = cause.delivery(ownLimit: words, isURLShown: true)
+            var failure = cause.delivery(ownLimit: message, isURLShown: true)
             if failure.reason == .other {
                 failure.reason = cause.kind == .timeout ? .contextDeadlineExceeded : .requestError
             }
@@ -108,22 +108,22 @@ package struct PagerDuty: Integration {
     }
 
     /// Checks the response status. Version 1 reports a rate limit with 403.
-    private func check(_ answer: IncomingResponse) throws(DeliveryFailure) {
+    private func check(_ response: IncomingResponse) throws(DeliveryFailure) {
         do throws(DeliveryFailure) {
             try StatusRule.check(
-                answer, details: Self.details(answer), alsoRetried: version == .one ? [403] : [])
+                response, details: Self.details(response), alsoRetried: version == .one ? [403] : [])
         } catch {
             var failure = error
-            if version == .one, answer.status == 403 { failure.reason = .rateLimited }
+            if version == .one, response.status == 403 { failure.reason = .rateLimited }
             throw failure
         }
     }
 
     /// Why PagerDuty rejects an event. Only responses with status 400 say so.
-    private static func details(_ answer: IncomingResponse) -> String {
-        guard answer.status == 400 else { return "" }
+    private static func details(_ response: IncomingResponse) -> String {
+        guard response.status == 400 else { return "" }
         // A body that is not JSON has no details.
-        guard let body = try? JSONValue(parsing: answer.body), body.object != nil else { return "" }
+        guard let body = try? JSONValue(parsing: response.body), body.object != nil else { return "" }
         let errors = (body["errors"]?.array ?? []).compactMap(\.string)
         return "\(body["message"]?.string ?? ""): \(errors.joined(separator: ","))"
     }

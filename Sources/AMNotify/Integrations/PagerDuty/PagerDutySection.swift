@@ -148,7 +148,7 @@ extension PagerDutySection: IntegrationSection {
         if url == nil { throw ConfigError("no global PagerDuty URL set") }
     }
 
-    package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+    package mutating func resolvePaths(in directory: String) { http?.resolvePaths(in: directory) }
 
     package static let rings = true
     package static let defaultPause = GoDuration.zero

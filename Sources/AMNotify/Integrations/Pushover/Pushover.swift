@@ -57,10 +57,10 @@ package struct Pushover: Integration {
         let sender = AttemptHTTPClient(notification, over: context, by: client)
         switch await sender.send("POST", address, as: "text/plain") {
         case .failure(let failure): throw failure.delivery(ownLimit: nil)
-        case .success(let answer):
-            try Self.check(answer)
+        case .success(let response):
+            try Self.check(response)
             let hasButton = notification.buttonToken != nil && parameters.contains { $0 == ("priority", "2") }
-            return Receipt(keep: hasButton ? Self.values(keeping: answer, of: notification, context) : nil)
+            return Receipt(keep: hasButton ? Self.values(keeping: response, of: notification, context) : nil)
         }
     }
 
@@ -68,9 +68,9 @@ package struct Pushover: Integration {
     /// whether the message was acknowledged. Returns nil if the response has no receipt. The message counts
     /// as delivered either way.
     private static func values(
-        keeping answer: IncomingResponse, of notification: Notification, _ context: IntegrationContext
+        keeping response: IncomingResponse, of notification: Notification, _ context: IntegrationContext
     ) -> [LogEntry.ReceiverPair]? {
-        guard let id = answer.boundedJSON["receipt"]?.string, ButtonReceipt.isValid(id) else {
+        guard let id = response.boundedJSON["receipt"]?.string, ButtonReceipt.isValid(id) else {
             context.log(
                 .warn, "Pushover returned no receipt, so this message's button cannot acknowledge alerts",
                 notification, [LogField("group_key", notification.groupKey)])
@@ -80,9 +80,9 @@ package struct Pushover: Integration {
     }
 
     /// Applies `StatusRule`. Pushover also responds with 200 if the user has no device that gets the message.
-    private static func check(_ answer: IncomingResponse) throws(DeliveryFailure) {
-        try StatusRule.check(answer)
-        guard let info = (try? JSONValue(parsing: answer.body))?["info"]?.string,
+    private static func check(_ response: IncomingResponse) throws(DeliveryFailure) {
+        try StatusRule.check(response)
+        guard let info = (try? JSONValue(parsing: response.body))?["info"]?.string,
             info.contains("no active devices")
         else { return }
         throw DeliveryFailure("error response from Pushover: \(info)", mayRetry: false, reason: .clientError)

@@ -8,7 +8,7 @@ package import AMText
 /// stops the message from repeating.
 /// Source: Pushover, "Receipts and Callbacks API".
 package struct PushoverReceipts: Sendable {
-    package enum Answer: Sendable, Equatable {
+    package enum Outcome: Sendable, Equatable {
         /// The receipt was cancelled as requested, or nobody has pressed the button yet.
         case unpressed
         case pressed
@@ -26,7 +26,7 @@ package struct PushoverReceipts: Sendable {
     @Indirect var client: HTTPClientOptions
     var secrets = LazyValue { SecretRedactor(hiding: []) }
 
-    package func send(_ request: ReceiptRequest, over context: IntegrationContext) async -> Answer {
+    package func send(_ request: ReceiptRequest, over context: IntegrationContext) async -> Outcome {
         let collector = SecretCollector(secrets, over: context)
         do throws(DeliveryFailure) {
             var observed = context
@@ -35,7 +35,7 @@ package struct PushoverReceipts: Sendable {
             let outgoing = outgoing(request, token: token, userAgent: context.userAgent)
             if let late = await collector.note(outgoing) { throw DeliveryFailure(late.text, mayRetry: true) }
             let response = try await context.http(outgoing).mapError { $0.delivery(ownLimit: nil) }.get()
-            if let answer = Self.answer(in: response) { return answer }
+            if let outcome = Self.outcome(in: response) { return outcome }
             let body = String(decoding: response.body, as: UTF8.self)
             return .failed(
                 collector.hide("unexpected response with status code \(response.status): \(body)"),
@@ -61,7 +61,7 @@ package struct PushoverReceipts: Sendable {
     }
 
     /// Parses a response. Returns nil if it is an error or does not come from Pushover.
-    private static func answer(in response: IncomingResponse) -> Answer? {
+    private static func outcome(in response: IncomingResponse) -> Outcome? {
         let json = response.boundedJSON
         // The receipt is unknown only if Pushover itself says so, with `"status": 0`, because a plain 404 may
         // come from a proxy. The JSON has a key for the rejected parameter: `token` or `receipt`.

@@ -87,15 +87,15 @@ package struct Rocketchat: Integration {
             } ?? ""
         let sender = AttemptHTTPClient(notification, over: context, by: client)
         let headers: [HTTPFields.Field] = [.init("X-Auth-Token", token), .init("X-User-Id", tokenID)]
-        var answer = try await sender.post(body(rendering, channel, maxText: .max), to: url, headers)
-        if (try? JSONValue(parsing: answer.body))?["error"]?.string == "error-message-size-exceeded" {
+        var response = try await sender.post(body(rendering, channel, maxText: .max), to: url, headers)
+        if (try? JSONValue(parsing: response.body))?["error"]?.string == "error-message-size-exceeded" {
             rendering.warn("Truncated message", [LogField("group_key", notification.groupKey)])
             let shortened = body(rendering.withoutReports, channel, maxText: Self.defaultMaxText)
-            answer = try await sender.post(shortened, to: url, headers)
+            response = try await sender.post(shortened, to: url, headers)
         }
         do throws(DeliveryFailure) {
-            try StatusRule.check(answer)
-            try Self.checkSuccess(answer.body)
+            try StatusRule.check(response)
+            try Self.checkSuccess(response.body)
         } catch {
             var failure = error
             failure.text = "channel \(Quote.quote(channel)): \(error.text)"
@@ -153,9 +153,9 @@ package struct Rocketchat: Integration {
 
     /// Since version 8, Rocket.Chat rejects the message if a field lacks its title or its value.
     private func fieldObjects(_ rendering: Rendering) -> [JSONObject] {
-        fields.enumerated().compactMap { place, field in
-            let title = rendering.optional(field.title, "fields[\(place)].title")
-            let value = rendering.optional(field.value, "fields[\(place)].value")
+        fields.enumerated().compactMap { index, field in
+            let title = rendering.optional(field.title, "fields[\(index)].title")
+            let value = rendering.optional(field.value, "fields[\(index)].value")
             guard !value.isEmpty else { return nil }
             var object = JSONObject()
             object.bool("short", field.isShort)
@@ -166,8 +166,8 @@ package struct Rocketchat: Integration {
     }
 
     private func actionObjects(_ rendering: Rendering) -> [JSONObject] {
-        actions.enumerated().map { place, action in
-            let key = "actions[\(place)]"
+        actions.enumerated().map { index, action in
+            let key = "actions[\(index)]"
             var object = JSONObject()
             object.text("type", "button")
             object.textIfAny("text", rendering.optional(action.text, "\(key).text"))

@@ -89,10 +89,10 @@ struct AWSAccess: Sendable {
             return await sender.send("POST", url.description, body, signed, as: Self.contentType)
         }
         switch result {
-        case .success(let answer):
-            let message = AWSResponse.text(of: "Message", in: answer.body) ?? ""
-            try StatusRule.check(answer, details: message)
-            return answer.body
+        case .success(let response):
+            let message = AWSResponse.text(of: "Message", in: response.body) ?? ""
+            try StatusRule.check(response, details: message)
+            return response.body
         case .failure(let failure): throw failure.delivery(ownLimit: nil, isURLShown: true)
         }
     }
@@ -141,12 +141,12 @@ struct AWSAccess: Sendable {
     ) -> Bool {
         switch result {
         case .failure(let failure): return failure.kind == .connection
-        case .success(let answer):
-            if [500, 502, 503, 504].contains(answer.status) || statuses.contains(answer.status) {
+        case .success(let response):
+            if [500, 502, 503, 504].contains(response.status) || statuses.contains(response.status) {
                 return true
             }
-            guard answer.status >= 400 else { return false }
-            return busy.contains(AWSResponse.text(of: "Code", in: answer.body) ?? "")
+            guard response.status >= 400 else { return false }
+            return busy.contains(AWSResponse.text(of: "Code", in: response.body) ?? "")
         }
     }
 

@@ -110,8 +110,8 @@ struct AWSProfile: Sendable {
             if line.isEmpty || line.hasPrefix("#") || line.hasPrefix(";") { continue }
             if line.hasPrefix("[") {
                 let heading = line.dropFirst().prefix { $0 != "]" }
-                let words = heading.split(whereSeparator: \.isWhitespace).joined(separator: " ")
-                isInside = !words.isEmpty && headings.contains(words)
+                let normalized = heading.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+                isInside = !normalized.isEmpty && headings.contains(normalized)
                 continue
             }
             guard isInside, let separator = line.firstIndex(where: { $0 == "=" || $0 == ":" }) else {

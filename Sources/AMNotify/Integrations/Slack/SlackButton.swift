@@ -36,11 +36,11 @@ package struct SlackButton: Sendable {
     }
 
     /// Returns the WebSocket URL in the response to `addressRequest`. The URL is a secret.
-    package func address(in answer: Result<IncomingResponse, TransportFailure>, at now: Timestamp)
+    package func address(in outcome: Result<IncomingResponse, TransportFailure>, at now: Timestamp)
         -> Result<String, AckChannelFailure>
     {
         Result { () throws(AckChannelFailure) in
-            let url = try answer.acceptedJSON(of: "apps.connections.open", at: now)["url"]?.string ?? ""
+            let url = try outcome.acceptedJSON(of: "apps.connections.open", at: now)["url"]?.string ?? ""
             guard accepts(url, scheme: "ws") else {
                 throw AckChannelFailure("apps.connections.open: the response has no wss:// URL")
             }
@@ -51,7 +51,7 @@ package struct SlackButton: Sendable {
     /// Builds the reply to a button press. The whole channel sees a successful acknowledgement. Any other
     /// result is shown only to the user who pressed.
     /// - Returns: The request, or nil if the press has no acceptable response URL.
-    package func answer(to press: SlackPress, _ result: PressResult) -> OutgoingRequest? {
+    package func reply(to press: SlackPress, _ result: PressResult) -> OutgoingRequest? {
         guard accepts(press.responseURL, scheme: "http") else { return nil }
         var body = JSONObject()
         body.text("text", TextMarkup.slack.escape(result.notice.text))
@@ -65,7 +65,7 @@ package struct SlackButton: Sendable {
     }
 
     /// Returns why the reply to a button press was not delivered, or nil if it was.
-    package static func failure(ofAnswer outcome: Result<IncomingResponse, TransportFailure>) -> String? {
+    package static func failure(ofReply outcome: Result<IncomingResponse, TransportFailure>) -> String? {
         switch outcome {
         case .failure(let failure): return failure.redactedText
         case .success(let response):

@@ -19,7 +19,7 @@ struct SlackFirstMessage {
     private static let timestampKey = "threadTs"
     private static let destinationKey = "amserver_channel"
     private static let outdatedKey = "amserver_outdated"
-    private static let wordsKey = "amserver_words"
+    private static let uncopiedTextKey = "amserver_words"
     private static let blocksKey = "amserver_blocks"
 
     init(_ id: SlackResponse.Message, meantFor destination: String?) {
@@ -34,7 +34,7 @@ struct SlackFirstMessage {
         id = SlackResponse.Message(
             timestamp: timestamp, channel: notification.storedString(Self.channelKey) ?? "")
         destination = notification.storedString(Self.destinationKey)
-        uncopiedText = notification.storedString(Self.wordsKey)
+        uncopiedText = notification.storedString(Self.uncopiedTextKey)
         outdated = (notification.storedString(Self.outdatedKey) ?? "").split(separator: " ").compactMap {
             let parts = $0.split(separator: "/").map(String.init)
             return parts.count == 2 ? SlackResponse.Message(timestamp: parts[1], channel: parts[0]) : nil
@@ -46,7 +46,7 @@ struct SlackFirstMessage {
         let list = outdated.map { $0.channel + "/" + $0.timestamp }.joined(separator: " ")
         return [
             (Self.destinationKey, destination), (Self.outdatedKey, list.isEmpty ? nil : list),
-            (Self.wordsKey, uncopiedText), (Self.channelKey, id.channel),
+            (Self.uncopiedTextKey, uncopiedText), (Self.channelKey, id.channel),
             (Self.timestampKey, id.timestamp),
         ]
         .compactMap { key, text in text.map { LogEntry.ReceiverPair(key: key, value: .text($0)) } }

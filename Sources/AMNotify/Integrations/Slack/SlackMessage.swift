@@ -2,7 +2,7 @@ internal import AMText
 
 /// A rendered notification, which can be posted in a channel, in a thread, or in place of another message.
 struct SlackMessage {
-    enum Place {
+    enum Placement {
         case inChannel
         case replacing(SlackResponse.Message)
         case replying(SlackResponse.Message, showsInChannel: Bool = false)
@@ -31,7 +31,7 @@ struct SlackMessage {
     }
 
     /// The message's text fields without layout, one per line.
-    var words: String {
+    var plainText: String {
         if let blocks, hasBlocks { return SlackBlocks.texts(in: .array(blocks)).joined(separator: "\n") }
         let attachment = attachments.first.flatMap { try? JSONValue(parsing: $0.body()) }
         let fields = (attachment?["fields"]?.array ?? []).flatMap { [$0["title"], $0["value"]] }
@@ -39,26 +39,26 @@ struct SlackMessage {
         return ([text] + parts.compactMap { $0?.string }).filter { !$0.isEmpty }.joined(separator: "\n")
     }
 
-    /// Returns this message with the text of an earlier message attached, or unchanged if `words` is nil.
-    func quoting(_ words: String?) -> SlackMessage {
-        guard let words else { return self }
+    /// Returns this message with the text of an earlier message attached, or unchanged if `quotation` is nil.
+    func quoting(_ quotation: String?) -> SlackMessage {
+        guard let quotation else { return self }
         var message = self
-        message.attachments.append(JSONObject(sorting: [("title", "First message"), ("text", words)]))
+        message.attachments.append(JSONObject(sorting: [("title", "First message"), ("text", quotation)]))
         return message
     }
 
-    func channel(of place: Place) -> String {
-        switch place {
+    func channel(of placement: Placement) -> String {
+        switch placement {
         case .inChannel: channel
         case .replacing(let first), .replying(let first, _): first.channel
         }
     }
 
     /// Source: Slack, "chat.postMessage", "chat.update".
-    func body(at place: Place) -> [UInt8] {
+    func body(at placement: Placement) -> [UInt8] {
         var body = JSONObject()
-        body.textIfAny("channel", channel(of: place))
-        switch place {
+        body.textIfAny("channel", channel(of: placement))
+        switch placement {
         case .inChannel: break
         case .replacing(let first): body.text("ts", first.timestamp)
         case .replying(let first, let showsInChannel):
@@ -70,7 +70,7 @@ struct SlackMessage {
         body.textIfAny("icon_url", iconURL)
         body.boolIfTrue("link_names", linksNames)
         // An update keeps the blocks and the text that it omits, so it must overwrite both.
-        let isUpdate = if case .replacing = place { true } else { false }
+        let isUpdate = if case .replacing = placement { true } else { false }
         if let blocks, hasBlocks || isUpdate {
             body.text("text", text.isBlank ? preview : text)
             body.value("blocks", .array(blocks))

@@ -17,12 +17,12 @@ enum SlackResponse {
     /// Returns the message that was posted, or nil if the response does not identify it.
     /// - Throws: An error if the message was not accepted. Unreadable bodies and temporary errors are
     ///   retryable.
-    static func message(_ answer: IncomingResponse) throws(DeliveryFailure) -> Message? {
-        if let failure = answer.bodyFailure {
+    static func message(_ response: IncomingResponse) throws(DeliveryFailure) -> Message? {
+        if let failure = response.bodyFailure {
             throw DeliveryFailure("could not read response body: \(failure.cause)", mayRetry: true)
         }
-        let text = String(decoding: answer.body, as: UTF8.self)
-        guard answer.headers["Content-Type"]?.hasPrefix("application/json") == true else {
+        let text = String(decoding: response.body, as: UTF8.self)
+        guard response.headers["Content-Type"]?.hasPrefix("application/json") == true else {
             if text == "ok" { return nil }
             throw DeliveryFailure(
                 "received an error response from Slack: \(text)", mayRetry: temporary.contains(text),
@@ -30,7 +30,7 @@ enum SlackResponse {
         }
         let body: JSONValue
         do throws(JSONError) {
-            body = try JSONValue(parsing: answer.body)
+            body = try JSONValue(parsing: response.body)
         } catch {
             throw unreadable(text, error.text)
         }

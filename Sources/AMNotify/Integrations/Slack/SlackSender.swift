@@ -13,28 +13,28 @@ struct SlackSender {
     /// Sends a message and returns its ID, or nil if Slack does not report one. If Slack permanently rejects
     /// a message with blocks, the ordinary message is sent instead.
     func send(
-        _ message: SlackMessage, _ place: SlackMessage.Place
+        _ message: SlackMessage, _ placement: SlackMessage.Placement
     ) async throws(DeliveryFailure) -> SlackResponse.Message? {
         guard message.hasBlocks, !rejectedBlocks.contains(rendering.notification) else {
-            return try await sendWithoutBlocks(message, place)
+            return try await sendWithoutBlocks(message, placement)
         }
-        let answer = try await post(message, place)
+        let response = try await post(message, placement)
         do throws(DeliveryFailure) {
-            return try read(answer, to: message, place)
+            return try read(response, to: message, placement)
         } catch {
             // 408 is a timeout, which says nothing about the blocks.
-            guard SlackResponse.isFinal(error), answer.status != 408 else { throw error }
-            return try await fallBack(from: message, place, after: error)
+            guard SlackResponse.isFinal(error), response.status != 408 else { throw error }
+            return try await fallBack(from: message, placement, after: error)
         }
     }
 
     /// Slack has many errors for bad blocks, so any rejection leads here. If the ordinary message gets the
     /// same one, such as `message_not_found`, the blocks are not to blame.
     private func fallBack(
-        from message: SlackMessage, _ place: SlackMessage.Place, after rejection: DeliveryFailure
+        from message: SlackMessage, _ placement: SlackMessage.Placement, after rejection: DeliveryFailure
     ) async throws(DeliveryFailure) -> SlackResponse.Message? {
         do throws(DeliveryFailure) {
-            let posted = try await sendWithoutBlocks(message, place)
+            let posted = try await sendWithoutBlocks(message, placement)
             blameBlocks(for: rejection)
             return posted
         } catch {
@@ -49,28 +49,28 @@ struct SlackSender {
     }
 
     private func sendWithoutBlocks(
-        _ message: SlackMessage, _ place: SlackMessage.Place
+        _ message: SlackMessage, _ placement: SlackMessage.Placement
     ) async throws(DeliveryFailure) -> SlackResponse.Message? {
-        try read(await post(message.withoutBlocks, place), to: message, place)
+        try read(await post(message.withoutBlocks, placement), to: message, placement)
     }
 
     private func post(
-        _ message: SlackMessage, _ place: SlackMessage.Place
+        _ message: SlackMessage, _ placement: SlackMessage.Placement
     ) async throws(DeliveryFailure) -> IncomingResponse {
         let target =
-            if case .replacing = place { SlackMethod.url(of: "chat.update", beside: url) } else { url }
-        return try await client.post(message.body(at: place), to: target)
+            if case .replacing = placement { SlackMethod.url(of: "chat.update", beside: url) } else { url }
+        return try await client.post(message.body(at: placement), to: target)
     }
 
     private func read(
-        _ answer: IncomingResponse, to message: SlackMessage, _ place: SlackMessage.Place
+        _ response: IncomingResponse, to message: SlackMessage, _ placement: SlackMessage.Placement
     ) throws(DeliveryFailure) -> SlackResponse.Message? {
         do throws(DeliveryFailure) {
-            try StatusRule.check(answer)
-            return try SlackResponse.message(answer)
+            try StatusRule.check(response)
+            return try SlackResponse.message(response)
         } catch {
             var failure = error
-            failure.text = "channel \(Quote.quote(message.channel(of: place))): \(failure.text)"
+            failure.text = "channel \(Quote.quote(message.channel(of: placement))): \(failure.text)"
             throw failure
         }
     }

@@ -78,9 +78,9 @@ package struct SlackSocketMode: Sendable {
     private mutating func tick(_ now: SteadyTime) -> [Action] {
         var actions: [Action] = []
         for case let socket? in [retiring, current] where now - socket.heardAt >= Self.idleTimeout {
-            let words =
+            let message =
                 socket.greetedAt == nil ? "no hello message from Slack" : "no data on the WebSocket"
-            actions += end(socket.number, AckChannelFailure("\(words) for \(Self.idleTimeout)"), at: now)
+            actions += end(socket.number, AckChannelFailure("\(message) for \(Self.idleTimeout)"), at: now)
         }
         guard var socket = current else { return actions + (now >= retryAt ?? now ? open(at: now) : []) }
         guard let greetedAt = socket.greetedAt else { return actions }

@@ -72,9 +72,9 @@ struct SlackThread {
 
     private func reply(to first: SlackFirstMessage) async throws(DeliveryFailure) -> Receipt {
         do throws(DeliveryFailure) {
-            let place = SlackMessage.Place.replying(
+            let placement = SlackMessage.Placement.replying(
                 first.id, showsInChannel: !notification.reason.staysInThread)
-            let posted = try await sender.send(message.quoting(first.uncopiedText), place)
+            let posted = try await sender.send(message.quoting(first.uncopiedText), placement)
             // If the first message is gone, Slack posts the reply in the channel.
             if let posted, !posted.isReply { return await adopt(posted, after: first) }
         } catch {
@@ -87,8 +87,10 @@ struct SlackThread {
     }
 
     private func begin(after previous: SlackFirstMessage?) async throws(DeliveryFailure) -> Receipt {
-        let words = notification.endsThread ? previous?.uncopiedText : nil
-        guard let posted = try await sender.send(message.quoting(words), .inChannel) else { return Receipt() }
+        let quotation = notification.endsThread ? previous?.uncopiedText : nil
+        guard let posted = try await sender.send(message.quoting(quotation), .inChannel) else {
+            return Receipt()
+        }
         return await adopt(posted, after: previous)
     }
 
@@ -104,8 +106,9 @@ struct SlackThread {
         if let failure = await followUp(copy.quoting(previous?.uncopiedText), .replying(posted)) {
             warn(
                 "Failed to copy the first Slack message to its thread; the next reply will quote it", failure)
-            let words = [previous?.uncopiedText, message.words].compactMap(\.self).joined(separator: "\n\n")
-            first.uncopiedText = Truncate.bytes(words, Self.maxUnsavedBytes).text
+            let combined = [previous?.uncopiedText, message.plainText].compactMap(\.self).joined(
+                separator: "\n\n")
+            first.uncopiedText = Truncate.bytes(combined, Self.maxUnsavedBytes).text
         }
         first.outdated = previous?.outdated ?? []
         if let previous, let failure = await followUp(pointer, .replacing(previous.id)) {
@@ -132,19 +135,21 @@ struct SlackThread {
     /// Sends a message whose failure must not fail the attempt. Its timeout is at most a quarter of the
     /// remaining time, because the whole attempt would fail at the deadline.
     /// - Returns: The error, or nil if Slack accepted the message.
-    private func followUp(_ message: SlackMessage, _ place: SlackMessage.Place) async -> DeliveryFailure? {
+    private func followUp(_ message: SlackMessage, _ placement: SlackMessage.Placement) async
+        -> DeliveryFailure?
+    {
         let share = GoDuration.milliseconds(Int64(max(1, context.millisecondsLeft(notification) / 4)))
         var hurried = sender
         hurried.client = sender.client.limited(to: min(share, Self.followUpTimeout), of: "slack")
         do throws(DeliveryFailure) {
-            _ = try await hurried.send(message, place)
+            _ = try await hurried.send(message, placement)
             return nil
         } catch {
             return error
         }
     }
 
-    private func warn(_ words: String, _ failure: DeliveryFailure) {
-        context.log(.warn, words, notification, [LogField("err", failure.text)])
+    private func warn(_ message: String, _ failure: DeliveryFailure) {
+        context.log(.warn, message, notification, [LogField("err", failure.text)])
     }
 }

@@ -73,9 +73,9 @@ package struct Telegram: ButtonIntegration {
         let url = "\(apiURL)/bot\(token)/sendMessage"
         let sender = AttemptHTTPClient(notification, over: context, by: client).withUserAgent(
             AttemptHTTPClient.libraryAgent)
-        var answer = try await Self.send(body(message, for: notification), to: url, sender)
+        var response = try await Self.send(body(message, for: notification), to: url, sender)
         var remedies: [TelegramResponse.Remedy] = []
-        while let remedy = TelegramResponse.remedy(answer, isReply: message.repliesTo != nil),
+        while let remedy = TelegramResponse.remedy(response, isReply: message.repliesTo != nil),
             !remedies.contains(remedy), remedies.count < 3
         {
             remedies.append(remedy)
@@ -83,7 +83,7 @@ package struct Telegram: ButtonIntegration {
             case .plainText:
                 context.log(
                     .warn, "Telegram rejected the message's markup; sending it as plain text", notification,
-                    [LogField("err", TelegramResponse.description(answer))])
+                    [LogField("err", TelegramResponse.description(response))])
                 message.text = message.text.plain.cut
             case .chat(let chat):
                 let fields = [LogField("chat_id", .int(Int(chat)))]
@@ -95,15 +95,17 @@ package struct Telegram: ButtonIntegration {
             case .noReply:
                 context.log(
                     .warn, "Failed to reply to the Telegram message; sending a new one", notification,
-                    [LogField("err", TelegramResponse.description(answer))])
+                    [LogField("err", TelegramResponse.description(response))])
                 message.first = nil
             }
-            answer = try await Self.send(body(message, for: notification), to: url, sender)
+            response = try await Self.send(body(message, for: notification), to: url, sender)
         }
-        try TelegramResponse.check(answer)
+        try TelegramResponse.check(response)
         guard hasThreads else { return Receipt() }
         if notification.endsThread { return Receipt(keep: []) }
-        guard message.repliesTo == nil, let id = TelegramResponse.messageID(answer) else { return Receipt() }
+        guard message.repliesTo == nil, let id = TelegramResponse.messageID(response) else {
+            return Receipt()
+        }
         return Receipt(keep: TelegramFirstMessage(id: id, chat: message.chat, topic: threadID).values)
     }
 
@@ -111,7 +113,7 @@ package struct Telegram: ButtonIntegration {
         _ body: [UInt8], to url: String, _ sender: AttemptHTTPClient
     ) async throws(DeliveryFailure) -> [UInt8] {
         switch await sender.send("POST", url, body) {
-        case .success(let answer): return answer.body
+        case .success(let response): return response.body
         case .failure(let failure):
             // Omit the URL, because it contains the token. Alertmanager writes it to its log.
             var shown = failure.delivery(ownLimit: nil)

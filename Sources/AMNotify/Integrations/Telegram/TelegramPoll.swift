@@ -54,16 +54,16 @@ package struct TelegramPoll: Sendable {
         return request
     }
 
-    package mutating func updates(in answer: Result<IncomingResponse, TransportFailure>, at now: Timestamp)
+    package mutating func updates(in outcome: Result<IncomingResponse, TransportFailure>, at now: Timestamp)
         throws(AckChannelFailure) -> [Update]
     {
         // Status 409 means that another program is polling this bot. Keep using long polls then, because a
         // poll that returns at once would succeed and hide the conflict.
-        let isConflict = (try? answer.get())?.status == 409
+        let isConflict = (try? outcome.get())?.status == 409
         isProbing = !isConflict
         let listed: [JSONValue]?
         do throws(AckChannelFailure) {
-            listed = try answer.acceptedJSON(of: "getUpdates", at: now)["result"]?.array
+            listed = try outcome.acceptedJSON(of: "getUpdates", at: now)["result"]?.array
         } catch {
             throw isConflict ? AckChannelFailure("the bot is used elsewhere: " + error.text) : error
         }
@@ -100,7 +100,7 @@ package struct TelegramPoll: Sendable {
 
     /// Returns why the reply to a button press was not delivered, or nil if it was.
     package static func failure(
-        ofAnswer outcome: Result<IncomingResponse, TransportFailure>, at now: Timestamp
+        ofReply outcome: Result<IncomingResponse, TransportFailure>, at now: Timestamp
     ) -> String? {
         do throws(AckChannelFailure) {
             _ = try outcome.acceptedJSON(of: "answerCallbackQuery", at: now)

@@ -19,8 +19,8 @@ enum TelegramResponse {
     static func remedy(_ body: [UInt8], isReply: Bool) -> Remedy? {
         guard let json = try? JSONValue(parsing: body), json["ok"]?.bool != true else { return nil }
         if let chat = json["parameters"]?["migrate_to_chat_id"]?.integer { return .chat(Int64(chat)) }
-        let words = description(body).lowercased()
-        if aboutMarkup.contains(where: { words.contains($0) }) { return .plainText }
+        let message = description(body).lowercased()
+        if aboutMarkup.contains(where: { message.contains($0) }) { return .plainText }
         // Treat any error 400 for a reply as "the original message is gone", because Telegram has changed the
         // wording of that error several times.
         return isReply && json["error_code"]?.integer == 400 ? .noReply : nil
@@ -59,13 +59,14 @@ enum TelegramResponse {
         let description = json["description"]?.string ?? ""
         let code = json["error_code"]?.integer ?? 0
         throw DeliveryFailure(
-            "telegram: \(words(description, code)) (\(code))", mayRetry: true, reason: StatusRule.reason(code)
+            "telegram: \(message(description, code)) (\(code))", mayRetry: true,
+            reason: StatusRule.reason(code)
         )
     }
 
     /// Returns the error message as telebot, Alertmanager's Telegram library, words it. For errors that
     /// telebot knows, it omits a prefix such as `Bad Request: `.
-    private static func words(_ description: String, _ code: Int) -> String {
+    private static func message(_ description: String, _ code: Int) -> String {
         if description == "Bad Request: IMAGE_PROCESS_FAILED" { return "Image process failed" }
         guard let colon = description.firstRange(of: ": ") else { return description }
         let kind = description[..<colon.lowerBound]

@@ -50,10 +50,10 @@ struct Twilio: Integration {
         client.authorization = .basic(
             username: .inline(user), password: .inline(try await token.current(context)))
         let form = URLQuery.encode(numbers + content(Rendering(notification, over: context)))
-        let answer = try await AttemptHTTPClient(notification, over: context, by: client).response(
+        let response = try await AttemptHTTPClient(notification, over: context, by: client).response(
             to: "POST", resources + ".json", Array(form.utf8), as: "application/x-www-form-urlencoded")
         let request = OutgoingRequest(
-            method: "GET", url: "\(resources)/\(try TwilioResponse(answer).acceptedSID()).json",
+            method: "GET", url: "\(resources)/\(try TwilioResponse(response).acceptedSID()).json",
             headers: HTTPFields([.init("User-Agent", context.userAgent)]), options: client,
             timeoutMilliseconds: Int(StatusInquiry.interval.nanoseconds / 1_000_000))
         var receipt = Receipt()

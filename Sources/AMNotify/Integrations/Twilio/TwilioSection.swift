@@ -131,7 +131,7 @@ extension TwilioSection: IntegrationSection {
             && sender.allSatisfy { $0.isLetter || $0.isNumber || " +-_&".contains($0) }
     }
 
-    mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+    mutating func resolvePaths(in directory: String) { http?.resolvePaths(in: directory) }
 
     static let rings = true
     /// Zero, because the pause protects the recipient and is no limit of the service.

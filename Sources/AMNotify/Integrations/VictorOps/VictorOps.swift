@@ -41,10 +41,10 @@ package struct VictorOps: Integration {
         var url = base
         url.setPath(
             url.path + "\(key)/\(try rendering.required(routingKey, "routing_key"))")
-        let answer = try await AttemptHTTPClient(notification, over: context, by: client)
+        let response = try await AttemptHTTPClient(notification, over: context, by: client)
             .post(body(rendering), to: url.description)
-        try StatusRule.check(answer)
-        if let json = try? JSONValue(parsing: answer.body), json["result"]?.string == "failure" {
+        try StatusRule.check(response)
+        if let json = try? JSONValue(parsing: response.body), json["result"]?.string == "failure" {
             let text = "error response from VictorOps: \(json["message"]?.string ?? "")"
             throw DeliveryFailure(text, mayRetry: false, reason: .clientError)
         }

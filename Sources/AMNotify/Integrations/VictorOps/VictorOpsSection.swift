@@ -96,7 +96,7 @@ extension VictorOpsSection: IntegrationSection {
         }
     }
 
-    package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+    package mutating func resolvePaths(in directory: String) { http?.resolvePaths(in: directory) }
 
     package static let rings = true
     package static let defaultPause = GoDuration.zero

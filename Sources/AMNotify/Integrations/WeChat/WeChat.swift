@@ -65,13 +65,13 @@ package final class WeChat: Integration {
         url.setPath(url.path + "message/send")
         let others = url.query.filter { $0.0 != "access_token" }
         url.rawQuery = Self.encoded(others + [("access_token", token)])
-        let answer = try await sender.post(body, to: url.description)
-        guard answer.status == 200 else {
+        let response = try await sender.post(body, to: url.description)
+        guard response.status == 200 else {
             throw DeliveryFailure(
-                "unexpected status code \(answer.status)", mayRetry: true,
-                reason: StatusRule.reason(answer.status))
+                "unexpected status code \(response.status)", mayRetry: true,
+                reason: StatusRule.reason(response.status))
         }
-        let unreached = Self.unreached(try accepted(answer, token))
+        let unreached = Self.unreached(try accepted(response, token))
         if let unreached {
             let fields = [LogField("receiver", notification.receiver), LogField("err", unreached)]
             rendering.warn("WeChat rejected some recipients; the others still get the message", fields)
@@ -106,8 +106,8 @@ package final class WeChat: Integration {
         url.setPath(url.path + "gettoken")
         url.rawQuery = Self.encoded([("corpid", corporation), ("corpsecret", secret)])
         switch await sender.send("GET", url.description, as: nil) {
-        case .success(let answer):
-            let fetched = try readToken(answer)
+        case .success(let response):
+            let fetched = try readToken(response)
             token.withLock { $0 = Token(text: fetched, since: now) }
             return fetched
         case .failure(let failure): throw failure.delivery(ownLimit: nil)
@@ -115,12 +115,12 @@ package final class WeChat: Integration {
     }
 
     /// Returns the access token in a response. Only the body is checked, not the HTTP status.
-    private func readToken(_ answer: IncomingResponse) throws(DeliveryFailure) -> String {
+    private func readToken(_ response: IncomingResponse) throws(DeliveryFailure) -> String {
         let body: JSONValue
         do throws(JSONError) {
-            body = try JSONValue(parsing: answer.body)
+            body = try JSONValue(parsing: response.body)
         } catch {
-            throw DeliveryFailure(answer.body.isEmpty ? "EOF" : error.text, mayRetry: false)
+            throw DeliveryFailure(response.body.isEmpty ? "EOF" : error.text, mayRetry: false)
         }
         guard let token = body["access_token"]?.string, !token.isEmpty else {
             if body["errcode"]?.integer == Self.busy {
@@ -132,11 +132,11 @@ package final class WeChat: Integration {
     }
 
     /// The body of a response that reports a success.
-    private func accepted(_ answer: IncomingResponse, _ used: String) throws(DeliveryFailure) -> JSONValue {
-        if let failure = answer.bodyFailure { throw failure.delivery(ownLimit: nil) }
+    private func accepted(_ response: IncomingResponse, _ used: String) throws(DeliveryFailure) -> JSONValue {
+        if let failure = response.bodyFailure { throw failure.delivery(ownLimit: nil) }
         let body: JSONValue
         do throws(JSONError) {
-            body = try JSONValue(parsing: answer.body)
+            body = try JSONValue(parsing: response.body)
         } catch {
             throw DeliveryFailure(error.text, mayRetry: true)
         }

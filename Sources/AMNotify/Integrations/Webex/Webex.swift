@@ -37,9 +37,9 @@ package struct Webex: Integration {
         var body = JSONObject()
         body.text("markdown", text)
         body.textIfAny("roomId", try rendering.required(roomID, "room_id"))
-        let answer = try await AttemptHTTPClient(notification, over: context, by: client).post(
+        let response = try await AttemptHTTPClient(notification, over: context, by: client).post(
             body.body(), to: url)
-        try StatusRule.check(answer)
+        try StatusRule.check(response)
         return Receipt()
     }
 }

@@ -54,7 +54,7 @@ extension WebexSection: IntegrationSection {
         apiURL = shared
     }
 
-    package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+    package mutating func resolvePaths(in directory: String) { http?.resolvePaths(in: directory) }
 
     package static let rings = false
     package static let defaultPause = GoDuration.zero

@@ -61,17 +61,17 @@ package struct Webhook: Integration {
             to: timeout, of: "webhook")
         let headers = signingKey == nil ? [] : try await signature(of: bytes, notification, context)
         let type = body.map(\.contentType) ?? WebhookBody.json
-        let answer = try await sender.response(to: method, url, bytes, headers, as: type)
-        try StatusRule.check(answer)
+        let response = try await sender.response(to: method, url, bytes, headers, as: type)
+        try StatusRule.check(response)
         if let successPattern {
-            try WebhookVerdict.check(answer, matches: successPattern)
-        } else if answer.followsDroppedBody, warned.isFirst("redirect") {
+            try WebhookVerdict.check(response, matches: successPattern)
+        } else if response.followsDroppedBody, warned.isFirst("redirect") {
             // Only warn, and do not fail: Google Apps Script reports success with such a redirect.
             context.log(
                 .warn,
                 "A redirect turned the request into a GET, which counts as a success; set success_pattern",
                 notification, notification.entryFields)
-        } else if let rejection = WebhookVerdict.rejection(in: answer), warned.isFirst("success_pattern") {
+        } else if let rejection = WebhookVerdict.rejection(in: response), warned.isFirst("success_pattern") {
             context.log(
                 .warn,
                 "A response that looks like an error counts as a success; set success_pattern",

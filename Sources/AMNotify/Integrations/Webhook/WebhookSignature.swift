@@ -15,11 +15,12 @@ struct WebhookSignature {
 
     /// Returns nil if the secrets do not meet `requirement`.
     init?(secrets: String) {
-        let words = secrets.split(whereSeparator: \.isWhitespace)
-        guard (1...Self.maxCount).contains(words.count) else { return nil }
-        for word in words {
-            let text = String(word.dropFirst(Self.prefix.count))
-            guard word.hasPrefix(Self.prefix), let bytes = try? Base64.standard.decode(text), !bytes.isEmpty
+        let encodedKeys = secrets.split(whereSeparator: \.isWhitespace)
+        guard (1...Self.maxCount).contains(encodedKeys.count) else { return nil }
+        for encoded in encodedKeys {
+            let text = String(encoded.dropFirst(Self.prefix.count))
+            guard encoded.hasPrefix(Self.prefix), let bytes = try? Base64.standard.decode(text),
+                !bytes.isEmpty
             else { return nil }
             keys.append((text, bytes))
         }

@@ -16,7 +16,7 @@ struct TelephoneText {
     private static let maxKinds = 8
     /// The character budget for the locations of the other kinds. Once it is used up, the less urgent kinds
     /// get no locations.
-    private static let placesBudget = (written: 450, spoken: 300)
+    private static let locationBudget = (written: 450, spoken: 300)
     /// How many Unicode scalars the further labels may add to an SMS, however long its text is.
     private static let furtherLabelAllowance = 200
     /// How many more the bare values and the count of omitted labels may add.
@@ -41,7 +41,7 @@ struct TelephoneText {
     /// new alerts come first, followed by one list for each alert state.
     private var sections: [[Int]] = []
     /// The locations of each kind, by index. Nil if the kind is only named or counted.
-    private var places: [AlertPlaces?] = []
+    private var locations: [AlertLocation?] = []
 
     /// - Parameter isOverview: Whether to list the names and locations of all alerts, without descriptions.
     init(
@@ -56,13 +56,13 @@ struct TelephoneText {
         (self.groupLabels, self.reason, self.isSpoken) = (groupLabels, reason, isSpoken)
         self.isSMS = isSMS && !isSpoken
         self.hasBareValues = hasBareValues
-        self.age = summary.lead.flatMap { age?.words(for: $0) }
+        self.age = summary.lead.flatMap { age?.text(for: $0) }
         let others = kinds.indices.dropFirst(isOverview ? 0 : 1)
         let byState = PageSummary.State.allCases.map { state in
             others.filter { kinds[$0].state == state && !kinds[$0].isNew }
         }
         sections = ([others.filter { kinds[$0].isNew }] + byState).filter { !$0.isEmpty }
-        choosePlaces(pageLabels: summary.sharedLabels)
+        chooseLocations(pageLabels: summary.sharedLabels)
     }
 
     /// The summary. In writing it omits the group labels and the common alert name, which templates show
@@ -71,7 +71,7 @@ struct TelephoneText {
         if isSpoken { return shortText }
         if isSMS { return smsText }
         var whole = self
-        whole.places = places.map { $0.map { $0.showing($0.furtherLabels) } }
+        whole.locations = locations.map { $0.map { $0.showing($0.furtherLabels) } }
         return whole.shortText
     }
 
@@ -87,23 +87,23 @@ struct TelephoneText {
 
     /// For example `+3 labels.`, or empty if no label is omitted.
     private var omittedLabels: String {
-        let count = places.compactMap { $0?.omittedCount }.reduce(0, +)
+        let count = locations.compactMap { $0?.omittedCount }.reduce(0, +)
         return count == 0 ? "" : "+\(count) label\(count == 1 ? "" : "s")."
     }
 
     /// Returns a copy whose text has grown by at most `allowance` Unicode scalars. Each kind gets its first
     /// further label before any kind gets its second.
-    private func filled(allowance: Int, by show: (AlertPlaces, _ name: String) -> AlertPlaces)
+    private func filled(allowance: Int, by show: (AlertLocation, _ name: String) -> AlertLocation)
         -> TelephoneText
     {
         let limit = shortText.unicodeScalars.count + allowance
-        let further = places.enumerated().flatMap { kind, places in
-            (places?.furtherLabels ?? []).enumerated().map { (rank: $0, kind: kind, name: $1) }
+        let further = locations.enumerated().flatMap { kind, location in
+            (location?.furtherLabels ?? []).enumerated().map { (rank: $0, kind: kind, name: $1) }
         }
         var filled = self
         for label in further.sorted(by: { $0 < $1 }).prefix(Self.maxFurtherLabels) {
             var longer = filled
-            longer.places[label.kind] = filled.places[label.kind].map { show($0, label.name) }
+            longer.locations[label.kind] = filled.locations[label.kind].map { show($0, label.name) }
             if longer.shortText.unicodeScalars.count <= limit { filled = longer }
         }
         return filled
@@ -118,12 +118,12 @@ struct TelephoneText {
         let name =
             isSpoken ? heading(lead) : hasOneTitle ? "" : lead.countedTitle + (what.isEmpty ? "." : ":")
         let description = Self.join([name, what])
-        let word =
+        let marker =
             isChangeFirst
-            ? "Still \(lead.state.word.lowercased()):" : marksLeadAsNew && !isSpoken ? "New:" : ""
+            ? "Still \(lead.state.label.lowercased()):" : marksLeadAsNew && !isSpoken ? "New:" : ""
         let first = others.filter { isChangeFirst && $0.state == changedState }.map(\.text)
         let rest = others.map(\.text).filter { !first.contains($0) }
-        return finish(first + (description.isEmpty ? [] : [word, description]) + rest)
+        return finish(first + (description.isEmpty ? [] : [marker, description]) + rest)
     }
 
     /// Whether some alerts are new and others are not.
@@ -133,31 +133,31 @@ struct TelephoneText {
     /// as new to the receiver. The text then gives the alert's age instead.
     private var marksLeadAsNew: Bool { hasNewAndKnownAlerts && lead?.isNew == true && age == nil }
 
-    private mutating func choosePlaces(pageLabels: LabelSet) {
-        places = kinds.map { _ in nil }
+    private mutating func chooseLocations(pageLabels: LabelSet) {
+        locations = kinds.map { _ in nil }
         var known = LabelSet()
         if let lead {
             let text = texts(of: lead)
             leadTexts = Self.distinct(lead.alerts.prefix(PageSummary.maxNamed).map(text))
             // The labels of a manual page only serve its routing, and say nothing about what is broken.
             if !lead.alerts[0].labels.isManualPage {
-                places[0] = AlertPlaces(
+                locations[0] = AlertLocation(
                     of: lead, among: kinds, pageLabels: pageLabels, known: groupLabels, isSpoken: isSpoken,
                     text: text)
             }
             known = LabelSet(pageLabels.labels + groupLabels.labels)
         }
-        var remaining = isSpoken ? Self.placesBudget.spoken : Self.placesBudget.written
+        var remaining = isSpoken ? Self.locationBudget.spoken : Self.locationBudget.written
         for index in sections.flatMap(Self.named)
         where remaining > 0 && !kinds[index].alerts[0].labels.isManualPage {
             let (first, headline) = (kinds[index].alerts[0], addedHeadline(at: index))
-            let chosen = AlertPlaces(
+            let chosen = AlertLocation(
                 of: kinds[index], among: kinds, pageLabels: pageLabels, known: known, isSpoken: isSpoken
             ) { $0.fingerprint == first.fingerprint ? headline : "" }
-            places[index] = chosen
-            remaining -= (isSMS ? chosen.showing(AlertPlaces.hostLabels) : chosen).phrase.count
+            locations[index] = chosen
+            remaining -= (isSMS ? chosen.showing(AlertLocation.hostLabels) : chosen).phrase.count
         }
-        if isSMS { places = places.map { $0?.showing(AlertPlaces.hostLabels) } }
+        if isSMS { locations = locations.map { $0?.showing(AlertLocation.hostLabels) } }
     }
 
     /// The state to list first. For example, a notification about an acknowledgement lists the acknowledged
@@ -189,7 +189,7 @@ struct TelephoneText {
     private func texts(of kind: Kind) -> (NotifiedAlert) -> String {
         if kind.alerts[0].labels.isManualPage {
             return { [self] in
-                words(
+                pageText(
                     ofPage: $0,
                     limit: $0.fingerprint == kind.alerts[0].fingerprint
                         ? ManualPage.maxSummaryLength : Self.maxLength.other)
@@ -213,7 +213,7 @@ struct TelephoneText {
     }
 
     /// The text of a manual page, its sender and its link.
-    private func words(ofPage page: NotifiedAlert, limit: Int) -> String {
+    private func pageText(ofPage page: NotifiedAlert, limit: Int) -> String {
         // The link is on the second line, which an SMS must keep.
         let description = page.annotations["description"] ?? ""
         return Self.join([
@@ -224,7 +224,7 @@ struct TelephoneText {
 
     /// Returns the sentences about the most urgent kind: its age, its descriptions and its location.
     private func describe(_ kind: Kind) -> String {
-        let (shared, each) = (places[0]?.shared ?? "", places[0]?.each ?? "")
+        let (shared, each) = (locations[0]?.shared ?? "", locations[0]?.each ?? "")
         let unnamed = kind.alerts.count - PageSummary.maxNamed
         let start: [String] = age.map { ["Firing for \($0)."] } ?? []
         let end: [String] = [
@@ -251,14 +251,14 @@ struct TelephoneText {
             return ""
         }
         let headline =
-            isPage ? words(ofPage: first, limit: Self.maxLength.first) : line(excerpt(first.headline))
+            isPage ? pageText(ofPage: first, limit: Self.maxLength.first) : line(excerpt(first.headline))
         return PageSummary.withoutFullStop(headline)
     }
 
     /// A sentence for the new alerts, and one for each state.
     private func lists(hasTitles: Bool) -> [(state: PageSummary.State, text: String)] {
         func entry(_ index: Int) -> String {
-            let (title, phrase) = (kinds[index].countedTitle, places[index]?.phrase ?? "")
+            let (title, phrase) = (kinds[index].countedTitle, locations[index]?.phrase ?? "")
             let (name, headline) = (
                 phrase.isEmpty ? title : hasTitles ? "\(title) for \(phrase)" : phrase,
                 addedHeadline(at: index)
@@ -270,14 +270,14 @@ struct TelephoneText {
             let rest = section.dropFirst(named.count).map { kinds[$0].alerts.count }
             let counted = rest.isEmpty ? [] : ["and \(rest.reduce(0, +)) alerts of \(rest.count) other kinds"]
             let list = (named.map(entry) + counted).joined(separator: "; ")
-            return (first.state, "\(word(for: first)): \(list)\(list.hasSuffix("...") ? "" : ".")")
+            return (first.state, "\(stateLabel(for: first)): \(list)\(list.hasSuffix("...") ? "" : ".")")
         }
     }
 
-    private func word(for kind: Kind) -> String {
+    private func stateLabel(for kind: Kind) -> String {
         if hasNewAndKnownAlerts, kind.isNew { return marksLeadAsNew ? "Also new" : "New" }
         if hasNewAndKnownAlerts, kind.state == .firing { return "Still firing" }
-        return kind.state == lead?.state ? "Also \(kind.state.word.lowercased())" : kind.state.word
+        return kind.state == lead?.state ? "Also \(kind.state.label.lowercased())" : kind.state.label
     }
 
     /// A call and an SMS have only the first line of an annotation.
@@ -325,7 +325,7 @@ struct TelephoneText {
 }
 
 extension PageSummary.State {
-    fileprivate var word: String {
+    fileprivate var label: String {
         switch self {
         case .firing: "Firing"
         case .acknowledged: "Acknowledged"

@@ -17,15 +17,15 @@ enum StreamedBody {
     fileprivate static let capacity = size + 65_536
 
     /// Makes a JSON response. A small one is not streamed, so that its length is known.
-    static func answer(_ maker: some ResponseWriter) -> HTTPResponse {
+    static func response(_ maker: some ResponseWriter) -> HTTPResponse {
         var maker = maker
         var first: [UInt8] = []
         first.reserveCapacity(4096)
         guard fill(&first, &maker) else { return Responses.json(200, first) }
-        var answer = Responses.json(200, [])
+        var response = Responses.json(200, [])
         let stream = ChunkStream(first, maker)
-        answer.body = .stream { stream.next() }
-        return answer
+        response.body = .stream { stream.next() }
+        return response
     }
 
     /// Appends parts until the chunk is large enough. Returns whether more parts follow.

@@ -13,7 +13,7 @@ package struct ShadowFile: Sendable {
 
     package init(directory: String) { self.directory = directory }
 
-    package var exists: Bool { StorageFolder(directory).has(Self.name) }
+    package var exists: Bool { StorageDirectory(directory).has(Self.name) }
 
     /// Returns nil if there is no such file.
     /// - Throws: If the file is unreadable or damaged. It is then set aside, if possible.
@@ -29,7 +29,7 @@ package struct ShadowFile: Sendable {
         }
         let aside: String?
         do throws(JournalFailure) {
-            aside = try StorageFolder(directory).setAside(Self.name, at: now)
+            aside = try StorageDirectory(directory).setAside(Self.name, at: now)
         } catch {
             throw FileFailure("\(cause); \(error.text)")
         }
@@ -48,7 +48,7 @@ package struct ShadowFile: Sendable {
 
     package func remove() throws(FileFailure) {
         do throws(JournalFailure) {
-            try StorageFolder(directory).delete(Self.name)
+            try StorageDirectory(directory).delete(Self.name)
         } catch {
             throw FileFailure(error.text)
         }

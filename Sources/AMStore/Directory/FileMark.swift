@@ -75,9 +75,9 @@ struct FilesInUse {
     init() {}
 
     /// The current files of a database.
-    init(_ folder: StorageFolder, _ name: String, hasIndex: Bool) {
+    init(_ directory: StorageDirectory, _ name: String, hasIndex: Bool) {
         all = ([name, name + "-wal"] + (hasIndex ? [name + "-shm"] : [])).map { name in
-            let path = folder.path + "/" + name
+            let path = directory.path + "/" + name
             let mark = FileMark(path)
             return File(name: name, path: path, mark: mark, isUnknown: mark == nil && !FileStatus.isMissing)
         }
@@ -138,9 +138,9 @@ struct FilesInUse {
 struct JournalFiles: Equatable {
     private let marks: [FileMark?]
 
-    init(_ folder: StorageFolder) {
+    init(_ directory: StorageDirectory) {
         marks = [SQLiteJournal.fileName, SQLiteJournal.fileName + "-wal", SQLiteJournal.newName].map {
-            FileMark(folder.path + "/" + $0).flatMap { $0.size == 0 ? nil : $0 }
+            FileMark(directory.path + "/" + $0).flatMap { $0.size == 0 ? nil : $0 }
         }
     }
 }

@@ -15,7 +15,7 @@ package struct InstallationFile: Sendable {
 
     /// Returns nil if there is no such file.
     package func read() throws(FileFailure) -> UInt64? {
-        guard StorageFolder(directory).has(Self.name) else { return nil }
+        guard StorageDirectory(directory).has(Self.name) else { return nil }
         let bytes: [UInt8]
         do { bytes = try FileAccess.system(limit: 32).read(directory + "/" + Self.name) } catch {
             throw FileFailure(error.text)

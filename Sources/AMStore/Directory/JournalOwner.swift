@@ -4,7 +4,7 @@ import Glibc
 package struct JournalOwner {
     /// The files that opening a journal can create: the lock file, which a backup lacks, and the journal
     /// itself, if a damaged one is replaced.
-    package static let namesCreatedByOpening: [String] = [StorageFolder.lockName, SQLiteJournal.fileName]
+    package static let namesCreatedByOpening: [String] = [StorageDirectory.lockName, SQLiteJournal.fileName]
 
     private let user: uid_t
     private let group: gid_t

@@ -48,9 +48,9 @@ struct RecordSearch {
     private mutating func afterDamage(_ start: Int, _ isRecord: ([UInt8]) -> Bool) -> Int {
         if let next = end(start), begins(next, isRecord) { return next }
         var from = start + 1
-        while budget > 0, let place = nextLength(from) {
-            if begins(place, isRecord) { return place }
-            from = place + 1
+        while budget > 0, let offset = nextLength(from) {
+            if begins(offset, isRecord) { return offset }
+            from = offset + 1
         }
         return bytes.count
     }
@@ -64,11 +64,11 @@ struct RecordSearch {
                 guard let found = memchr(base + from, Self.messageTag, bytes.count - from) else { return nil }
                 let tag = found - UnsafeMutableRawPointer(mutating: base)
                 if bytes[tag - 1] < 0x80 {
-                    var place = tag - 1
+                    var offset = tag - 1
                     // Go back at most five bytes: a longer varint would be a length larger than any file that
                     // is read.
-                    while place > start, tag - place < 5, bytes[place - 1] >= 0x80 { place -= 1 }
-                    return place
+                    while offset > start, tag - offset < 5, bytes[offset - 1] >= 0x80 { offset -= 1 }
+                    return offset
                 }
                 from = tag + 1
             }

@@ -6,17 +6,17 @@ import Glibc
 struct Reserve {
     static let name = "amserver.reserve"
 
-    let folder: StorageFolder
-    private var path: String { folder.path + "/" + Self.name }
+    let directory: StorageDirectory
+    private var path: String { directory.path + "/" + Self.name }
 
     /// In bytes.
-    var size: Int { folder.size(of: Self.name) ?? 0 }
+    var size: Int { directory.size(of: Self.name) ?? 0 }
 
     /// Grows or shrinks the reserve, as far as space allows. Errors are ignored, because commits report a
     /// failing volume.
     func resize(to bytes: Int) {
-        guard bytes > 0 else { return folder.remove([Self.name]) }
-        let file = folder.calls.createScratchFile(path)
+        guard bytes > 0 else { return directory.remove([Self.name]) }
+        let file = directory.calls.createScratchFile(path)
         guard file >= 0 else { return }
         defer { close(file) }
         var held = size
@@ -32,7 +32,7 @@ struct Reserve {
     /// reports ignores quotas and the pool behind a thin-provisioned volume.
     /// - Returns: The number of bytes written.
     func fill(upTo bytes: Int) throws(JournalFailure) -> Int {
-        let file = folder.calls.createScratchFile(path)
+        let file = directory.calls.createScratchFile(path)
         guard file >= 0 else {
             let code = errno
             throw JournalFailure(call: "open \(path)", code)
@@ -51,7 +51,7 @@ struct Reserve {
                 throw JournalFailure(call: "write \(path)", code)
             }
         }
-        let code = folder.calls.synchronize(file)
+        let code = directory.calls.synchronize(file)
         guard code == 0 else { throw JournalFailure(call: "sync \(path)", code) }
         return written
     }

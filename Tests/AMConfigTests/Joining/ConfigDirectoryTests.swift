@@ -6,7 +6,7 @@ import Testing
 @testable import AMConfig
 
 /// `--config.dir`.
-struct ConfigFolderTests {
+struct ConfigDirectoryTests {
     private static func team(_ name: String) -> String {
         "routes: [{matchers: [team=\(name)], receiver: \(name)}]\nreceivers: [{name: \(name)}]\n"
     }
@@ -37,7 +37,7 @@ struct ConfigFolderTests {
         #expect(joined.original == (try Loading.load(one).original))
     }
 
-    @Test func `an empty folder changes nothing, and any file changes what is hashed`() throws {
+    @Test func `an empty directory changes nothing, and any file changes what is hashed`() throws {
         #expect(try TeamFiles().load().source == Array(TeamFiles.plain.utf8))
         let sources = try ["db", "web"].map { try TeamFiles(added: ["a.yml": Self.team($0)]).load().source }
         #expect(sources[0] != sources[1])
@@ -52,8 +52,8 @@ struct ConfigFolderTests {
         #expect(loaded.settings.route.children.map(\.receiver) == ["db"])
     }
 
-    @Test func `the main file may lie in the folder`() {
-        #expect(TeamFiles(folder: "etc/").rejection == nil)
+    @Test func `the main file may lie in the directory`() {
+        #expect(TeamFiles(directory: "etc/").rejection == nil)
     }
 
     @Test func `a receiver takes the place of its placeholder`() throws {
@@ -134,7 +134,7 @@ struct ConfigFolderTests {
 
     @Test func `type errors of several files are listed together`() {
         let files = TeamFiles(main: TeamFiles.plain + "x: 1", added: ["a.yml": "routes: [{y: 1}]"])
-        #expect(files.checked.findings.map(\.place?.words) == ["etc/main.yml:3", "teams/a.yml:1"])
+        #expect(files.checked.findings.map(\.location?.shortText) == ["etc/main.yml:3", "teams/a.yml:1"])
     }
 
     @Test(arguments: [
@@ -146,9 +146,9 @@ struct ConfigFolderTests {
         #expect(rejection?.hasPrefix("etc/main.yml:") == true, "\(rejection ?? "")")
     }
 
-    @Test func `a folder that is missing or a file is refused`() {
-        #expect(TeamFiles(folder: "team").rejection == "open team: no such file or directory")
-        #expect(TeamFiles(folder: "etc/main.yml").rejection == "open etc/main.yml: not a directory")
+    @Test func `a directory that is missing or a file is refused`() {
+        #expect(TeamFiles(directory: "team").rejection == "open team: no such file or directory")
+        #expect(TeamFiles(directory: "etc/main.yml").rejection == "open etc/main.yml: not a directory")
     }
 
     @Test func `the limits hold for all files together`() {
@@ -162,10 +162,13 @@ struct ConfigFolderTests {
 
     @Test func `a key that Alertmanager lacks is known with its file`() throws {
         let file = "receivers: [{name: all, on_call: [{receivers: [a]}]}, {name: a}]"
-        #expect(try TeamFiles(added: ["a.yml": file]).load().ownKeys.map(\.place.words) == ["teams/a.yml:1"])
+        #expect(
+            try TeamFiles(added: ["a.yml": file]).load().ownKeys.map(\.location.shortText) == [
+                "teams/a.yml:1"
+            ])
     }
 
-    @Test func `the policy for silences may be in a file of the folder`() throws {
+    @Test func `the policy for silences may be in a file of the directory`() throws {
         let files = TeamFiles(added: ["policy.yml": "silence_policy: {max_duration: 1h}"])
         #expect(try files.load().settings.silencePolicy != nil)
     }

@@ -11,9 +11,9 @@ enum LockHolder {
         var bytes = [UInt8](repeating: 0, count: 300)
         let count: Int = pread(file, &bytes, bytes.count, 0)
         // Only printable ASCII goes into the log.
-        let words: [String] = bytes.prefix(max(0, count)).split { $0 <= 0x20 || $0 >= 0x7F }
+        let fields: [String] = bytes.prefix(max(0, count)).split { $0 <= 0x20 || $0 >= 0x7F }
             .map { String(decoding: $0, as: UTF8.self) }
-        guard let process = words.first.flatMap({ UInt($0) }) else { return nil }
-        return words.count > 1 ? "pid \(process) on host \(words[1])" : "pid \(process)"
+        guard let process = fields.first.flatMap({ UInt($0) }) else { return nil }
+        return fields.count > 1 ? "pid \(process) on host \(fields[1])" : "pid \(process)"
     }
 }

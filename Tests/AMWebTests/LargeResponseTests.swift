@@ -5,7 +5,7 @@ import AMText
 import AMWeb
 import Testing
 
-@Suite struct LargeAnswerTests {
+@Suite struct LargeResponseTests {
     /// A server with this number of alerts in two groups of overlapping routes.
     private static func server(alerts: Int) throws -> TestServer {
         var server = try TestServer(
@@ -26,7 +26,7 @@ import Testing
             "startsAt":"2020-01-01T00:00:00Z","endsAt":"2099-01-01T00:00:00Z"}
             """
         }
-        _ = server.answer(
+        _ = server.respond(
             HTTPRequest("POST", "/api/v2/alerts", json: "[" + list.joined(separator: ",") + "]"))
         return server
     }
@@ -59,8 +59,9 @@ import Testing
             let alert = PlainAlert(labels: labels, annotations: annotations, generatorURL: url)
             server.take(.alerts(AlertBatch(alerts: [alert], now: server.now.wall), RequestID(number: 0)))
         }
-        let all = try JSONValue(parsing: bytes(server.answer(HTTPRequest("GET", "/api/v2/alerts"))))
-        let groups = try JSONValue(parsing: bytes(server.answer(HTTPRequest("GET", "/api/v2/alerts/groups"))))
+        let all = try JSONValue(parsing: bytes(server.respond(HTTPRequest("GET", "/api/v2/alerts"))))
+        let groups = try JSONValue(
+            parsing: bytes(server.respond(HTTPRequest("GET", "/api/v2/alerts/groups"))))
         for list in [all.array, groups.array?.first?["alerts"]?.array] {
             #expect(list?.count == count)
             for alert in list ?? [] {
@@ -77,16 +78,18 @@ import Testing
     @Test func `a filter finds each of many values of a label`() throws {
         var server = try Self.server(alerts: 600)
         for n in 0...600 {
-            let answer = server.answer(HTTPRequest("GET", "/api/v2/alerts?filter=n%3D\(n)"))
-            let found = try JSONValue(parsing: bytes(answer)).array?.compactMap { $0["labels"]?["n"]?.string }
+            let response = server.respond(HTTPRequest("GET", "/api/v2/alerts?filter=n%3D\(n)"))
+            let found = try JSONValue(parsing: bytes(response)).array?.compactMap {
+                $0["labels"]?["n"]?.string
+            }
             #expect(found == (n < 600 ? ["\(n)"] : []))
         }
     }
 
     @Test func `a large response comes in pieces and is complete`() throws {
         var server = try Self.server(alerts: 5000)
-        let answer = server.answer(HTTPRequest("GET", "/api/v2/alerts"))
-        guard case .stream(let next) = answer.body else {
+        let response = server.respond(HTTPRequest("GET", "/api/v2/alerts"))
+        guard case .stream(let next) = response.body else {
             Issue.record("a large answer is a stream")
             return
         }
@@ -104,8 +107,8 @@ import Testing
 
     @Test func `groups list the receivers of all groups of an alert, sorted`() throws {
         var server = try Self.server(alerts: 40)
-        let answer = server.answer(HTTPRequest("GET", "/api/v2/alerts/groups"))
-        let groups = try JSONValue(parsing: bytes(answer)).array ?? []
+        let response = server.respond(HTTPRequest("GET", "/api/v2/alerts/groups"))
+        let groups = try JSONValue(parsing: bytes(response)).array ?? []
         let shown = groups.map { group -> String in
             let receivers = group["alerts"]?[0]?["receivers"]?.array?.compactMap { $0["name"]?.string } ?? []
             let labels = group["labels"]?["g"]?.string ?? ""
@@ -117,16 +120,16 @@ import Testing
 
     @Test func `only large responses are compressed, and only on request`() throws {
         var server = try Self.server(alerts: 3000)
-        let plain = bytes(server.answer(HTTPRequest("GET", "/api/v2/alerts")))
-        let packed = server.answer(
+        let plain = bytes(server.respond(HTTPRequest("GET", "/api/v2/alerts")))
+        let packed = server.respond(
             HTTPRequest("GET", "/api/v2/alerts", [("Accept-Encoding", "br, gzip;q=0.5")]))
         let packedBytes = bytes(packed)
         let tail = packedBytes.suffix(8)
         let sum = CRC32.checksum(plain)
         let wantedTail = [sum, UInt32(plain.count)].flatMap { n in (0..<4).map { UInt8(n >> ($0 * 8) & 0xFF) }
         }
-        let refused = server.answer(HTTPRequest("GET", "/api/v2/alerts", [("Accept-Encoding", "gzip;q=0")]))
-        let small = server.answer(HTTPRequest("GET", "/api/v2/receivers", [("Accept-Encoding", "gzip")]))
+        let refused = server.respond(HTTPRequest("GET", "/api/v2/alerts", [("Accept-Encoding", "gzip;q=0")]))
+        let small = server.respond(HTTPRequest("GET", "/api/v2/receivers", [("Accept-Encoding", "gzip")]))
         let isPacked =
             packed.headers["Content-Encoding"] == "gzip" && Array(tail) == wantedTail
             && packed.headers["Vary"] == "Origin, Accept-Encoding"

@@ -23,8 +23,8 @@ enum FileCalls {
     }
 
     /// The names in a directory; none if it cannot be read. Sorted.
-    static func names(in folder: String) -> [String] {
-        guard let entries = opendir(folder) else { return [] }
+    static func names(in directory: String) -> [String] {
+        guard let entries = opendir(directory) else { return [] }
         defer { closedir(entries) }
         var names: [String] = []
         while let entry = readdir(entries) {

@@ -6,7 +6,7 @@ extension ConfigReview {
     /// Finds placeholders (receivers of the main file that have only a name) that a route uses, but that no
     /// file of `--config.dir` replaces.
     mutating func reviewPlaceholders() {
-        guard !written.sources.additions.folder.isEmpty else { return }
+        guard !written.sources.additions.directory.isEmpty else { return }
         for (index, receiver) in silentReceivers where isPlaceholder(index) {
             add(
                 .warning, "placeholder-empty", at: ConfigPath().key("receivers").index(index),
@@ -18,11 +18,11 @@ extension ConfigReview {
     /// Whether a receiver of the main file has only a name. Receivers of `AlertmanagerConfig` objects do not
     /// count, because their owner may have left them empty on purpose.
     func isPlaceholder(_ index: Int) -> Bool {
-        guard !written.sources.additions.folder.isEmpty, !written.document.added.receivers.contains(index),
+        guard !written.sources.additions.directory.isEmpty, !written.document.added.receivers.contains(index),
             !ObjectReferences.isOfObject(settings.receivers[index].name),
-            let node = written.places.node(at: ConfigPath().key("receivers").index(index))
+            let node = written.locations.node(at: ConfigPath().key("receivers").index(index))
         else { return false }
-        return written.places.document.nodes[Int(node)].children.count == 2
+        return written.locations.document.nodes[Int(node)].children.count == 2
     }
 
     /// Finds routes of `--config.dir` that intercept alerts meant for Kubernetes `AlertmanagerConfig`
@@ -33,7 +33,9 @@ extension ConfigReview {
         let routes = settings.route.children.enumerated().map { index, route in
             (route: route, path: ConfigPath().key("route").key("routes").index(index))
         }
-        let added = routes.prefix { written.places.place(of: $0.path)?.file != written.sources.main.path }
+        let added = routes.prefix {
+            written.locations.location(of: $0.path)?.file != written.sources.main.path
+        }
         let objects = routes.dropFirst(added.count).map(\.route)
             .filter { $0.continues && ObjectReferences.isOfObject($0.receiver) }
             .map { (receiver: $0.receiver, clauses: $0.matchers.map(Clause.init)) }

@@ -4,7 +4,7 @@ import AMText
 import Glibc
 
 /// A temporary directory for one test, removed with this object.
-final class TestFolder: Sendable {
+final class TestDirectory: Sendable {
     let path: String
 
     init() {
@@ -27,10 +27,10 @@ final class TestFolder: Sendable {
 
     /// The names in a directory, sorted.
     static func names(_ path: String) -> [String] {
-        guard let folder = opendir(path) else { return [] }
-        defer { closedir(folder) }
+        guard let directory = opendir(path) else { return [] }
+        defer { closedir(directory) }
         var names: [String] = []
-        while let entry = readdir(folder) {
+        while let entry = readdir(directory) {
             let name = withUnsafeBytes(of: entry.pointee.d_name) { raw in
                 String(decoding: raw.prefix { $0 != 0 }, as: UTF8.self)
             }
@@ -59,7 +59,7 @@ final class TestFolder: Sendable {
 
     /// Copies the current files of the journal, as a kill would leave them. `cut` truncates the log to a
     /// length.
-    func copy(to other: TestFolder, cut: Int? = nil) {
+    func copy(to other: TestDirectory, cut: Int? = nil) {
         let log = read("amserver.db-wal")
         other.write("amserver.db", read("amserver.db"))
         other.write("amserver.db-wal", log.prefix(cut ?? log.count))
@@ -67,7 +67,7 @@ final class TestFolder: Sendable {
     }
 
     /// Copies all current files, except the lock and the shared memory.
-    func copyAll(to other: TestFolder) {
+    func copyAll(to other: TestDirectory) {
         for name in names where name != "amserver.lock" && !name.hasSuffix("-shm") {
             other.write(name, read(name))
         }

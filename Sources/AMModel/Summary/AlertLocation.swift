@@ -3,7 +3,7 @@
 ///
 /// It starts with the labels that distinguish these alerts from the others in the message, in the order of
 /// `LabelOrder`. The caller adds more as far as its medium allows, with their names or as *bare values*.
-package struct AlertPlaces: Sendable {
+package struct AlertLocation: Sendable {
     /// One label, with its values for the alerts that the message lists individually (the first
     /// `PageSummary.maxNamed`).
     private struct Column: Sendable {
@@ -66,10 +66,10 @@ package struct AlertPlaces: Sendable {
         var lengthInText = 0
         for name in names where known[name] == nil {
             let all = labelSets.compactMap { $0[name] }
-            let values = named.map { $0.labels[name].map { wording.words(for: $0, among: all) } }
-            let isInText = zip(named, values).allSatisfy { alert, words in
-                guard let value = alert.labels[name], let words else { return true }
-                let label = Label(name, isSpoken ? words : value)
+            let values = named.map { $0.labels[name].map { wording.text(for: $0, among: all) } }
+            let isInText = zip(named, values).allSatisfy { alert, shown in
+                guard let value = alert.labels[name], let shown else { return true }
+                let label = Label(name, isSpoken ? shown : value)
                 // Treat the label as already mentioned only if the text contains its value, and no alert with
                 // a different value has that word in its annotations too. Otherwise the word is there by
                 // chance.
@@ -78,8 +78,8 @@ package struct AlertPlaces: Sendable {
                         $0.labels[name] != value && LabelOrder.text($0.prose, contains: Label(name, value))
                     }
             }
-            let bare = zip(named, values).compactMap { alert, words -> String? in
-                LabelOrder.needsName(Label(name, alert.labels[name] ?? "")) || words == "" ? nil : words
+            let bare = zip(named, values).compactMap { alert, shown -> String? in
+                LabelOrder.needsName(Label(name, alert.labels[name] ?? "")) || shown == "" ? nil : shown
             }
             let column = Column(name: name, values: values, isUniform: common[name] != nil, bareValues: bare)
             if isInText {
@@ -131,21 +131,21 @@ package struct AlertPlaces: Sendable {
     package var furtherLabels: [String] { columns.filter { !$0.isShown }.map(\.name) }
 
     /// Returns a copy that also shows the given labels from `furtherLabels`.
-    package func showing(_ names: [String]) -> AlertPlaces {
-        var places = self
+    package func showing(_ names: [String]) -> AlertLocation {
+        var copy = self
         for index in columns.indices where names.contains(columns[index].name) {
-            places.columns[index].isShown = true
+            copy.columns[index].isShown = true
         }
-        return places
+        return copy
     }
 
     /// Returns a copy that also shows the bare values of a label from `furtherLabels`, except for those that
     /// the message already has.
-    package func showingValues(of name: String) -> AlertPlaces {
-        var (places, visible) = (self, visibleValues)
+    package func showingValues(of name: String) -> AlertLocation {
+        var (copy, visible) = (self, visibleValues)
         let values = columns.first { $0.name == name }?.bareValues ?? []
-        places.shownBareValues += values.filter { visible.insert($0).inserted }
-        return places
+        copy.shownBareValues += values.filter { visible.insert($0).inserted }
+        return copy
     }
 
     /// The number of labels that appear neither with their names nor as bare values.

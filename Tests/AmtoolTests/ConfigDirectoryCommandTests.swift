@@ -1,7 +1,7 @@
 import Testing
 
 /// `--config.dir` and `--config.expand-env` in the commands that read a configuration.
-struct ConfigFolderCommandTests {
+struct ConfigDirectoryCommandTests {
     private static let team = """
         routes: [{matchers: [team=db], receiver: duty}]
         receivers:
@@ -33,19 +33,20 @@ struct ConfigFolderCommandTests {
         ("config test plain_test.yml", "ok "),
         ("config diff --no-live --config.old-dir= main.yml main.yml", "+ receiver phone"),
     ])
-    func `a command reads the folder, and names the file of an error`(line: String, words: String) async {
+    func `a command reads the directory, and names the file of an error`(line: String, expected: String) async
+    {
         let good = await Self.run(line, Self.flags)
         let bad = await Self.run(line, Self.flags, member: nil)
-        #expect(good.out.contains(words), "\(good)")
+        #expect(good.out.contains(expected), "\(good)")
         #expect((bad.out + bad.errors).contains("teams/db.yml:3:39: environment variable MEMBER is not set"))
         #expect(bad.code != 0)
     }
 
-    @Test func `a suite names its folder, relative to itself`() async {
+    @Test func `a suite names its directory, relative to itself`() async {
         #expect(await Self.run("config test tests/own.yml", ["--config.expand-env"]).code == 0)
     }
 
-    @Test func `the same files in another folder are no difference`() async {
+    @Test func `the same files in another directory are no difference`() async {
         let outcome = await Self.run(
             "config diff --no-live --config.old-dir=copy main.yml main.yml", Self.flags)
         #expect(outcome.code == 0, "\(outcome)")

@@ -6,7 +6,7 @@ import Testing
 @testable import AMConfig
 
 /// Mistakes between the main file and `--config.dir` with which the server runs, and says so.
-struct FolderProblemTests {
+struct DirectoryProblemTests {
     private static let hook = "webhook_configs: [{url: 'http://127.0.0.1/'}]"
     private static let filling = "receivers: [{name: all, \(hook)}]"
     /// A main file from which the operator has left out the object `shop/gone`.
@@ -38,7 +38,7 @@ struct FolderProblemTests {
     @Test(arguments: [
         [:], ["on-call": filling], ["on-call.YML": filling], ["on-call.yml": ""], ["a.yml": "receivers: []"],
     ])
-    func `a folder that adds nothing is a problem, with what it has`(added: [String: String]) throws {
+    func `a directory that adds nothing is a problem, with what it has`(added: [String: String]) throws {
         let files = TeamFiles(added: added)
         #expect(try Self.codes(files) == ["folder-empty", "placeholder-empty"])
         let sentence = try files.load().problems(ReviewOptions())[0].sentence
@@ -59,8 +59,8 @@ struct FolderProblemTests {
         #expect(try Self.codes(TeamFiles(main: main, added: ["a.yml": Self.filling])) == codes)
     }
 
-    @Test func `without a folder a receiver may be empty`() throws {
-        #expect(try Self.codes(TeamFiles(folder: "")) == [])
+    @Test func `without a directory a receiver may be empty`() throws {
+        #expect(try Self.codes(TeamFiles(directory: "")) == [])
     }
 
     @Test func `steps and notices for a missing object are left out, and the others stay`() throws {
@@ -94,7 +94,7 @@ struct FolderProblemTests {
         route: String, expected: [String]
     ) throws {
         let files = Self.joined("routes: [\(route)]")
-        let routes = try files.load().placedRoutes.dropFirst().dropLast().map { _, route in
+        let routes = try files.load().routesWithPaths.dropFirst().dropLast().map { _, route in
             ([route.receiver] + route.escalation.map(\.receiver) + route.muteTimeIntervals
                 + route.activeTimeIntervals).joined(separator: "+")
         }
@@ -115,13 +115,13 @@ struct FolderProblemTests {
         #expect(try Self.codes(files).contains("object-missing"))
     }
 
-    @Test func `the folder's receiver counts when an object fills it too`() throws {
+    @Test func `the directory's receiver counts when an object fills it too`() throws {
         let files = Self.joined("receivers: [{name: shop/kept/chat, on_call: [{receivers: [a]}]}]")
         #expect(try files.load().settings.schedules.map(\.name) == ["shop/kept/chat"])
         #expect(try Self.codes(files) == ["object-replaced"])
     }
 
-    @Test func `a name of an object is refused in the main file, and twice in the folder`() {
+    @Test func `a name of an object is refused in the main file, and twice in the directory`() {
         let main = "route: {receiver: all, routes: [{receiver: a/b/c}]}\nreceivers: [{name: all}]"
         #expect(
             TeamFiles(main: main, added: ["a.yml": Self.filling]).rejection?.contains("undefined") == true)

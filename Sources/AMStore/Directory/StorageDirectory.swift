@@ -4,7 +4,7 @@ import Glibc
 
 /// The directory that holds the journal. It is created if it is missing, and locked, so that two servers
 /// never share it.
-final class StorageFolder {
+final class StorageDirectory {
     /// The path as given, without trailing slashes.
     let path: String
     let calls: SystemCalls
@@ -63,7 +63,7 @@ final class StorageFolder {
     /// Source: Go's os.MkdirAll.
     private func create(_ path: String) throws(OpeningFailure) {
         if let status = FileStatus.of(path) {
-            if Self.isFolder(status) { return }
+            if Self.isDirectory(status) { return }
             throw Self.creationFailure(path, ENOTDIR)
         }
         var above = path[...]
@@ -72,7 +72,7 @@ final class StorageFolder {
         while above.utf8.count > 1, above.hasSuffix("/") { above.removeLast() }
         if !above.isEmpty, above.utf8.count < path.utf8.count { try create(String(above)) }
         if mkdir(path, 0o777) == 0 {
-            let parent = StorageFolder(above.isEmpty ? "." : String(above), calls: calls)
+            let parent = StorageDirectory(above.isEmpty ? "." : String(above), calls: calls)
             do throws(JournalFailure) { return try parent.synchronize() } catch {
                 // Remove the directory, so that the next attempt creates it and fsyncs its parent again.
                 rmdir(path)
@@ -81,7 +81,7 @@ final class StorageFolder {
         }
         let reason = errno
         // Another process may have created it in between.
-        if FileStatus.of(path, followsLink: false).map(Self.isFolder) == true { return }
+        if FileStatus.of(path, followsLink: false).map(Self.isDirectory) == true { return }
         throw Self.creationFailure(path, reason)
     }
 
@@ -92,7 +92,7 @@ final class StorageFolder {
         return [ENOTDIR, ELOOP, ENAMETOOLONG].contains(reason) ? .refused(failure) : .failed(failure)
     }
 
-    private static func isFolder(_ status: stat) -> Bool { status.st_mode & S_IFMT == S_IFDIR }
+    private static func isDirectory(_ status: stat) -> Bool { status.st_mode & S_IFMT == S_IFDIR }
 
     /// Locks the lock file with `flock` and writes the `LockHolder` into it. The file is never removed.
     ///
@@ -112,10 +112,10 @@ final class StorageFolder {
             writeProcessID()
             return
         }
-        let folder = lock < 0 ? open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1
-        if folder >= 0 {
-            try claim(folder, path)
-            lock = folder
+        let directory = lock < 0 ? open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1
+        if directory >= 0 {
+            try claim(directory, path)
+            lock = directory
         }
         throw .failed(JournalFailure(call: "open \(name)", reason))
     }
@@ -152,7 +152,7 @@ final class StorageFolder {
 }
 
 /// The files in the directory.
-extension StorageFolder {
+extension StorageDirectory {
     /// Ensures that new and changed names in the directory survive a power failure.
     func synchronize() throws(JournalFailure) {
         let file = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
@@ -165,7 +165,9 @@ extension StorageFolder {
     }
 
     /// Whether a name in the directory is itself a directory.
-    func hasFolder(_ name: String) -> Bool { FileStatus.of(path + "/" + name).map(Self.isFolder) ?? false }
+    func hasDirectory(_ name: String) -> Bool {
+        FileStatus.of(path + "/" + name).map(Self.isDirectory) ?? false
+    }
 
     /// The size in bytes of a file in the directory, or nil if it does not exist.
     func size(of name: String) -> Int? { FileStatus.of(path + "/" + name).map { Int($0.st_size) } }
@@ -219,10 +221,10 @@ extension StorageFolder {
 
     /// The names in the directory, sorted; none if it cannot be listed.
     private var names: [String] {
-        guard let folder = opendir(path) else { return [] }
-        defer { closedir(folder) }
+        guard let directory = opendir(path) else { return [] }
+        defer { closedir(directory) }
         var names: [String] = []
-        while let entry = readdir(folder) {
+        while let entry = readdir(directory) {
             // Read the name through a pointer, because the entry may be allocated shorter than `dirent`.
             let name = UnsafeRawPointer(entry) + (MemoryLayout<dirent>.offset(of: \.d_name) ?? 0)
             names.append(String(cString: name.assumingMemoryBound(to: CChar.self)))

@@ -13,11 +13,11 @@ enum OpeningFailure: Error {
     case unreadable(SQLiteFailure)
 
     /// Converts this error to the journal's public error type.
-    func asJournalFailure(_ folder: StorageFolder) -> JournalFailure {
+    func asJournalFailure(_ directory: StorageDirectory) -> JournalFailure {
         switch self {
-        case .damaged(let text): JournalFailure(text: "\(folder.path)/\(SQLiteJournal.fileName): \(text)")
+        case .damaged(let text): JournalFailure(text: "\(directory.path)/\(SQLiteJournal.fileName): \(text)")
         case .refused(let failure), .failed(let failure): failure
-        case .unreadable(let failure): failure.withRemedy("\(folder.path)/\(SQLiteJournal.fileName)")
+        case .unreadable(let failure): failure.withRemedy("\(directory.path)/\(SQLiteJournal.fileName)")
         }
     }
 }

@@ -125,7 +125,7 @@ package struct SnapshotFiles: Sendable {
         into found: inout Found
     ) -> Part<Record>? {
         var part = Part<Record>()
-        if StorageFolder(directory).lacks(name) { return part }
+        if StorageDirectory(directory).lacks(name) { return part }
         var damage: Damage?
         do throws(Failure) {
             guard let content = try content(of: name, known: known) else { return nil }
@@ -262,7 +262,7 @@ extension SnapshotFiles {
     /// - Returns: Its new name, or nil if it is gone.
     private func setAside(_ name: String, at now: Timestamp) throws(Failure) -> String? {
         do throws(JournalFailure) {
-            return try StorageFolder(directory, calls: calls).setAside(name, at: now)
+            return try StorageDirectory(directory, calls: calls).setAside(name, at: now)
         } catch {
             throw Failure(name: name, text: error.text)
         }
@@ -298,7 +298,7 @@ extension SnapshotFiles {
         isKept = true
         let mark = SnapshotFileStamps.Mark(
             size: bytes.count, modifiedAt: Self.moment(status), digest: Digest.sha256(bytes))
-        do throws(JournalFailure) { try StorageFolder(directory, calls: calls).synchronize() } catch {
+        do throws(JournalFailure) { try StorageDirectory(directory, calls: calls).synchronize() } catch {
             throw Failure(name: name, text: error.text, isOfSync: true, written: mark)
         }
         return mark
