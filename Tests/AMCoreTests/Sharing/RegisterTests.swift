@@ -110,12 +110,14 @@ import Testing
         let second = clock.stamp(at: now, after: nil)
         let touched = clock.stamp(at: now, after: far)
         let third = clock.stamp(at: now, after: nil)
-        #expect(
-            [
-                !isNearTooFar, isFarTooFar, first > near, second > first,
-                second < HybridStamp(now + .seconds(61)),
-                touched > far, third > second, third < HybridStamp(now + .seconds(61)),
-            ] == Array(repeating: true, count: 8))
+        #expect(!isNearTooFar)
+        #expect(isFarTooFar)
+        #expect(first > near)
+        #expect(second > first)
+        #expect(second < HybridStamp(now + .seconds(61)))
+        #expect(touched > far)
+        #expect(third > second)
+        #expect(third < HybridStamp(now + .seconds(61)))
     }
 
     @Test func `after a clock is set back, stamps are not in the future`() {
