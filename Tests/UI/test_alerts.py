@@ -289,7 +289,8 @@ def test_a_row_shows_as_many_whole_labels_as_fit(page: Page, empty: Deployment) 
     empty.post_alerts([alert({"alertname": "A", "instance": "db1"} | labels, summary="Down")])
     page.add_init_script("""localStorage['amserver.settings'] = '{"density": "dense"}'""")
     visit(page, empty.url)
-    seen = """(labels) => labels.filter((label) => {
+    # One step finds and measures the labels, because an update could replace the row between two steps.
+    seen = """() => [...document.querySelectorAll('.list .row .pair')].filter((label) => {
         const [own, box] = [label, label.closest('.about')].map((one) => one.getBoundingClientRect());
         return own.top < box.bottom - 1 && label.scrollWidth <= label.clientWidth;
     }).map((label) => label.textContent)"""
@@ -297,7 +298,7 @@ def test_a_row_shows_as_many_whole_labels_as_fit(page: Page, empty: Deployment) 
     for width in (390, 1200, 1900):
         page.set_viewport_size({"width": width, "height": 900})
         expect(rows(page).locator("span.pair" if width == 390 else "button.pair").first).to_be_visible()
-        shown = rows(page).locator(".pair").evaluate_all(seen)
+        shown = page.evaluate(seen)
         shown.remove("instance db1")  # The host is shown at every width, although it sorts last.
         assert shown == [f"{name} {value}" for name, value in labels.items()][: len(shown)]
         counts.append(len(shown))
