@@ -30,7 +30,9 @@ if [ -z "$(ls -A "$corpus")" ]; then
 fi
 # These targets keep objects for ever behind tagged pointers, which the leak detector does not recognise.
 case $1 in
-config | config-dir | inbound | template | escape | format | service | telephone) export ASAN_OPTIONS=detect_leaks=0 ;;
+config | config-dir | inbound | template | escape | format | service | aws | telephone)
+    export ASAN_OPTIONS=detect_leaks=0
+    ;;
 esac
 "$fuzz" "$1" -max_total_time="$2" -timeout=10 -rss_limit_mb=1024 -max_len=4096 -print_final_stats=1 \
     -artifact_prefix=".build-fuzz/found/$1-" "$corpus" </dev/null

@@ -121,6 +121,9 @@ struct FuzzTarget: Sendable {
         FuzzTarget(
             name: "service", summary: "integrations with any response of their services",
             body: Services.feed),
+        FuzzTarget(
+            name: "aws", summary: "AWS profiles, and responses of the services that issue credentials",
+            body: AWSCredentials.find),
     ]
 }
 

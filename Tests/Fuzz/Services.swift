@@ -1,10 +1,8 @@
 import AMBytes
 import AMConfig
-import AMCore
 import AMNotify
 import AMText
 import Glibc
-import Synchronization
 
 /// Integrations with any response of their services.
 enum Services {
@@ -45,18 +43,9 @@ enum Services {
         return Array((isURL ? "http://far/x" : "token").utf8)
     }
 
-    private static let integrations: [(reference: IntegrationRef, integration: any Integration)] =
-        configurations.map { text in
-            let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
-            let loader = ConfigurationLoader<any Integration>(catalogue: .known, environment: environment)
-            let files = FileAccess(
-                read: { (path) throws(FileAccess.Failure) in content(of: path, in: text) },
-                glob: { (_) throws(FileAccess.Failure) in [] })
-            guard let receiver = try? loader.load(Array(text.utf8), directory: "/").receivers[0],
-                let ready = try? receiver.build(IntegrationResources(files: files)).first
-            else { preconditionFailure("this configuration is invalid: \(text)") }
-            return (ready.reference, ready.integration)
-        }
+    private static let integrations: [FuzzedIntegration] = configurations.map { text in
+        FuzzedIntegration(configuration: text) { content(of: $0, in: text) }
+    }
 
     private static let statuses = [200, 201, 202, 204, 400, 401, 403, 404, 409, 413, 422, 429, 500, 503]
 
@@ -65,7 +54,6 @@ enum Services {
     static func feed(_ input: [UInt8]) {
         guard input.count > 2 else { return }
         let index = Int(input[0]) % integrations.count
-        let (reference, integration) = integrations[index]
         let lines = input[2...].split(separator: 0x0A, maxSplits: 1, omittingEmptySubsequences: false)
         var headers = HTTPFields([.init("Content-Type", "application/json")])
         for name in ["Retry-After", "X-RateLimit-Reset-After"] {
@@ -74,28 +62,11 @@ enum Services {
         let response = IncomingResponse(
             status: statuses[Int(input[1]) % statuses.count], headers: headers,
             body: lines.count > 1 ? Array(lines[1]) : [])
-        let now = Timestamp(seconds: 1_795_248_000)
-        let out = IntegrationContext(
-            http: { _ in .success(response) },
-            readFile: { .success(content(of: $0, in: configurations[index])) },
-            externalURL: "http://am", userAgent: "AM/1", millisecondsLeft: { _ in 9_000 },
-            machine: IntegrationContext.Machine(
-                now: { now }, variable: { _ in nil }, randomSource: { 1500 }, pause: { _ in }))
-        let ending = Mutex<DeliveryAttempt.Ending?>(nil)
-        let notification = TestAlert(
-            labels: [], annotations: [], isResolved: input[0] >= 0x80, source: "", at: now
-        )
-        .notification(
-            to: Receiver(name: "r", integrations: [reference]), reference, number: 1,
-            until: SteadyTime(nanoseconds: 10_000_000_000))
-        // The attempt never suspends, so it is complete when this returns.
-        Task.immediate {
-            let made = await DeliveryAttempt.make(notification, by: integration, over: out)
-            ending.withLock { $0 = made }
-        }
-        guard let made = ending.withLock({ $0 }) else { return must(false, "an attempt ends") }
+        let ending: DeliveryAttempt.Ending = integrations[index].attempt(
+            isResolved: input[0] >= 0x80, respond: { _ in response },
+            read: { content(of: $0, in: configurations[index]) })
         must(
-            made.retryAfter <= DeliveryAttempt.maxPause && made.retryAfter >= .zero,
+            ending.retryAfter <= DeliveryAttempt.maxPause && ending.retryAfter >= .zero,
             "the pause before a retry is limited")
     }
 }
