@@ -12,7 +12,7 @@ from deployment import ROOT, SHOP_DEFAULTS, Deployment, chromium, night_zone
 from link_page import link_of
 from samples import alert, in_minutes, shop_alerts, shop_silences, silence, storm_alerts
 from screens import visit_screens
-from steps import click, open_schedule, visit
+from steps import click, open_schedule, type_text, visit
 
 ON_A_PHONE = {("receiver", "light"), ("silence-form", "dark")}
 MANUAL = {
@@ -89,12 +89,12 @@ def on_call(browser: Browser) -> bytes:
         page.set_viewport_size({"width": 1440, "height": 860})
         visit(page, server.url, "on-call")
         click(page, "Show my shifts")
-        page.get_by_label("Your name").fill("dba@example.org")
+        type_text(page.get_by_label("Your name"), "dba@example.org")
         click(page, "Save")
         click(open_schedule(page, "db"), "Swap")
         page.get_by_label("Your shifts").select_option(index=1)
         page.get_by_label("A colleague’s shifts").select_option(index=2)
-        page.get_by_label("Comment").fill("Conference")
+        type_text(page.get_by_label("Comment"), "Conference")
         click(page, "Swap")
         page.locator(".toast").wait_for()
         page.reload()

@@ -1,5 +1,7 @@
 """What a user does in several tests."""
 
+from datetime import datetime
+
 from playwright.sync_api import Locator, Page, expect
 
 
@@ -25,8 +27,34 @@ def press(page: Page, *keys: str) -> None:
         page.keyboard.press(key)
 
 
+def type_text(field: Locator, text: str) -> None:
+    """Replaces the text key by key. `fill` would hide what a redraw does between two keys."""
+    expect(field).to_be_editable()
+    field.press("ControlOrMeta+a")
+    if not text:
+        press(field.page, "Backspace")
+    field.page.keyboard.type(text)
+
+
+def type_date(field: Locator, date: str) -> None:
+    """Types "2037-03-08T02:05" or "2037-03-08" in the US layout, with leading zeros. Keeps the focus."""
+    time = datetime.fromisoformat(date)
+    expect(field).to_be_editable()
+    field.focus()
+    press(field.page, *["ArrowLeft"] * 5)
+    field.page.keyboard.type(f"{time:%m%d%Y}")
+    if "T" in date:
+        press(field.page, "ArrowRight")  # A year can have six digits, so the browser waits for more.
+        field.page.keyboard.type(f"{time:%I%M}{'A' if time.hour < 12 else 'P'}")
+
+
+def paste(field: Locator, text: str) -> None:
+    """For a long text, which nobody would type."""
+    field.fill(text)
+
+
 def add_filter(page: Page, text: str) -> None:
-    page.get_by_role("combobox", name="Filter").fill(text)
+    type_text(page.get_by_role("combobox", name="Filter"), text)
     press(page, "Enter")
 
 

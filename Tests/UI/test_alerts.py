@@ -8,7 +8,7 @@ from playwright.sync_api import Page, expect
 
 from deployment import Deployment
 from samples import alert, many_alerts
-from steps import add_filter, click, copied, press, rows, shows, visit
+from steps import add_filter, click, copied, press, rows, shows, type_text, visit
 
 
 def test_no_alert_then_one_then_none(page: Page, empty: Deployment) -> None:
@@ -274,7 +274,7 @@ def test_a_large_update_is_parsed_in_a_worker(page: Page, empty: Deployment) -> 
 def test_an_acknowledgement_takes_a_comment_before_or_after(page: Page, empty: Deployment) -> None:
     empty.post_alerts([alert({"alertname": "A"})])
     visit(page, empty.url, f"alert/{empty.fingerprint(alertname='A')}")
-    page.get_by_label("Comment for the acknowledgement").fill("rolling back")
+    type_text(page.get_by_label("Comment for the acknowledgement"), "rolling back")
     press(page, "Enter", *"eu-1", "Enter")
     shows(page, ".suppression", "rolling back")
     click(page, "Undo")

@@ -8,7 +8,7 @@ from playwright.sync_api import Page, Route, expect
 
 from deployment import Deployment
 from samples import Json, silence
-from steps import click, shows, visit
+from steps import click, paste, shows, visit
 
 DIALOG = "dialog[open]"
 pytestmark = pytest.mark.failing_requests
@@ -17,7 +17,7 @@ pytestmark = pytest.mark.failing_requests
 def import_silences(page: Page, server: Deployment, silences: list[Json]) -> None:
     visit(page, server.url, "silences")
     click(page, "Import")
-    page.get_by_label("JSON").fill(json.dumps(silences))
+    paste(page.get_by_label("JSON"), json.dumps(silences))
     click(page, "Import")
 
 

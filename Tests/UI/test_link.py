@@ -5,7 +5,7 @@ from playwright.sync_api import Page, expect
 
 from link_page import link_of
 from samples import alert, shop_alerts
-from steps import shows, visit
+from steps import shows, type_text, visit
 
 
 def test_a_storm_leaves_its_summary_and_the_buttons_in_sight(page: Page) -> None:
@@ -61,7 +61,7 @@ def test_resolve_stands_beside_each_alert_and_asks_first(page: Page) -> None:
 def test_a_written_comment_is_shown_in_the_interface_only(page: Page, comments: list[str]) -> None:
     with link_of([alert({"alertname": "DiskFull"})]) as link:
         page.goto(link)
-        page.get_by_label("Comment").fill("".join(comments))
+        type_text(page.get_by_label("Comment"), "".join(comments))
         page.get_by_role("button", name="Acknowledge").click()
         expect(page.get_by_role("status")).to_contain_text("Acknowledged by engineer-1")
         page.goto(link)

@@ -9,7 +9,7 @@ from playwright.sync_api import Page, Route, expect
 
 from deployment import Deployment
 from samples import alert, silence
-from steps import click, copied, open_schedule, press, rows, shows, visit
+from steps import click, copied, open_schedule, press, rows, shows, type_date, type_text, visit
 
 
 @pytest.fixture
@@ -167,11 +167,11 @@ def test_a_colleague_takes_over_and_hands_back(page: Page, team: Deployment) -> 
     click(duty, "Take over")
     expect(page.get_by_label("Who")).to_have_value("")
     page.get_by_label("Who").select_option("eu-2")
-    page.get_by_label("Until").fill("2020-01-01T00:00")
+    type_date(page.get_by_label("Until"), "2020-01-01T00:00")
     click(page, "Take over")
     shows(page, "dialog[open] [role=alert]", "in the future")
-    page.get_by_label("Until").fill("2040-01-01T09:00")
-    page.get_by_label("Comment").fill("<b>dentist</b>")
+    type_date(page.get_by_label("Until"), "2040-01-01T09:00")
+    type_text(page.get_by_label("Comment"), "<b>dentist</b>")
     click(page, "Take over")
     shows(page, ".toast", "eu-2 takes over", "backup")
     shows(page, "h1", "eu-2 is on call")

@@ -11,7 +11,7 @@ from playwright.sync_api import Browser
 from deployment import PATIENCE, Deployment, launch
 from proxy import Handler, Listener
 from samples import alert
-from steps import click, shows, visit
+from steps import click, shows, type_text, visit
 
 # All that a page can send. In the mode no-cors the browser asks nobody, but drops a type that is not simple.
 ATTEMPTS = """async ([url, body, id]) => {
@@ -50,8 +50,8 @@ def test_our_page_can_silence_and_a_foreign_one_cannot(browser: Browser, cleanup
     url = f"http://alerts.test:{site.proxy.server_port}"
     visit(own, url, "alert/" + site.fingerprint(alertname="DiskFull"))
     click(own.locator("#details"), "Silence")
-    own.get_by_label("Comment").fill("Repair")
-    own.get_by_label("Created by").fill("primary")
+    type_text(own.get_by_label("Comment"), "Repair")
+    type_text(own.get_by_label("Created by"), "primary")
     with own.expect_response(
         lambda one: one.request.method == "POST" and one.url.endswith("/v2/silences")
     ) as post:

@@ -12,7 +12,7 @@ from deployment import SHOP_DEFAULTS, Deployment
 from samples import alert, many_alerts
 from scenarios.support import eventually
 from server_process import free_port
-from steps import click, copied, press, rows, shows, visit
+from steps import click, copied, paste, press, rows, shows, type_date, type_text, visit
 
 
 def test_the_history_is_zoomed_moved_and_filtered(page: Page, own_shop: Deployment) -> None:
@@ -36,8 +36,8 @@ def test_the_history_is_zoomed_moved_and_filtered(page: Page, own_shop: Deployme
     click(page, "Report")
     expect(page.locator(".bars").first.locator("tbody th")).to_contain_text(["KubeNodeUnreachable"])
     shows(page, ".report", "1 of 1 page came between 22:00 and 07:00")
-    page.get_by_label("From").fill("2020-01-06T09:00")
-    page.get_by_label("To", exact=True).fill("2020-01-07T12:00")
+    type_date(page.get_by_label("From"), "2020-01-06T09:00")
+    type_date(page.get_by_label("To", exact=True), "2020-01-07T12:00")
     shows(page, "h1", "0 new alerts from 2020-01-06 09:00 to 2020-01-07 12:00")
 
 
@@ -61,15 +61,15 @@ def test_a_choice_right_after_a_zoom_stays(page: Page, shop: Deployment, choice:
 @pytest.mark.parametrize("zone", ["Europe/Berlin"])
 def test_labels_are_tried_on_the_routes(page: Page, shop: Deployment) -> None:
     visit(page, shop.url, "routes")
-    page.get_by_label("Labels", exact=True).fill("severity=critical\nteam=sales")
+    type_text(page.get_by_label("Labels", exact=True), "severity=critical\nteam=sales")
     expect(page.locator(".route.taken strong")).to_have_text(["pager", "mail-data"])
     shows(page, ".tree", "team is sales, not db")
-    page.get_by_label("At another time").fill("2037-03-28T12:00")
+    type_date(page.get_by_label("At another time"), "2037-03-28T12:00")
     shows(page, ".result", "muted until 2037-03-30 09:00")
     click(page, "Copy amtool command")
     assert copied(page).endswith("""config routes test 'severity="critical"' 'team="sales"'""")
     node = "ip-10-0-7-113.eu-west-1.compute.internal"
-    page.get_by_label("Labels", exact=True).fill(f"cluster: prod-eu-1\nnode: {node}")
+    type_text(page.get_by_label("Labels", exact=True), f"cluster: prod-eu-1\nnode: {node}")
     shows(page, ".result", "but is inhibited now", "Inhibited by KubeNodeUnreachable")
     click(page, "Inhibition")
     shows(page, ".rule", "5 alerts inhibited")
@@ -91,7 +91,7 @@ def test_status_of_a_cluster_and_a_failed_reload(page: Page, cleanup: ExitStack)
     eventually("a ping", lambda: pinged.search(first.server.request("GET", "/metrics")[2]))
     second.server.kill()
     shows(page, "main", "2 problems", "1 peer is lost: 127.0.0.1:", "Alone")
-    page.get_by_label("Search the configuration").fill("name: chat-db")
+    type_text(page.get_by_label("Search the configuration"), "name: chat-db")
     click(page.locator(".found").first, "chat-db")
     expect(page.locator(".route strong")).to_have_text(["mail-platform", "chat-db"])
     visit(page, first.url)
@@ -124,11 +124,12 @@ def test_settings_of_alertmanager_are_read_once(page: Page, shop: Deployment) ->
 def test_settings_take_effect(page: Page, shop: Deployment) -> None:
     visit(page, shop.url, "settings")
     click(page, "Import")
-    page.get_by_label("Exported settings").fill(
-        '{"severities": ["info", "warning"], "keyboardShortcuts": false}'
+    paste(
+        page.get_by_label("Exported settings"),
+        '{"severities": ["info", "warning"], "keyboardShortcuts": false}',
     )
     click(page, "Import", "Dark", "Dense", "Absolute", "12 hours")
-    page.get_by_label("Default filter").fill("team=search")
+    type_text(page.get_by_label("Default filter"), "team=search")
     click(page, "AMServer")
     press(page, "t")
     expect(page.locator("html")).to_have_css("color-scheme", "dark")

@@ -7,7 +7,7 @@ from playwright.sync_api import Page, expect
 
 from deployment import Deployment
 from samples import alert, shop_alerts, silence
-from steps import click, open_schedule, rows, shows, visit
+from steps import click, open_schedule, rows, shows, type_text, visit
 
 CHECKOUT = [one for one in shop_alerts() if one["labels"]["severity"] == "page"]
 
@@ -89,7 +89,7 @@ def test_silence_on_one_host_silences_that_host(page: Page, own_shop: Deployment
         click(page, scope)
         shows(page, ".reach", reach)
         shows(page, ".submit strong", count)
-    page.get_by_label("Comment").fill("New disk")
+    type_text(page.get_by_label("Comment"), "New disk")
     page.go_back()
     expect(page.locator("#details")).to_be_visible()
     page.go_forward()

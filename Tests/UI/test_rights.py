@@ -7,7 +7,7 @@ from playwright.sync_api import Page, expect
 
 from deployment import Deployment
 from samples import SHOP, alert
-from steps import click, press, shows, visit
+from steps import click, press, shows, type_text, visit
 
 
 @pytest.fixture
@@ -50,11 +50,11 @@ def test_a_team_acknowledges_and_silences_only_its_own_alerts(page: Page, teams:
     click(page.locator(".group-buttons"), "Silence")
     expect(page.locator(".ends button").last).to_have_text("45 min")
     page.get_by_role("button", name="team=db").click()
-    page.get_by_label("Comment").fill("Vacuum")
+    type_text(page.get_by_label("Comment"), "Vacuum")
     click(page, "Silence for 45 min")
     shows(page, "#problems", "Set team to", "max_alerts", "OPS-[0-9]+ (comment_pattern)")
     page.get_by_role("button", name="team=db").click()
-    page.get_by_label("Comment").fill("OPS-1")
+    type_text(page.get_by_label("Comment"), "OPS-1")
     click(page, "Silence for 45 min", "Edit", "45 min", "Save")
     shows(page, "h1", "Silenced for another")
     assert {"alertname": "Disk", "team": "db"} in matchers_of(teams)

@@ -8,7 +8,7 @@ from playwright.sync_api import Page, expect
 
 from deployment import Deployment
 from samples import alert, silence
-from steps import click, open_schedule, shows, visit
+from steps import click, open_schedule, shows, type_text, visit
 
 
 @pytest.fixture
@@ -30,7 +30,7 @@ def take_over(server: Deployment, schedule: str, member: str) -> None:
 def test_a_week_of_nights_is_swapped_and_undone_as_a_whole(page: Page, server: Deployment) -> None:
     visit(page, server.url, "on-call")
     click(page, "Show my shifts")
-    page.get_by_label("Your name").fill("ops-2")
+    type_text(page.get_by_label("Your name"), "ops-2")
     click(page, "Save")
     expect(page.locator(".schedule-row h2")).to_have_text(["nights", "web", "db"])
     nights = open_schedule(page, "nights")

@@ -8,7 +8,7 @@ from playwright.sync_api import Page, expect
 
 from deployment import ALERTMANAGER, AMSERVER, Deployment
 from samples import Json, many_silences, silence
-from steps import add_filter, click, press, shows, visit
+from steps import add_filter, click, paste, press, shows, type_date, type_text, visit
 
 
 def minutes(one: Json) -> int:
@@ -34,15 +34,15 @@ def test_create_edit_extend_expire_recreate(page: Page, cleanup: ExitStack, prog
     page.get_by_role("button", name="pg-orders-4", pressed=True).click()
     shows(page, ".reach", "on any instance")
     shows(page, ".result", "2 alerts will be silenced", "pg-orders-4, pg-stock-2")
-    page.get_by_label("Comment").fill("Vacuum")
-    page.get_by_label("Created by").fill("eu-1")
+    type_text(page.get_by_label("Comment"), "Vacuum")
+    type_text(page.get_by_label("Created by"), "eu-1")
     click(page, "4 h", "Silence for 4 h")
     shows(page, ".result", "Mutes 2 alerts")
     [created] = shop.silences("Vacuum")
     assert (created["createdBy"], minutes(created)) == ("eu-1", 240)
 
     click(page, "Edit")
-    page.get_by_label("Comment").fill("Vacuum full")
+    type_text(page.get_by_label("Comment"), "Vacuum full")
     click(page, "Save", "Extend", "By 2 h")
     shows(page, ".toast", "extended")
     [changed] = shop.silences("Vacuum full")
@@ -71,8 +71,8 @@ def test_the_form_says_why_it_does_not_save(page: Page, own_shop: Deployment) ->
     expect(page.locator("#problems")).to_be_focused()
     shows(page, "#problems", "parts of the filter")
     expect(page.get_by_label("Comment")).to_have_accessible_description("Say why in the comment.")
-    page.get_by_label("Comment").fill("Everything")
-    page.get_by_label("Created by").fill("eu-1")
+    type_text(page.get_by_label("Comment"), "Everything")
+    type_text(page.get_by_label("Created by"), "eu-1")
     click(page, "Remove", "Silence for 2 h")
     shows(page, "#problems", "empty string")
     assert own_shop.silences("Everything") == []
@@ -87,7 +87,7 @@ def test_silence_these_takes_the_alerts_that_fields_have_found(page: Page, shop:
 def test_an_edit_does_not_revive_a_silence_without_a_word(page: Page, empty: Deployment) -> None:
     id = empty.api("silences", silence("a=1"))["silenceID"]
     visit(page, empty.url, f"silences/{id}/edit")
-    page.get_by_label("Comment").fill("Longer")
+    type_text(page.get_by_label("Comment"), "Longer")
     empty.server.request("DELETE", f"/api/v2/silence/{id}")
     click(page, "Save")
     shows(page, "#problems", "expired meanwhile")
@@ -113,11 +113,11 @@ def test_matchers_are_pasted_and_values_chosen(page: Page, shop: Deployment) -> 
 @pytest.mark.parametrize("zone", ["Europe/Berlin"])
 def test_times_across_a_change_of_clocks(page: Page, empty: Deployment) -> None:
     visit(page, empty.url, "silences/new?filter=a=1&comment=c&createdBy=eu-1")
-    page.locator("#start").fill("2037-03-28T12:00")
-    page.locator("#end").fill("2037-03-29T12:00")
+    type_date(page.locator("#start"), "2037-03-28T12:00")
+    type_date(page.locator("#end"), "2037-03-29T12:00")
     click(page, "Add annotation")
-    page.get_by_label("Name of annotation 1").fill("ticket")
-    page.get_by_label("Text of annotation 1").fill("7")
+    type_text(page.get_by_label("Name of annotation 1"), "ticket")
+    type_text(page.get_by_label("Text of annotation 1"), "7")
     click(page, "Silence for 23 h")
     shows(page, "h1", "Starts 2037-03-28 12:00")
     [saved] = empty.silences()
@@ -129,7 +129,7 @@ def test_several_silences_at_once(page: Page, own_shop: Deployment) -> None:
     press(page, *"jxjxe")
     shows(page, ".toast", "2 silences extended")
     click(page, "Comment")
-    page.get_by_role("textbox", name="Comment").fill("Handed over")
+    type_text(page.get_by_role("textbox", name="Comment"), "Handed over")
     click(page, "Save")
     shows(page, ".toast", "Comment changed")
     assert sorted(map(minutes, own_shop.silences("Handed over"))) == [85, 133]
@@ -139,7 +139,7 @@ def test_several_silences_at_once(page: Page, own_shop: Deployment) -> None:
     shows(page, ".toast", "2 silences expired")
     click(page, "Expired", "Import")
     expect(page.locator(".silence")).to_have_count(2)
-    page.get_by_label("JSON").fill(download.value.path().read_text())
+    paste(page.get_by_label("JSON"), download.value.path().read_text())
     click(page, "Import")
     shows(page, ".toast", "2 silences imported")
     assert len(own_shop.silences("Handed over")) == 2

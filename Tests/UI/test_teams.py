@@ -11,7 +11,7 @@ from playwright.sync_api import Page, Route, expect
 
 from deployment import Deployment
 from samples import SHOP, alert
-from steps import click, copied, open_schedule, press, shows, visit
+from steps import click, copied, open_schedule, press, shows, type_date, type_text, visit
 
 DIALOG = "dialog[open]"
 GROUPS = {"dba": "db", "second-dba": "db", "backup": "db", "developer": "web", "guest": "sales"}
@@ -90,7 +90,7 @@ def test_one_team_pages_the_other_and_follows_the_page(
     sign_in(page, teams, "dba", f"alert/{teams.fingerprint(alertname='ManualPage')}")
     shows(page, "#details", "Paged by developer@example.org.")
     expect(page.locator("main")).not_to_contain_text(re.compile(r"team\W*db|__amserver"))
-    page.get_by_label("Comment for the acknowledgement").fill("Failing over")
+    type_text(page.get_by_label("Comment for the acknowledgement"), "Failing over")
     click(page.locator("#details"), "Acknowledge")
     shows(page, ".toast", "acknowledged")
     visit(page, teams.proxy.url, "alerts?receiver=db-1")
@@ -137,7 +137,7 @@ def test_a_retry_pages_once_and_the_dialog_says_what_stands_in_the_way(page: Pag
     shows(page, DIALOG, "db-2 (webhook) at once", "db-2 is not on call now.")
     press(page, "Escape")
     press_on_schedule(page, "db", "Page")
-    page.get_by_label("What is wrong").fill("Orders fail")
+    type_text(page.get_by_label("What is wrong"), "Orders fail")
     page.route("**/v1/pages", lose_the_answer, times=1)
     click(page, "Page")
     shows(page, f"{DIALOG} [role=alert]", "cannot be reached")
@@ -202,7 +202,7 @@ def test_whoever_is_on_call_hands_over_the_current_shift(page: Page, teams: Depl
 
     press_on_schedule(page, "db", "Take over")
     end = f"{teams.first_day + timedelta(days=9)}T12:00"
-    page.get_by_label("Until").fill(end)
+    type_date(page.get_by_label("Until"), end)
     who.select_option("db-3")
     shows(page, ".shift-preview", "db-3 takes db from db-2")
     expect(page.get_by_label("Until")).to_have_value(end)
@@ -223,6 +223,6 @@ def test_without_a_login_the_remembered_name_finds_the_shifts(page: Page, cleanu
     server = cleanup.enter_context(Deployment(file="two-teams.yml"))
     visit(page, server.url, "on-call")
     click(page, "Show my shifts")
-    page.get_by_label("Your name").fill("web-2")
+    type_text(page.get_by_label("Your name"), "web-2")
     click(page, "Save")
     shows(page, "h1", "Your next shift begins on")
