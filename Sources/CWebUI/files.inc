@@ -354,8 +354,14 @@ static const unsigned char ui_js_model_silence_line_js[] = {
 static const unsigned char ui_js_model_silence_policy_js[] = {
 #embed "ui/js/model/silence-policy.js"
 };
+static const unsigned char ui_js_model_silence_prefill_js[] = {
+#embed "ui/js/model/silence-prefill.js"
+};
 static const unsigned char ui_js_model_silence_preview_js[] = {
 #embed "ui/js/model/silence-preview.js"
+};
+static const unsigned char ui_js_model_silence_reach_js[] = {
+#embed "ui/js/model/silence-reach.js"
 };
 static const unsigned char ui_js_model_silence_scope_js[] = {
 #embed "ui/js/model/silence-scope.js"
@@ -648,7 +654,9 @@ static const am_webui_file files[] = {
     {"js/model/silence-draft.js", "text/javascript; charset=utf-8", ui_js_model_silence_draft_js, sizeof ui_js_model_silence_draft_js},
     {"js/model/silence-line.js", "text/javascript; charset=utf-8", ui_js_model_silence_line_js, sizeof ui_js_model_silence_line_js},
     {"js/model/silence-policy.js", "text/javascript; charset=utf-8", ui_js_model_silence_policy_js, sizeof ui_js_model_silence_policy_js},
+    {"js/model/silence-prefill.js", "text/javascript; charset=utf-8", ui_js_model_silence_prefill_js, sizeof ui_js_model_silence_prefill_js},
     {"js/model/silence-preview.js", "text/javascript; charset=utf-8", ui_js_model_silence_preview_js, sizeof ui_js_model_silence_preview_js},
+    {"js/model/silence-reach.js", "text/javascript; charset=utf-8", ui_js_model_silence_reach_js, sizeof ui_js_model_silence_reach_js},
     {"js/model/silence-scope.js", "text/javascript; charset=utf-8", ui_js_model_silence_scope_js, sizeof ui_js_model_silence_scope_js},
     {"js/model/silence.js", "text/javascript; charset=utf-8", ui_js_model_silence_js, sizeof ui_js_model_silence_js},
     {"js/model/storm.js", "text/javascript; charset=utf-8", ui_js_model_storm_js, sizeof ui_js_model_storm_js},

@@ -110,7 +110,7 @@ test("what is proposed for the user's alerts is allowed", () => {
     '{a="1", team=~"cache|db"}',
   );
   deepEqual(
-    permission.choices(web, []).map(({ matchers }) => writeSelector(matchers)),
+    permission.choices([web], []).map(({ matchers }) => writeSelector(matchers)),
     Array(3).fill('{alertname="A", team="web", env="test"}'),
   );
   deepEqual(writeSelector(confined("team=db, env!=prod").firstMatchers), '{team="db", env=""}');
@@ -137,7 +137,7 @@ function brokenKeys(policy, query, annotations = {}) {
 function hostChoice(labels, permission = new Permission({ readOnly: false }), policy = {}) {
   const alerts = [makeAlert(labels), makeAlert({ ...labels, instance: "db1:9187" })];
   const host = permission
-    .choices(alerts[0], [], (matchers) => matcherBreaches(policy, matchers, alerts).length === 0)
+    .choices([alerts[0]], [], (matchers) => matcherBreaches(policy, matchers, alerts).length === 0)
     .find(({ id }) => id === "host");
   return `${host?.label}: ${host?.matchers.map(({ name, operator, value }) => name + operator + value).join(" ")}`;
 }

@@ -11,7 +11,8 @@ import { DEFAULT_SETTINGS, parseSettings } from "../../../Sources/CWebUI/ui/js/m
 import { describeExpiry, parseSilences } from "../../../Sources/CWebUI/ui/js/model/silence.js";
 import { SilenceDraft } from "../../../Sources/CWebUI/ui/js/model/silence-draft.js";
 import { previewLocally, silenceWarnings } from "../../../Sources/CWebUI/ui/js/model/silence-preview.js";
-import { describeReach, scopesOf } from "../../../Sources/CWebUI/ui/js/model/silence-scope.js";
+import { describeReach } from "../../../Sources/CWebUI/ui/js/model/silence-reach.js";
+import { scopesOf } from "../../../Sources/CWebUI/ui/js/model/silence-scope.js";
 import { isoTime } from "../../../Sources/CWebUI/ui/js/text/calendar.js";
 import { DAY, WEEK } from "../../../Sources/CWebUI/ui/js/text/duration.js";
 import { makeAlert, makeSilence, NOON } from "./samples.js";
@@ -124,7 +125,7 @@ test("a silence says its reach in a sentence", () => {
     [
       "Silences only this alert. The same on another instance still notifies.",
       "Silences every Disk alert with team db, on any instance, also those that start later.",
-      "Silences every alert with instance like a|b and team other than web, also those that start later.",
+      "Silences every alert with instance a or b and team other than web, also those that start later.",
     ],
   );
 });
@@ -132,7 +133,7 @@ test("a silence says its reach in a sentence", () => {
 test("a group without labels is not offered as a scope", () => {
   deepEqual(
     [makeAlert({ alertname: "A", a: "1" }), makeAlert({ a: "1" })].map((alert) =>
-      scopesOf(alert, []).map(({ id }) => id),
+      scopesOf([alert], []).map(({ id }) => id),
     ),
     [["alert", "group", "name"], ["alert"]],
   );

@@ -7,12 +7,11 @@ import { serverGroup } from "../data/groups.js";
 import { serverUrl } from "../data/navigation.js";
 import { calendar, changeSettings, settings } from "../data/preferences.js";
 import { store } from "../data/store.js";
-import { equalMatchers, matcherToApi, sortMatchers, writeSelector } from "../filter/matcher.js";
-import { withQuery } from "../model/address.js";
+import { equalMatchers, matcherToApi } from "../filter/matcher.js";
 import { unique } from "../model/collections.js";
 import { describeRest } from "../model/explain.js";
 import { leadingGroup, membersOf, unacknowledged } from "../model/groups.js";
-import { coveringMatchers, exactSelectors } from "../model/selectors.js";
+import { exactSelectors } from "../model/selectors.js";
 import { longestDuration } from "../model/silence-policy.js";
 import { isoTime } from "../text/calendar.js";
 import { formatDuration, SECOND } from "../text/duration.js";
@@ -114,27 +113,6 @@ export function restOfGroup(alerts) {
     if (group && open.length) return describeRest(open.length, [serverGroup(alert, group)], calendar);
   }
   return "";
-}
-
-/**
- * The form for a silence on these alerts, as far as the user may. From one alert it offers wider scopes too.
- * @param {Alert[]} wanted at least one of them is the user's own
- */
-export function silenceLink(wanted, scope = "alert") {
-  const { permission } = store;
-  const alerts = permission.forOneSilence(wanted);
-  const alert = alerts.length === 1 ? alerts[0].id : null;
-  const wider = scope !== "alert" && store.silenceChoices(alerts[0]).find(({ id }) => id === scope);
-  if (wider) return withQuery("#/silences/new", { filter: writeSelector(wider.matchers), alert });
-  const all = sortMatchers(coveringMatchers(alerts));
-  const wide = all.filter(({ name }) => !settings.narrowLabels.includes(name));
-  const on = sortMatchers(permission.pin(wide, alerts));
-  const off = all.filter(({ name }) => !on.some((one) => one.name === name));
-  return withQuery("#/silences/new", {
-    filter: writeSelector(on),
-    off: off.length ? writeSelector(off) : null,
-    alert,
-  });
 }
 
 /** @param {Alert | Story} alert */

@@ -1,12 +1,11 @@
 // The buttons that stand on a group and in the details. Each keeps its place when the state changes, so that
 // nothing slides under a finger.
 
-import { acknowledge, silenceLink } from "../actions/alerts.js";
+import { acknowledge } from "../actions/alerts.js";
 import { navigate } from "../data/navigation.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
-import { labelsTest } from "../filter/matcher.js";
-import { leadingGroup, membersOf, unacknowledged } from "../model/groups.js";
+import { unacknowledged } from "../model/groups.js";
 import { formatNumber } from "../text/words.js";
 import { externalLink } from "./content.js";
 import { button, icon } from "./controls.js";
@@ -38,22 +37,8 @@ export function acknowledgeButton(alerts, props, action = acknowledge) {
  * @param {Props} [props]
  */
 export function silenceButton(wanted, props) {
-  const { permission } = store;
-  const alerts = permission.forOneSilence(wanted);
-  const silence = () => {
-    const group = wanted.length > 1 && leadingGroup(alerts[0], store.routes);
-    const members = group ? permission.own(membersOf(store.alerts, group)) : [];
-    const chosen = new Set(alerts);
-    const scope = store.silenceChoices(alerts[0]).find(({ id }) => id === "group");
-    const inScope = labelsTest(scope?.matchers ?? []);
-    const isGroup =
-      members.filter((alert) => chosen.has(alert)).length === chosen.size &&
-      members.every((alert) => chosen.has(alert) || alert.state !== "firing") &&
-      scope &&
-      alerts.every(({ labels }) => inScope(labels));
-    navigate(isGroup ? silenceLink([alerts[0]], "group") : silenceLink(alerts));
-  };
-  return alerts.length > 0 && button("Silence", silence, props);
+  const isOffered = store.permission.forOneSilence(wanted).length > 0;
+  return isOffered && button("Silence", () => navigate(store.prefill.groupLink(wanted)), props);
 }
 
 /** Stands where the user would look for actions that they do not have. */

@@ -5,7 +5,8 @@ import { indexBy, Memo } from "../model/collections.js";
 import { LineWriter } from "../model/lines.js";
 import { Permission } from "../model/permission.js";
 import { Silence } from "../model/silence.js";
-import { latestEnd, longestDuration, matcherBreaches } from "../model/silence-policy.js";
+import { latestEnd, longestDuration } from "../model/silence-policy.js";
+import { SilencePrefill } from "../model/silence-prefill.js";
 import { now } from "./clock.js";
 import { settings, severityScale } from "./preferences.js";
 
@@ -101,16 +102,17 @@ class Store extends EventTarget {
     return latestEnd(startsAt, now(), this.longestFor(matchers));
   }
 
+  get prefill() {
+    return new SilencePrefill(this, settings.narrowLabels);
+  }
+
   /**
-   * The form's choices for a silence that starts from an alert.
-   * @param {Alert} alert
+   * The pending occurrence after a running one of a repeating silence. The series has moved on to it, so a change
+   * of the running one does not reach it.
+   * @param {Silence} silence
    */
-  silenceChoices(alert) {
-    return this.permission.choices(
-      alert,
-      this.routes,
-      (matchers) => matcherBreaches(this.policy, matchers, this.alerts).length === 0,
-    );
+  nextOccurrence(silence) {
+    return this.silences.find((other) => other.state === "pending" && silence.isFollowedBy(other));
   }
 
   get canAcknowledge() {

@@ -24,6 +24,9 @@ const CONSTRUCT = /\\Q.*?(?:\\E|$)|\\[pPx]\{\w+\}|\\[pP]\w|\\.|\[:\w+:\]|\(\?P<|
 /** @param {string} text */
 export const escapeRegex = (text) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 
+/** @param {string} pattern */
+export const unescapeRegex = (pattern) => pattern.replace(/\\(\W)/g, "$1");
+
 /**
  * Null if the pattern is not valid.
  * @param {string} pattern

@@ -5,6 +5,7 @@ import { labelValue, matcherFromApi, oneOf, writeMatcher } from "../filter/match
 import { listWords } from "../text/words.js";
 import { unique } from "./collections.js";
 import { LabelLimit } from "./pins.js";
+import { valuesMatcher } from "./selectors.js";
 import { scopesOf } from "./silence-scope.js";
 
 /** @typedef {LabelLimit[]} Grant without limits, it allows every silence */
@@ -77,9 +78,7 @@ export class Permission {
    * @param {T[]} alerts
    */
   forOneSilence(alerts) {
-    return this.#grants
-      .map((grant) => alerts.filter(({ labels }) => grantCovers(grant, labels)))
-      .reduce((most, some) => (some.length > most.length ? some : most), []);
+    return mostCovered(this.#grants, alerts);
   }
 
   /**
@@ -104,25 +103,29 @@ export class Permission {
     const missing = unpinnedLabels(this.#grantOf(alerts), matchers);
     return [
       ...matchers.filter(({ name }) => !missing.includes(name)),
-      ...missing.map((name) => oneOf(name, unique(alerts.map(({ labels }) => labels[name])).sort())),
+      ...missing.map((name) => valuesMatcher(name, alerts)),
     ];
   }
 
   /**
    * The form's choices for a silence that starts from an alert.
-   * @param {Alert} alert
+   * @param {Alert[]} members that alert, and then the others of its group
    * @param {ApiRoute[]} routes by id
    * @param {(matchers: Matcher[]) => boolean} meetsPolicy
    */
-  choices(alert, routes, meetsPolicy = () => true) {
+  choices(members, routes, meetsPolicy = () => true) {
+    const [alert] = members;
     const isAllowed = (/** @type {Matcher[]} */ matchers) => {
       const pinned = this.pin(matchers, [alert]);
       const isNarrowed = matchers.some((one) => !pinned.includes(one));
       return !isNarrowed && (this.bypassesPolicy(pinned) || meetsPolicy(pinned));
     };
-    return scopesOf(alert, routes, isAllowed).map((one) => ({
-      ...one,
-      matchers: this.pin(one.matchers, [alert]),
+    const grants = this.#grants.filter((grant) => grantCovers(grant, alert.labels));
+    const own = grants.length > 0 ? mostCovered(grants, members) : [alert];
+    return scopesOf(own, routes, isAllowed).map(({ id, label, matchers, alerts }) => ({
+      id,
+      label,
+      matchers: this.pin(matchers, alerts),
     }));
   }
 
@@ -168,6 +171,18 @@ const liesWithin = (grants, matchers) =>
  * @param {Labels} labels
  */
 const grantCovers = (grant, labels) => grant.every((limit) => limit.accepts(labelValue(labels, limit.name)));
+
+/**
+ * The most of the alerts that one of the grants covers.
+ * @template {{labels: Labels}} T
+ * @param {Grant[]} grants
+ * @param {T[]} alerts
+ */
+function mostCovered(grants, alerts) {
+  return grants
+    .map((grant) => alerts.filter(({ labels }) => grantCovers(grant, labels)))
+    .reduce((most, some) => (some.length > most.length ? some : most), []);
+}
 
 /**
  * @param {Grant} grant

@@ -1,12 +1,30 @@
 // Which values a silence pins a label to, as the server judges it for rights and for the policy.
 
 import { isNegative, isRegex } from "../filter/matcher.js";
-import { compileRegex } from "../filter/regex.js";
+import { compileRegex, unescapeRegex } from "../filter/regex.js";
+import { unique } from "./collections.js";
 
 const MOST_PINNED = 256;
 /** One value of a list: characters that stand for themselves, and escaped signs. */
 const LITERAL = String.raw`(?:[^\\^$.*+?()[\]{}|]|\\[^\w])*`;
 const LITERAL_LIST = new RegExp(`^${LITERAL}(?:\\|${LITERAL})*$`);
+
+/** @param {string} pattern */
+const withoutGroup = (pattern) => pattern.replace(/^\((?:\?:)?([^()]*)\)$/, "$1");
+
+/**
+ * The values of `a="b"` or `a=~"b|c"`, where "" stands for an absent label. Null for any other matcher.
+ * @param {Matcher} matcher
+ * @returns {string[] | null}
+ */
+export function listedValues(matcher) {
+  if (isNegative(matcher)) return null;
+  if (!isRegex(matcher)) return [matcher.value];
+  const list = withoutGroup(matcher.value);
+  if (!LITERAL_LIST.test(list)) return null;
+  const written = `${list}|`.match(/(?:\\.|[^\\|])*\|/gs) ?? [];
+  return unique(written.map((text) => unescapeRegex(text.slice(0, -1))));
+}
 
 /**
  * The only values that a matcher accepts. Null if it does not pin its label. An empty list if only the server
@@ -16,13 +34,9 @@ const LITERAL_LIST = new RegExp(`^${LITERAL}(?:\\|${LITERAL})*$`);
  */
 export function pinnedValues(matcher) {
   if (isNegative(matcher)) return null;
-  if (!isRegex(matcher)) return matcher.value ? [matcher.value] : null;
-  const list = matcher.value.replace(/^\((?:\?:)?([^()]*)\)$/, "$1");
-  if (!LITERAL_LIST.test(list))
-    return /[.*+]/.test(list.replace(/\\Q.*?(?:\\E|$)|\\.|\[(?:\\.|[^\]])*\]/gs, "")) ? null : [];
-  const written = `${list}|`.match(/(?:\\.|[^\\|])*\|/gs) ?? [];
-  const values = new Set(written.map((text) => text.slice(0, -1).replace(/\\(.)/gs, "$1")));
-  return values.has("") || values.size > MOST_PINNED ? null : [...values];
+  const values = listedValues(matcher);
+  if (values) return values.includes("") || values.length > MOST_PINNED ? null : values;
+  return /[.*+]/.test(matcher.value.replace(/\\Q.*?(?:\\E|$)|\\.|\[(?:\\.|[^\]])*\]/gs, "")) ? null : [];
 }
 
 /**
@@ -40,7 +54,7 @@ export function reliableRegex(pattern, anchored) {
  * Whether a matcher rejects an alert without its label, or only the server can tell.
  * @param {Matcher} matcher
  */
-function requiresLabel(matcher) {
+export function requiresLabel(matcher) {
   const matchesEmpty = isRegex(matcher) ? reliableRegex(matcher.value, true)?.test("") : matcher.value === "";
   return matchesEmpty === undefined || matchesEmpty === isNegative(matcher);
 }

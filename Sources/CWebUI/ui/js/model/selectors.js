@@ -4,14 +4,31 @@ import { labelsTest, labelValue, oneOf } from "../filter/matcher.js";
 import { unique } from "./collections.js";
 
 /**
- * The narrowest single selector: each label that all of them have, with its values.
+ * A matcher for exactly the values that these alerts have in a label. It accepts an absent label if one of them
+ * lacks it.
+ * @param {string} name
+ * @param {{labels: Labels}[]} alerts
+ */
+export const valuesMatcher = (name, alerts) =>
+  oneOf(name, unique(alerts.map(({ labels }) => labelValue(labels, name))).sort());
+
+/**
+ * The narrowest single selector: each label that any of them has, and `alertname` even if none has it.
  * @param {{labels: Labels}[]} alerts
  */
 export function coveringMatchers(alerts) {
-  return Object.keys(alerts[0].labels).flatMap((name) => {
-    const values = unique(alerts.map(({ labels }) => labelValue(labels, name)));
-    return values.includes("") ? [] : oneOf(name, values.sort());
-  });
+  const names = unique([...alerts.flatMap(({ labels }) => Object.keys(labels)), "alertname"]);
+  return names.map((name) => valuesMatcher(name, alerts));
+}
+
+/**
+ * Each label that all of them have, with its values.
+ * @param {{labels: Labels}[]} alerts
+ */
+function sharedMatchers(alerts) {
+  return Object.keys(alerts[0].labels)
+    .filter((name) => alerts.every(({ labels }) => labelValue(labels, name)))
+    .map((name) => valuesMatcher(name, alerts));
 }
 
 /**
@@ -21,7 +38,7 @@ export function coveringMatchers(alerts) {
  * @returns {Matcher[][]}
  */
 export function exactSelectors(selected, others) {
-  const matchers = coveringMatchers(selected);
+  const matchers = sharedMatchers(selected);
   const matches = labelsTest(matchers);
   const caught = others.filter(({ labels }) => matches(labels));
   if (matchers.length && caught.length === 0) return [matchers];

@@ -1,20 +1,15 @@
-// How far a silence that starts from an alert reaches: the choices, and any matchers in a sentence.
+// The matchers that a silence begins with if it starts from alerts. All but those for a host name the alerts, because
+// other labels, such as a group's, are shared with alerts that nobody has seen yet.
 
-import { equalMatchers, labelValue, sortMatchers, writeMatcher } from "../filter/matcher.js";
+import { equalMatchers, labelValue, oneOf, writeMatcher } from "../filter/matcher.js";
 import { escapeRegex } from "../filter/regex.js";
-import { listWords, plural } from "../text/words.js";
-import { unique } from "./collections.js";
 import { leadingGroup } from "./groups.js";
 import { pickLabels } from "./labels.js";
+import { requiresLabel } from "./pins.js";
 import { pathMatchers } from "./routes.js";
+import { coveringMatchers, valuesMatcher } from "./selectors.js";
 
-const MOST_CONDITIONS = 3;
-/** What people mean by "which one". */
-const PLACES = ["instance", "host", "node", "pod", "container", "namespace", "cluster"];
-/** @type {Record<string, string>} */
-const RELATIONS = { "=": "", "!=": "other than ", "=~": "like ", "!~": "not like " };
-
-const ANY_PORT = "(:[0-9]+)?";
+export const ANY_PORT = "(:[0-9]+)?";
 /** A host with an optional port. A URL is none. */
 const HOST_AND_PORT = /^(\[[^\]/]+\]|[^:/]+)(:\d+)?$/;
 /** These name another machine for each Prometheus. */
@@ -43,25 +38,37 @@ function hostScopes(labels, isAllowed) {
 }
 
 /**
- * The narrowest first. A choice that would match every alert is left out.
- * @param {Alert} alert
+ * These alerts of one group, and those of the same names that join it later, such as that of a replacement pod.
+ * @param {Alert[]} alerts
+ * @param {ApiRoute[]} routes by id
+ */
+function groupMatchers(alerts, routes) {
+  const { route, labels = {} } = leadingGroup(alerts[0], routes) ?? {};
+  const groupBy = route === undefined ? [] : (routes[route]?.groupBy ?? []);
+  const absent = groupBy.filter((name) => name !== "..." && !labelValue(labels, name));
+  const own = [...equalMatchers(labels), ...absent.map((name) => oneOf(name, [""]))];
+  // Group labels alone would also match alerts that take another route.
+  const ofRoute = pathMatchers(routes, route).filter(({ name }) => !own.some((one) => one.name === name));
+  const all = [valuesMatcher("alertname", alerts), ...own, ...ofRoute];
+  return [...new Map(all.map((matcher) => [writeMatcher(matcher), matcher])).values()];
+}
+
+/**
+ * The narrowest first, each with the alerts that it must cover. A choice that would match an alert without any label
+ * is left out, because the server rejects it.
+ * @param {Alert[]} members the alert to start from, and then the others of its group
  * @param {ApiRoute[]} routes by id
  * @param {(matchers: Matcher[]) => boolean} isAllowed whether the user may silence every port of a host
  */
-export function scopesOf(alert, routes, isAllowed = () => true) {
-  const group = leadingGroup(alert, routes);
-  const { alertname } = alert.labels;
-  // Group labels alone would also match alerts that take another route.
-  const ofRoute = pathMatchers(routes, group?.route).filter(
-    ({ name }) => !labelValue(group?.labels ?? {}, name),
-  );
+export function scopesOf(members, routes, isAllowed = () => true) {
+  const alerts = members.slice(0, 1);
   const scopes = [
-    { id: "alert", label: "This alert", matchers: equalMatchers(alert.labels) },
-    ...hostScopes(alert.labels, isAllowed),
-    { id: "group", label: "Its group", matchers: [...equalMatchers(group?.labels ?? {}), ...ofRoute] },
-    { id: "name", label: "All of this name", matchers: equalMatchers(alertname ? { alertname } : {}) },
+    { id: "alert", label: "This alert", alerts, matchers: coveringMatchers(alerts) },
+    ...hostScopes(alerts[0].labels, isAllowed).map((scope) => ({ ...scope, alerts })),
+    { id: "group", label: "Its group", alerts: members, matchers: groupMatchers(members, routes) },
+    { id: "name", label: "All of this name", alerts, matchers: [valuesMatcher("alertname", alerts)] },
   ];
-  return scopes.filter(({ matchers }) => matchers.length > 0);
+  return scopes.filter(({ matchers }) => matchers.some(requiresLabel));
 }
 
 /**
@@ -71,42 +78,4 @@ export function scopesOf(alert, routes, isAllowed = () => true) {
 export function areSameMatchers(a, b) {
   const [one, other] = [a, b].map((matchers) => matchers.map(writeMatcher).sort().join());
   return one === other;
-}
-
-/**
- * @param {Matcher[]} matchers
- * @param {{labels: Labels}[]} matched the alerts that match now
- */
-export function describeReach(matchers, matched) {
-  const name = matchers.find((one) => one.name === "alertname" && one.operator === "=");
-  const conditions = sortMatchers(matchers.filter((one) => one !== name));
-  const free = unique(matched.flatMap(({ labels }) => Object.keys(labels))).filter(
-    (label) => !matchers.some((one) => one.name === label),
-  );
-  const [fixed, open] = [conditions.map((one) => one.name), free].map((names) =>
-    PLACES.filter((place) => names.includes(place)),
-  );
-  if (matched.length === 1 && free.length === 0 && matchers.every(({ operator }) => operator === "=")) {
-    const place = fixed.includes("pod") ? "pod" : fixed[0];
-    return `Silences only this alert.${place ? ` The same on another ${place} still notifies.` : ""}`;
-  }
-  const having =
-    conditions.length > MOST_CONDITIONS
-      ? `these ${plural(matchers.length, "label")}`
-      : listWords(conditions.map(describeCondition));
-  return [
-    `Silences every ${name ? `${name.value} ` : ""}alert`,
-    having && ` with ${having}`,
-    open.length > 0 && `, on any ${listWords(open).replace(/ and (?=\w+$)/, " or ")}`,
-    ", also those that start later.",
-  ]
-    .filter(Boolean)
-    .join("");
-}
-
-/** @param {Matcher} matcher */
-function describeCondition({ name, operator, value }) {
-  if (operator === "=~" && value.endsWith(ANY_PORT))
-    return `${name} ${value.slice(0, -ANY_PORT.length).replace(/\\(.)/g, "$1")} (any port)`;
-  return `${name} ${RELATIONS[operator]}${value || '""'}`;
 }

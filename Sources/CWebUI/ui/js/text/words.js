@@ -22,6 +22,16 @@ export function listWords(words) {
 }
 
 /**
+ * "a, b and 5 more"
+ * @param {string[]} words
+ * @param {number} maxNamed
+ */
+export function listFirst(words, maxNamed) {
+  const rest = words.length - maxNamed;
+  return listWords(rest > 0 ? [...words.slice(0, maxNamed), `${formatNumber(rest)} more`] : words);
+}
+
+/**
  * Joins the parts that are not empty.
  * @param {unknown[]} parts
  */

@@ -1,6 +1,6 @@
 // One alert: what is wrong, why it is quiet, who was notified, and what comes next.
 
-import { acknowledge, copyAlertMenu, restOfGroup, silenceLink } from "../../actions/alerts.js";
+import { acknowledge, copyAlertMenu, restOfGroup } from "../../actions/alerts.js";
 import { pageAboutAlert } from "../../actions/pages.js";
 import {
   acknowledgeButton,
@@ -35,6 +35,7 @@ import { groupTitle, orderedLabels } from "../../model/labels.js";
 import { textsOf } from "../../model/lines.js";
 import { isManualPage, PAGE_ID_LABEL, withoutBorrowed } from "../../model/page-labels.js";
 import { describeRecord } from "../../model/records.js";
+import { choiceLink } from "../../model/silence-prefill.js";
 import { storiesOf } from "../../model/story.js";
 import { formatDuration } from "../../text/duration.js";
 import { joinPresent } from "../../text/words.js";
@@ -193,7 +194,7 @@ function actionButtons(alert, facts) {
     .own(members)
     .some((other) => other !== alert && other.state === "firing");
   const host =
-    isOwn && !isManualPage(alert.labels) && store.silenceChoices(alert).find(({ id }) => id === "host");
+    isOwn && !isManualPage(alert.labels) && store.prefill.choices(alert, []).find(({ id }) => id === "host");
   const pageId = alert.labels[PAGE_ID_LABEL];
   return [
     commentField(alert, members),
@@ -208,7 +209,7 @@ function actionButtons(alert, facts) {
         }),
       escalateButton([alert], facts.groups),
       silenceButton([alert]),
-      host && button(host.label.replace("This", "Silence"), () => navigate(silenceLink([alert], "host"))),
+      host && button(host.label.replace("This", "Silence"), () => navigate(choiceLink(host, alert))),
       facts.isResolvable && resolveButton(alert),
       store.canPage && pageId && button("Show delivery", () => followPage(pageId)),
       store.canPage && button("Page another team", () => pageAboutAlert(alert)),

@@ -1,6 +1,6 @@
 // The alerts: a headline, the filter, the list, and the details of one alert beside it.
 
-import { acknowledge, alertUrl, silenceLink } from "../../actions/alerts.js";
+import { acknowledge, alertUrl } from "../../actions/alerts.js";
 import { copyText } from "../../actions/clipboard.js";
 import { extendSilences } from "../../actions/silences.js";
 import { acknowledgeFoundButton } from "../../components/acknowledge-all.js";
@@ -139,7 +139,7 @@ export class AlertsPage {
 
   #silence() {
     const { targets } = this.#list;
-    if (store.permission.forOneSilence(targets).length) navigate(silenceLink(targets));
+    if (store.permission.forOneSilence(targets).length) navigate(store.prefill.selectionLink(targets));
     else if (targets.length) showToast(store.permission.explanation);
   }
 

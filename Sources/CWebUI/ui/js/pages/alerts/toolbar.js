@@ -1,6 +1,5 @@
 // The controls above the list: states, layout, order and grouping.
 
-import { silenceLink } from "../../actions/alerts.js";
 import { button, choice, icon } from "../../components/controls.js";
 import { askForText, menuButton } from "../../components/dialog.js";
 import { filterTerms } from "../../components/filter-chips.js";
@@ -83,7 +82,7 @@ export function silenceTheseButton(typed, shown) {
   const link = () =>
     isOfLabels
       ? withQuery("#/silences/new", { filter: writeSelector(store.permission.pin(terms, own)) })
-      : silenceLink(own);
+      : store.prefill.selectionLink(own);
   return own.length > 0 && button("Silence these", () => navigate(link()));
 }
 

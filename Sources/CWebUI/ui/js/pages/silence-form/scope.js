@@ -8,7 +8,8 @@ import { h } from "../../dom/h.js";
 import { isPhone } from "../../dom/layout.js";
 import { equalMatchers } from "../../filter/matcher.js";
 import { muteTest } from "../../model/page-labels.js";
-import { areSameMatchers, describeReach } from "../../model/silence-scope.js";
+import { describeReach, explainUnbounded } from "../../model/silence-reach.js";
+import { areSameMatchers } from "../../model/silence-scope.js";
 import { matcherFields } from "./matchers.js";
 
 /** On a phone, more chips than these would push the comment off the first screen. */
@@ -18,6 +19,8 @@ export class ScopeFields {
   #draft;
   /** Kept, since it may resolve while the form is open. */
   #alert;
+  /** Also kept, so that a choice stays the same while its group changes. */
+  #scopes;
   #chosen = "";
   /** @type {"summary" | "chips" | "rows"} */
   #detail;
@@ -33,6 +36,7 @@ export class ScopeFields {
         store.alerts
           .filter(({ labels }) => Object.keys(labels).length === rows.length)
           .find(({ labels }) => areSameMatchers(equalMatchers(labels), rows)));
+    this.#scopes = this.#alert ? store.prefill.choices(this.#alert) : [];
     if (this.#alert && refused.length === 0) draft.choose(matchers, this.#alert.labels);
     if (matchers.length === 0 || refused.length) this.#detail = "rows";
     else this.#detail = isPhone() && draft.rows.length > FEW_CHIPS ? "summary" : "chips";
@@ -46,11 +50,13 @@ export class ScopeFields {
     const matches = muteTest(matchers);
     const matched = store.alerts.filter(({ labels }) => matches(labels));
     const reach = matchers.length > 0 && refused.length === 0 && describeReach(matchers, matched);
+    // A row that is being typed has no value yet, which needs no explanation.
+    const unbounded = this.#detail !== "rows" && explainUnbounded(matchers);
     return [
       this.#alert &&
         h("p.origin", h("strong", this.#alert.name), " ", wholeLine(store.lines.lineOf(this.#alert))),
       this.#choice(),
-      h("p.reach", { "aria-live": "polite" }, reach),
+      h("p.reach", { "aria-live": "polite", class: [unbounded && "bad"] }, unbounded || reach),
       this.#detail === "rows" ? matcherFields(this.#draft, field) : this.#chips(field),
     ];
   }
@@ -58,7 +64,7 @@ export class ScopeFields {
   #choice() {
     const alert = this.#alert;
     if (!alert) return null;
-    const scopes = store.silenceChoices(alert);
+    const scopes = this.#scopes;
     const fitting = scopes.filter(({ matchers }) => areSameMatchers(matchers, this.#draft.matchers));
     const chosen = fitting.find(({ id }) => id === this.#chosen) ?? fitting[0];
     return choice(

@@ -74,7 +74,7 @@ function heading({ state, startsAt, endsAt, isAcknowledgement }) {
 
 /** @param {Silence} silence */
 function scheduleNote(silence) {
-  const next = store.silences.find((other) => other.state === "pending" && silence.isFollowedBy(other));
+  const next = store.nextOccurrence(silence);
   return [
     silence.schedule && `${capitalize(silence.schedule)}. `,
     next && h("a", { href: `#/silences/${next.id}` }, `Returns ${calendar.moment(next.startsAt)}`),
