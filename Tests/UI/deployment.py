@@ -36,7 +36,7 @@ class Deployment(contextlib.ExitStack):
         program: str = AMSERVER,
         prefix: str = "",
         cluster: str = "",
-        file: str = "alertmanager.yml",
+        file: str | Path = "alertmanager.yml",
     ) -> None:
         super().__init__()
         receiver = self.enter_context(Listener(Receiver))

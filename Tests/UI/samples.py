@@ -31,7 +31,7 @@ def silence(
     """`matchers` is like "a=b c=~d"."""
     parsed = [
         {"name": name, "value": value.removeprefix("~"), "isRegex": value.startswith("~")}
-        for name, value in _pairs(matchers).items()
+        for name, value in label_pairs(matchers).items()
     ]
     return {
         "matchers": parsed,
@@ -50,7 +50,7 @@ def shop_alerts() -> list[Json]:
         shared = f"{shop['sources']['all']} {shop['sources'].get(rule.get('source'), '')} {rule['labels']}"
         for entry in rule["alerts"]:
             minutes, _, own = entry.partition(" ")
-            labels = _pairs(f"alertname={name} {shared} {own}")
+            labels = label_pairs(f"alertname={name} {shared} {own}")
             if name.startswith("KubePod"):
                 labels["uid"] = str(uuid.uuid5(uuid.NAMESPACE_DNS, labels["pod"]))
             texts = {key: rule[key].format(**labels) for key in ("summary", "description") if key in rule}
@@ -130,7 +130,7 @@ def many_silences(count: int) -> list[Json]:
     ]
 
 
-def _pairs(text: str) -> dict[str, str]:
+def label_pairs(text: str) -> dict[str, str]:
     return dict(pair.split("=", 1) for pair in text.split())
 
 

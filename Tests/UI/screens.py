@@ -1,40 +1,63 @@
 """Every screen of the interface, for the checks of accessibility and for pictures."""
 
 from collections.abc import Iterator
+from dataclasses import dataclass
 
 from playwright.sync_api import Page, expect
 
 from deployment import Deployment
 
 
-def visit_screens(page: Page, shop: Deployment) -> Iterator[str]:
-    """Opens one screen after the other, and yields its name once it is complete."""
+@dataclass
+class Subjects:
+    """What the screens show that are about one thing. Alerts are given by their fingerprints."""
+
+    receiver: str
+    firing: str
+    resolved: str
+    inhibited: str
+    silence_id: str
+    silence_form_query: str
+    route_labels: str
+
+
+def shop_subjects(shop: Deployment) -> Subjects:
+    return Subjects(
+        receiver="pager",
+        firing=shop.fingerprint(route="/checkout/pay"),
+        resolved=shop.resolved,
+        inhibited=shop.fingerprint(broker="3"),
+        silence_id=shop.silences("Backup")[0]["id"],
+        silence_form_query=(
+            "filter=alertname=NodeFilesystemAlmostOutOfSpace,cluster=prod-eu-1,namespace=monitoring"
+            f"&alert={shop.fingerprint(mountpoint='/var/log')}"
+        ),
+        route_labels="severity=critical,team=db",
+    )
+
+
+def visit_screens(page: Page, server: Deployment, subjects: Subjects | None = None) -> Iterator[str]:
+    """Opens one screen after the other, and yields its name once it is complete. The default is the shop."""
+    subjects = subjects or shop_subjects(server)
     every_state = "silenced=true&inhibited=true&muted=true"
     screens = {
         "alerts": ("alerts", ".day"),
-        "receiver": ("alerts?receiver=pager", ".standing li"),
-        "details": (f"alert/{shop.fingerprint(route='/checkout/pay')}", ".explanation p"),
-        "resolved": (f"alert/{shop.resolved}", ".timeline"),
+        "receiver": (f"alerts?receiver={subjects.receiver}", ".standing li"),
+        "details": (f"alert/{subjects.firing}", ".explanation p"),
+        "resolved": (f"alert/{subjects.resolved}", ".timeline"),
         "table": (f"alerts?view=table&filter=team!=search&{every_state}", ".table .row"),
-        "inhibited": (
-            f"alert/{shop.fingerprint(broker='3')}?active=false&{every_state}",
-            ".suppression .chip",
-        ),
+        "inhibited": (f"alert/{subjects.inhibited}?active=false&{every_state}", ".suppression .chip"),
         "invalid-filter": ("alerts?filter=team=~(", ".empty"),
         "silences": ("silences", ".silence"),
-        "silence": (f"silences/{shop.silences('Backup')[0]['id']}", ".result .entry"),
-        "silence-form": (
-            "silences/new?filter=alertname=NodeFilesystemAlmostOutOfSpace,cluster=prod-eu-1,namespace=monitoring"
-            f"&alert={shop.fingerprint(mountpoint='/var/log')}",
-            ".share",
-        ),
+        "silence": (f"silences/{subjects.silence_id}", ".result .entry"),
+        "silence-form": (f"silences/new?{subjects.silence_form_query}", ".share"),
         "silence-rows": ("silences/new", ".matcher"),
         "history": ("history", ".lane u.planned"),
         "history-table": ("history?view=table", "#records .record"),
         "report": ("history?view=report&range=7d", ".columns"),
         "on-call": ("on-call", ".heartbeats"),
         "on-call-days": ("on-call?view=days", ".shifts .shift-day"),
-        "routes": ("routes?labels=severity=critical,team=db", ".route.taken"),
+        "routes": (f"routes?labels={subjects.route_labels}", ".route.taken"),
         "inhibitions": ("routes?tab=inhibitions", ".targets"),
         "intervals": ("routes?tab=intervals", ".week"),
         "status": ("status", ".config"),
@@ -42,7 +65,7 @@ def visit_screens(page: Page, shop: Deployment) -> Iterator[str]:
         "board": ("board", ".tile"),
     }
     for name, (link, last_part) in screens.items():
-        page.goto(f"{shop.url}/#/{link}")
+        page.goto(f"{server.url}/#/{link}")
         expect(page.locator(last_part).first).to_be_attached()
         # Its arrival moves the page.
         expect(page.locator(".banner, .board .bad, .sent")).to_be_attached()
