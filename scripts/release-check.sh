@@ -7,7 +7,7 @@ set -u -o pipefail
 cd "$(dirname "$0")/.." || exit
 unset ONLY FILTER AM_TESTS AM_LONG_TESTS
 
-steps=(comparisons mesh kill9 health upgrade packaging code-order simulation swift-test)
+steps=(comparisons mesh kill9 health upgrade packaging scanners code-order simulation swift-test)
 for step in "$@"; do
     [[ " ${steps[*]} " == *" $step "* ]] && continue
     echo "release-check: there is no step $step; the steps are: ${steps[*]}" >&2
@@ -36,6 +36,7 @@ run_step() {
     mesh | kill9 | health) run_tests "$1" scenarios "$1" ;;
     upgrade) run_tests "$1" scenarios procedures ;;
     packaging) release_tests "$1" Packaging ;;
+    scanners) release_tests "$1" Scanners ;;
     code-order) release_tests "$1" Memory ;;
     simulation) test_simulation_optimized ;;
     swift-test) check "$1" plain_swift_test ;;

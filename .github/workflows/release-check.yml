@@ -24,6 +24,11 @@ jobs:
           # The previous release is built from its commit.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # Trivy comes from conda-forge.
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       # Ordinary changes make the order stale, and only a release must have a current one.
       - name: Renew the order of the code, as the first step of a release does
         if: github.ref_type != 'tag'

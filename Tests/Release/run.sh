@@ -9,6 +9,7 @@ cd "$(dirname "$0")/../.."
 source Tests/Conformance/setup.sh
 exec </dev/null
 cache=.build-trees
+selection=$(IFS=, && echo "$*")
 
 # shellcheck source=/dev/null
 source scripts/steps.sh test-release
@@ -34,6 +35,8 @@ fetch_tools() {
     use_test_packages
     unpack prometheus '?exact-name(prometheus)' '?exact-name(promtool)'
     unpack registry docker-registry
+    # Only this weekly test needs micromamba.
+    [[ $selection != *[Ss]canner* ]] || use_conda_programs "$PWD/$cache/trivy" trivy=0.70.0
 }
 
 [ "$(id -u)" = 0 ] || fail "mmdebstrap and systemd-nspawn need root"
@@ -63,5 +66,5 @@ release_tests() {
 
 markers=ci
 [ $# = 0 ] || markers="ci or weekly"
-run_tests "the release" release_tests -m "$markers" --only="$(IFS=, && echo "$*")" || true
+run_tests "the release" release_tests -m "$markers" --only="$selection" || true
 finish

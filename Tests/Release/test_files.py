@@ -57,7 +57,9 @@ class Files(Case):
     def test_the_bill_of_materials_is_valid_and_each_component_has_its_licence(self) -> None:
         text = artifact("*.cdx.json").read_text()
         self.assertIsNone(JsonStrictValidator(SchemaVersion.V1_5).validate_str(text))
-        names = {component["name"] for component in json.loads(text)["components"]}
+        libraries = [entry for entry in json.loads(text)["components"] if entry["type"] == "library"]
+        # The name of a Swift package is that of its repository.
+        names = {library["name"].rpartition("/")[2] for library in libraries}
         self.assertLessEqual({"boringssl", "libsqlite3-dev", "swift", "swift-nio"}, names)
         with tarfile.open(artifact("*.tar.gz")) as archive:
             self.assertLessEqual(names, set(re.findall(r"/licenses/(.+)/", "\n".join(archive.getnames()))))

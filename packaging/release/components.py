@@ -42,12 +42,22 @@ class Component:
     # An SPDX expression; empty if only the texts say it.
     licence: str
     texts: tuple[Path, ...]
+    # The name and the version of a Debian package's source, to which advisories refer.
+    source: tuple[str, str] | None = None
 
 
 def licence_of(name: str) -> str:
     if name not in LICENCES:
         raise SystemExit(f"release: {name} is linked in; add its licence to {__file__}")
     return LICENCES[name]
+
+
+def distribution() -> tuple[str, str]:
+    """The name and the version of the system that builds, such as `debian` and `12`."""
+    system = freedesktop_os_release()
+    if "VERSION_ID" not in system:
+        raise SystemExit("release: /etc/os-release has no VERSION_ID, which scanners need; use Debian 12")
+    return system["ID"], system["VERSION_ID"]
 
 
 def debian_packages(paths: Iterable[Path], licence: str = "") -> list[Component]:
@@ -62,16 +72,17 @@ def debian_packages(paths: Iterable[Path], licence: str = "") -> list[Component]
         if not (package := owners.get(path) or owners.get(short_path)):
             raise SystemExit(f"release: {path} belongs to no Debian package, so its version is unknown")
         packages.add(package)
-    system = freedesktop_os_release()
-    fields = "${Package} ${Version} ${Architecture} ${source:Package}\n"
+    system, release = distribution()
+    fields = "${Package} ${Version} ${Architecture} ${source:Package} ${source:Version}\n"
     components = []
     for line in output("dpkg-query", "--show", "--showformat", fields, *sorted(packages)).splitlines():
-        name, version, architecture, source = line.split()
+        name, version, architecture, source, source_version = line.split()
         url = (
-            f"pkg:deb/{system['ID']}/{quote(name)}@{quote(version)}"
-            f"?arch={architecture}&distro={system['VERSION_CODENAME']}&upstream={quote(source)}"
+            f"pkg:deb/{system}/{quote(name)}@{quote(version)}"
+            f"?arch={architecture}&distro={system}-{release}&upstream={quote(source)}"
         )
-        components.append(Component(name, version, url, licence, (Path(f"/usr/share/doc/{name}/copyright"),)))
+        texts = (Path(f"/usr/share/doc/{name}/copyright"),)
+        components.append(Component(name, version, url, licence, texts, (source, source_version)))
     return components
 
 
@@ -128,26 +139,42 @@ def licence_texts(components: list[Component]) -> Tree:
     return tree
 
 
+def library_entry(component: Component) -> dict[str, object]:
+    """A component of CycloneDX, with the names that advisories use."""
+    # Those of a Swift package name its repository, such as github.com/apple/swift-nio.
+    repository = re.match(r"pkg:swift/(.+)@", component.package_url)
+    entry: dict[str, object] = {
+        "type": "library",
+        "bom-ref": component.package_url,
+        "name": repository[1] if repository else component.name,
+        "version": component.version,
+        "purl": component.package_url,
+        "licenses": [{"expression": component.licence}] if component.licence else [],
+    }
+    if component.source:
+        # Grype reads the URL's `upstream`, and Trivy only these. In an image, Trivy may prefer this entry to
+        # dpkg's record of the same package, so both must have the same source.
+        name, version = component.source
+        entry["properties"] = [
+            {"name": "aquasecurity:trivy:SrcName", "value": name},
+            {"name": "aquasecurity:trivy:SrcVersion", "value": version},
+        ]
+    return entry
+
+
 def bill_of_materials(subject: dict[str, object], timestamp: str, components: list[Component]) -> File:
     """A CycloneDX document."""
-    listed = [
-        {
-            "type": "library",
-            "bom-ref": component.package_url,
-            "name": component.name,
-            "version": component.version,
-            "purl": component.package_url,
-            "licenses": [{"expression": component.licence}] if component.licence else [],
-        }
-        for component in components
-    ]
+    listed = [library_entry(component) for component in components]
+    # Without this component, Trivy skips all Debian packages.
+    name, release = distribution()
+    system = {"type": "operating-system", "bom-ref": f"{name}-{release}", "name": name, "version": release}
     return as_json(
         {
             "bomFormat": "CycloneDX",
             "specVersion": "1.5",
             "version": 1,
             "metadata": {"timestamp": timestamp, "component": subject | {"bom-ref": "amserver"}},
-            "components": listed,
+            "components": [*listed, system],
             "dependencies": [{"ref": "amserver", "dependsOn": [entry["bom-ref"] for entry in listed]}],
         }
     )

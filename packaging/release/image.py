@@ -55,6 +55,8 @@ def system_files() -> tuple[Tree, list[Component]]:
         **package_records(packages),
         "etc/ssl/certs/ca-certificates.crt": File(b"\n".join(path.read_bytes() for path in authorities)),
         "etc/os-release": read("/etc/os-release"),
+        # Trivy recognises Debian only by this file.
+        "etc/debian_version": read("/etc/debian_version"),
         "etc/nsswitch.conf": File(b"hosts: files dns\n"),
         "etc/passwd": File(b"root:x:0:0::/:/bin/sh\nnobody:x:65534:65534::/:/bin/sh\n"),
         "etc/group": File(b"root:x:0:\nnobody:x:65534:\n"),
