@@ -473,7 +473,7 @@ paths:
         - name: forecast
           in: query
           description: "The groups that get `forecast`, `repeatAt` and the steps in `escalation.next`. Forecasts make a long list slow."
-          schema: {enum: [all, escalating, none], default: all}
+          schema: {type: string, enum: [all, escalating, none], default: all}
         - name: alerts
           in: query
           description: Fingerprints of alerts, separated by commas. Unknown ones are ignored.
@@ -563,7 +563,7 @@ paths:
         - name: kind
           in: query
           description: Records of these kinds.
-          schema: {type: array, items: {enum: [notification, alert, silence, config, member, mute, turn]}}
+          schema: {type: array, items: {type: string, enum: [notification, alert, silence, config, member, mute, turn]}}
         - name: filter
           in: query
           description: Matchers. They select alerts, and the notifications and silences of such alerts.
@@ -580,11 +580,11 @@ paths:
         - name: outcome
           in: query
           description: Notifications that ended so. `partial` selects the delivered ones with `unreached`.
-          schema: {enum: [delivered, partial, failed]}
+          schema: {type: string, enum: [delivered, partial, failed]}
         - name: status
           in: query
           description: Of the records of alerts, only these.
-          schema: {enum: [firing, resolved]}
+          schema: {type: string, enum: [firing, resolved]}
         - name: limit
           in: query
           description: The most records. An export without it has all.
@@ -600,7 +600,7 @@ paths:
         - name: format
           in: query
           description: "`ndjson` exports the records, as `Accept: application/x-ndjson` does."
-          schema: {enum: [json, ndjson]}
+          schema: {type: string, enum: [json, ndjson]}
       responses:
         "200":
           description: A page, or an export.
@@ -691,7 +691,7 @@ paths:
         - name: limit
           in: query
           description: The most listed alerts of each rule.
-          schema: {type: integer, minimum: 0, default: 100}
+          schema: {type: integer, format: int64, minimum: 0, default: 100}
       responses:
         "200":
           description: The rules, in the order of the configuration.
@@ -1292,7 +1292,7 @@ paths:
                 createdBy: {type: string, maxLength: 100, description: By default the receiver's name.}
                 duration: {type: string, default: 1h, description: At most `24h`.}
                 comment: {type: string, maxLength: 200, description: An extension without one keeps the earlier comment.}
-                action: {enum: [escalate, resolve, resolve-alert], description: What to do instead of acknowledging.}
+                action: {type: string, enum: [escalate, resolve, resolve-alert], description: What to do instead of acknowledging.}
                 fingerprint: {type: string, description: The alert that `resolve-alert` ends. `resolve` ends all.}
                 shownAt: {type: string, format: date-time, description: An escalation since then counts as this one.}
       responses:
@@ -1539,7 +1539,7 @@ components:
   responses:
     OK:
       description: The server runs.
-      content: {text/plain: {schema: {const: OK}}}
+      content: {text/plain: {schema: {type: string, const: OK}}}
     Page:
       description: A page for people.
       content: {text/html: {}}
@@ -1647,21 +1647,22 @@ components:
       additionalProperties: false
       required: [code, message]
       properties:
-        code: {type: integer, description: "The status, or from 600 on the kind of mistake."}
+        code: {type: integer, format: int64, description: "The status, or from 600 on the kind of mistake."}
         message: {type: string}
 
     Time: {type: string, format: date-time}
     Seconds: {type: number, minimum: 0}
-    Count: {type: integer, minimum: 0}
+    Count: {type: integer, format: int64, minimum: 0}
     Counts: {type: object, additionalProperties: {$ref: "#/components/schemas/Count"}}
     Names: {type: array, items: {type: string}}
     Labels: {type: object, additionalProperties: {type: string}}
     Fingerprint: {type: string, pattern: "^[0-9a-f]{16}$", description: The hash of an alert's labels.}
     SilenceID: {type: string, format: uuid}
     SilenceIDs: {type: array, items: {$ref: "#/components/schemas/SilenceID"}}
-    Generation: {type: integer, minimum: 0, description: Each reload increases it.}
+    Generation: {type: integer, format: int64, minimum: 0, description: Each reload increases it.}
     RouteID:
       type: integer
+      format: int64
       minimum: 0
       description: The place of a route in the configuration. It holds for one generation.
     RouteIDs: {type: array, items: {$ref: "#/components/schemas/RouteID"}}
@@ -1707,7 +1708,7 @@ components:
       additionalProperties: false
       required: [state, silencedBy, inhibitedBy, mutedBy]
       properties:
-        state: {enum: [active, suppressed]}
+        state: {type: string, enum: [active, suppressed]}
         silencedBy: {$ref: "#/components/schemas/SilenceIDs", description: Also acknowledgements.}
         inhibitedBy: {type: array, maxItems: 1, items: {$ref: "#/components/schemas/Fingerprint"}}
         mutedBy:
@@ -1797,7 +1798,7 @@ components:
       additionalProperties: false
       required: [state]
       properties:
-        state: {enum: [active, pending, expired]}
+        state: {type: string, enum: [active, pending, expired]}
     Silence:
       allOf: [{$ref: "#/components/schemas/SilenceMembers"}, {type: object}]
       unevaluatedProperties: false
@@ -1880,6 +1881,7 @@ components:
       required: [state]
       properties:
         state:
+          type: string
           enum: [unprocessed, active, suppressed]
           description: That of the alert at the group's last flush.
     WaitingGroup:
@@ -1890,6 +1892,7 @@ components:
         route: {$ref: "#/components/schemas/RouteID"}
         mutedUntil: {$ref: "#/components/schemas/Time", description: Only if that is within a year.}
         waiting:
+          type: string
           enum:
             - group_wait
             - group_interval
@@ -1907,7 +1910,7 @@ components:
       required: [name, index]
       properties:
         name: {type: string, description: "Its kind, such as `webhook`."}
-        index: {type: integer, minimum: 0}
+        index: {type: integer, format: int64, minimum: 0}
         receiver: {type: string, description: Only that of a participant or of an escalation step.}
         told:
           description: The last successful notification.
@@ -1939,7 +1942,7 @@ components:
           additionalProperties: false
           required: [position, since]
           properties:
-            position: {type: integer, minimum: 1, description: Its position in the queue.}
+            position: {type: integer, format: int64, minimum: 1, description: Its position in the queue.}
             since: {$ref: "#/components/schemas/Time"}
     FailingIntegration:
       type: object
@@ -1948,7 +1951,7 @@ components:
       properties:
         receiver: {type: string}
         name: {type: string, description: "Its kind, such as `webhook`."}
-        index: {type: integer, minimum: 0}
+        index: {type: integer, format: int64, minimum: 0}
         since: {$ref: "#/components/schemas/Time", description: The first failure in a row.}
         at: {$ref: "#/components/schemas/Time"}
         error: {type: string}
@@ -1961,7 +1964,7 @@ components:
 
     # On-call
 
-    EscalationCondition: {enum: [unacknowledged, failed]}
+    EscalationCondition: {type: string, enum: [unacknowledged, failed]}
     EscalationStep:
       type: object
       additionalProperties: false
@@ -2007,7 +2010,7 @@ components:
                   required: [name, index, after, notifyHandover]
                   properties:
                     name: {type: string, description: "Its kind, such as `webhook`."}
-                    index: {type: integer, minimum: 0}
+                    index: {type: integer, format: int64, minimum: 0}
                     after:
                       $ref: "#/components/schemas/Seconds"
                       description: Counted from the first notification, or from the step of its receiver.
@@ -2047,10 +2050,10 @@ components:
          causes, apart]
       properties:
         since: {$ref: "#/components/schemas/Time", description: The first start as a shadow.}
-        comparedSeconds: {type: integer, description: The time in which it had peers and was past its warm-up.}
+        comparedSeconds: {type: integer, format: int64, description: The time in which it had peers and was past its warm-up.}
         hasAlerts: {type: boolean, description: Whether an alert has ever reached it.}
-        same: {type: integer, description: The shadow's notifications that the peers have sent too.}
-        pending: {type: integer, description: The notifications that wait for the other side.}
+        same: {type: integer, format: int64, description: The shadow's notifications that the peers have sent too.}
+        pending: {type: integer, format: int64, description: The notifications that wait for the other side.}
         receivers:
           description: The judged notifications of each receiver. Those beyond 5,000 share the empty name.
           type: array
@@ -2060,9 +2063,9 @@ components:
             required: [name, theirs, ours, excused]
             properties:
               name: {type: string}
-              theirs: {type: integer}
-              ours: {type: integer}
-              excused: {type: integer, description: Those of either side without a partner that are no difference.}
+              theirs: {type: integer, format: int64}
+              ours: {type: integer, format: int64}
+              excused: {type: integer, format: int64, description: Those of either side without a partner that are no difference.}
         causes:
           description: The causes of all differences, the most serious first.
           type: array
@@ -2073,7 +2076,7 @@ components:
             properties:
               name: {type: string}
               heading: {type: string, description: The cause in words.}
-              count: {type: integer}
+              count: {type: integer, format: int64}
               apart: {type: boolean, description: "Whether they are to be expected, and do not count."}
         differences:
           description: The latest 250 of each kind that count, the oldest first.
@@ -2086,7 +2089,7 @@ components:
         counts:
           description: The number of all differences that count, by kind.
           type: object
-          additionalProperties: {type: integer}
+          additionalProperties: {type: integer, format: int64}
         peers: {$ref: "#/components/schemas/Names", description: The nodes that it reaches now.}
         warmUpEndsAt: {$ref: "#/components/schemas/Time", description: Absent while it reaches no peer.}
         peerAddresses: {$ref: "#/components/schemas/Names", description: The addresses of `peers`.}
@@ -2095,7 +2098,7 @@ components:
       additionalProperties: false
       required: [kind, cause, time, receiver, integration, groupKey, reason]
       properties:
-        kind: {enum: [only-theirs, only-ours, other-alerts, would-fail]}
+        kind: {type: string, enum: [only-theirs, only-ours, other-alerts, would-fail]}
         cause: {type: string, description: The name of one of `causes`.}
         time: {$ref: "#/components/schemas/Time"}
         receiver: {type: string}
@@ -2182,6 +2185,7 @@ components:
         startsAt: {$ref: "#/components/schemas/Time"}
         endsAt: {$ref: "#/components/schemas/Time"}
     PageOutlookMembers:
+      type: object
       required: [receiver, labels, forecast, obstacles, onlyThisNode]
       properties:
         receiver: {type: string, description: The schedule or person.}
@@ -2199,7 +2203,7 @@ components:
             additionalProperties: false
             required: [type]
             properties:
-              type: {enum: [silence, inhibition, timeInterval, groupInterval]}
+              type: {type: string, enum: [silence, inhibition, timeInterval, groupInterval]}
               cause:
                 type: string
                 description: >-
@@ -2223,7 +2227,7 @@ components:
         link: {type: string}
         startsAt: {$ref: "#/components/schemas/Time"}
         endsAt: {$ref: "#/components/schemas/Time"}
-        state: {enum: [pending, failing, delivered, acknowledged, resolved]}
+        state: {type: string, enum: [pending, failing, delivered, acknowledged, resolved]}
         deliveries:
           description: >-
             For each integration, the last notification that listed the page, or the last attempt if that has failed on
@@ -2294,18 +2298,18 @@ components:
       then: {not: {required: [reason, attempt, seconds]}}
       else: {required: [reason, attempt, seconds]}
       properties:
-        kind: {const: notification}
+        kind: {type: string, const: notification}
         byPeer: {type: boolean, enum: [true], description: Another node has sent it.}
         receiver: {type: string}
         integration: {type: string, description: "Such as `webhook[0]`."}
         medium: {$ref: "#/components/schemas/Medium"}
         groupKey: {type: string}
         groupLabels: {$ref: "#/components/schemas/Labels"}
-        outcome: {enum: [delivered, failed]}
+        outcome: {type: string, enum: [delivered, failed]}
         error: {type: string}
         unreached: {type: string, description: Whom a delivered notification did not reach.}
         reason: {type: string}
-        attempt: {type: integer, minimum: 1}
+        attempt: {type: integer, format: int64, minimum: 1}
         seconds: {$ref: "#/components/schemas/Seconds"}
         firing: {$ref: "#/components/schemas/Count"}
         resolved: {$ref: "#/components/schemas/Count"}
@@ -2314,14 +2318,14 @@ components:
           items:
             allOf: [{$ref: "#/components/schemas/RecordedAlertMembers"}, {type: object}]
             unevaluatedProperties: false
-        truncatedAlerts: {type: integer, minimum: 1, description: The alerts that are not listed.}
+        truncatedAlerts: {type: integer, format: int64, minimum: 1, description: The alerts that are not listed.}
     RecordedAlertMembers:
       type: object
       required: [fingerprint, labels, status]
       properties:
         fingerprint: {$ref: "#/components/schemas/Fingerprint"}
         labels: {$ref: "#/components/schemas/Labels"}
-        status: {enum: [firing, resolved]}
+        status: {type: string, enum: [firing, resolved]}
     AlertRecord:
       allOf:
         - $ref: "#/components/schemas/RecordMembers"
@@ -2329,7 +2333,7 @@ components:
       unevaluatedProperties: false
       required: [startsAt]
       properties:
-        kind: {const: alert}
+        kind: {type: string, const: alert}
         annotations:
           $ref: "#/components/schemas/Labels"
           description: Its summary, description and run book.
@@ -2340,8 +2344,8 @@ components:
       unevaluatedProperties: false
       required: [action, id, matchers, startsAt, endsAt, createdBy, comment, annotations]
       properties:
-        kind: {const: silence}
-        action: {enum: [created, updated, expired]}
+        kind: {type: string, const: silence}
+        action: {type: string, enum: [created, updated, expired]}
         byPeer: {type: boolean, enum: [true], description: The change came from another node.}
         byServer: {type: boolean, enum: [true], description: The server has made the change by itself.}
         changedBy: {type: string, description: "The user or `token:NAME` who has made the change."}
@@ -2357,16 +2361,16 @@ components:
       unevaluatedProperties: false
       required: [action]
       properties:
-        kind: {const: config}
-        action: {enum: [loaded, reloaded, failed]}
+        kind: {type: string, const: config}
+        action: {type: string, enum: [loaded, reloaded, failed]}
         changedBy: {type: string, description: "The user or `token:NAME` who has asked for the reload."}
     MemberRecord:
       allOf: [{$ref: "#/components/schemas/RecordMembers"}, {type: object}]
       unevaluatedProperties: false
       required: [action, name, address]
       properties:
-        kind: {const: member}
-        action: {enum: [joined, left]}
+        kind: {type: string, const: member}
+        action: {type: string, enum: [joined, left]}
         name: {type: string}
         address: {type: string}
     MuteRecord:
@@ -2374,8 +2378,8 @@ components:
       unevaluatedProperties: false
       required: [action, fingerprint, labels, receiver]
       properties:
-        kind: {const: mute}
-        action: {enum: [muted, unmuted]}
+        kind: {type: string, const: mute}
+        action: {type: string, enum: [muted, unmuted]}
         fingerprint: {$ref: "#/components/schemas/Fingerprint"}
         labels: {$ref: "#/components/schemas/Labels"}
         receiver: {type: string, description: That of the alert's route.}
@@ -2401,7 +2405,7 @@ components:
       unevaluatedProperties: false
       required: [receiver, member]
       properties:
-        kind: {const: turn}
+        kind: {type: string, const: turn}
         receiver: {type: string}
         member: {type: string}
         override: {$ref: "#/components/schemas/TurnOverride"}
@@ -2458,7 +2462,7 @@ components:
         inherited:
           description: The settings that equal those of the parent.
           type: array
-          items: {enum: [receiver, groupBy, groupWait, groupInterval, repeatInterval]}
+          items: {type: string, enum: [receiver, groupBy, groupWait, groupInterval, repeatInterval]}
         muteTimeIntervals: {$ref: "#/components/schemas/Names"}
         activeTimeIntervals: {$ref: "#/components/schemas/Names"}
         mutedBy: {$ref: "#/components/schemas/Names"}
@@ -2481,7 +2485,7 @@ components:
             required: [route, result]
             properties:
               route: {$ref: "#/components/schemas/RouteID"}
-              result: {enum: [taken, passed, failed], description: "`passed`: on to a child."}
+              result: {type: string, enum: [taken, passed, failed], description: "`passed`: on to a child."}
               matcher: {$ref: "#/components/schemas/Matcher", description: The one that has failed.}
         matches:
           type: array
@@ -2502,7 +2506,7 @@ components:
       additionalProperties: false
       required: [index, name, sourceMatchers, targetMatchers, equal, sourceCount, targetCount, inhibited]
       properties:
-        index: {type: integer, minimum: 0}
+        index: {type: integer, format: int64, minimum: 0}
         name: {type: string}
         sourceMatchers: {$ref: "#/components/schemas/Matchers"}
         targetMatchers: {$ref: "#/components/schemas/Matchers"}
@@ -2564,7 +2568,7 @@ components:
           additionalProperties: false
           required: [status, peers]
           properties:
-            status: {enum: [ready, settling, disabled]}
+            status: {type: string, enum: [ready, settling, disabled]}
             name: {type: string, description: That of this node. Missing without a cluster.}
             peers:
               description: All nodes, this one included.
@@ -2621,7 +2625,7 @@ components:
         can:
           description: The caller's rights, without those that `--web.read-only` refuses.
           type: array
-          items: {enum: [override, page, read, reload, send, silence], description: "`override` is the right `bypass-policy`."}
+          items: {type: string, enum: [override, page, read, reload, send, silence], description: "`override` is the right `bypass-policy`."}
         health:
           type: object
           additionalProperties: false
@@ -2690,7 +2694,7 @@ components:
         version: {type: string, description: AMServer's own.}
         now: {$ref: "#/components/schemas/Time"}
         startedAt: {$ref: "#/components/schemas/Time"}
-        alertsReceived: {type: integer, description: "How many alerts this node has received since its start, with repeats."}
+        alertsReceived: {type: integer, format: int64, description: "How many alerts this node has received since its start, with repeats."}
         failedPeers:
           $ref: "#/components/schemas/Count"
           description: In a cluster, the addresses of peers that left or failed and are tried again.
@@ -2742,9 +2746,9 @@ components:
             oldest:
               description: The time of the oldest record in each share.
               type: object
-              propertyNames: {enum: [alerts, failures, others, turns]}
+              propertyNames: {type: string, enum: [alerts, failures, others, turns]}
               additionalProperties: {$ref: "#/components/schemas/Time"}
-            damaged: {type: integer, minimum: 1, description: The blocks and files that were found damaged.}
+            damaged: {type: integer, format: int64, minimum: 1, description: The blocks and files that were found damaged.}
             failure: {type: string, description: Only while it cannot be written.}
         flags:
           type: object
@@ -2756,7 +2760,7 @@ components:
       additionalProperties: false
       required: [event, data]
       properties:
-        event: {enum: [alerts, silences, status, notifications, heartbeat]}
+        event: {type: string, enum: [alerts, silences, status, notifications, heartbeat]}
         data:
           type: object
           additionalProperties: false
