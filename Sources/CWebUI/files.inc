@@ -102,6 +102,9 @@ static const unsigned char ui_js_components_content_js[] = {
 static const unsigned char ui_js_components_controls_js[] = {
 #embed "ui/js/components/controls.js"
 };
+static const unsigned char ui_js_components_date_field_js[] = {
+#embed "ui/js/components/date-field.js"
+};
 static const unsigned char ui_js_components_dialog_js[] = {
 #embed "ui/js/components/dialog.js"
 };
@@ -143,6 +146,9 @@ static const unsigned char ui_js_components_storm_summary_js[] = {
 };
 static const unsigned char ui_js_components_story_js[] = {
 #embed "ui/js/components/story.js"
+};
+static const unsigned char ui_js_components_stray_click_js[] = {
+#embed "ui/js/components/stray-click.js"
 };
 static const unsigned char ui_js_components_toast_js[] = {
 #embed "ui/js/components/toast.js"
@@ -203,6 +209,9 @@ static const unsigned char ui_js_data_store_js[] = {
 };
 static const unsigned char ui_js_data_stream_js[] = {
 #embed "ui/js/data/stream.js"
+};
+static const unsigned char ui_js_dom_aim_js[] = {
+#embed "ui/js/dom/aim.js"
 };
 static const unsigned char ui_js_dom_h_js[] = {
 #embed "ui/js/dom/h.js"
@@ -375,11 +384,17 @@ static const unsigned char ui_js_model_storm_js[] = {
 static const unsigned char ui_js_model_story_js[] = {
 #embed "ui/js/model/story.js"
 };
+static const unsigned char ui_js_model_target_names_js[] = {
+#embed "ui/js/model/target-names.js"
+};
 static const unsigned char ui_js_model_urgency_js[] = {
 #embed "ui/js/model/urgency.js"
 };
 static const unsigned char ui_js_other_pages_js[] = {
 #embed "ui/js/other-pages.js"
+};
+static const unsigned char ui_js_pages_alerts_ack_comment_js[] = {
+#embed "ui/js/pages/alerts/ack-comment.js"
 };
 static const unsigned char ui_js_pages_alerts_details_link_js[] = {
 #embed "ui/js/pages/alerts/details-link.js"
@@ -519,6 +534,9 @@ static const unsigned char ui_js_pages_status_configuration_js[] = {
 static const unsigned char ui_js_pages_status_page_js[] = {
 #embed "ui/js/pages/status/page.js"
 };
+static const unsigned char ui_js_start_check_js[] = {
+#embed "ui/js/start-check.js"
+};
 static const unsigned char ui_js_text_calendar_js[] = {
 #embed "ui/js/text/calendar.js"
 };
@@ -570,6 +588,7 @@ static const am_webui_file files[] = {
     {"js/components/alert-buttons.js", "text/javascript; charset=utf-8", ui_js_components_alert_buttons_js, sizeof ui_js_components_alert_buttons_js},
     {"js/components/content.js", "text/javascript; charset=utf-8", ui_js_components_content_js, sizeof ui_js_components_content_js},
     {"js/components/controls.js", "text/javascript; charset=utf-8", ui_js_components_controls_js, sizeof ui_js_components_controls_js},
+    {"js/components/date-field.js", "text/javascript; charset=utf-8", ui_js_components_date_field_js, sizeof ui_js_components_date_field_js},
     {"js/components/dialog.js", "text/javascript; charset=utf-8", ui_js_components_dialog_js, sizeof ui_js_components_dialog_js},
     {"js/components/escalate-button.js", "text/javascript; charset=utf-8", ui_js_components_escalate_button_js, sizeof ui_js_components_escalate_button_js},
     {"js/components/filter-box.js", "text/javascript; charset=utf-8", ui_js_components_filter_box_js, sizeof ui_js_components_filter_box_js},
@@ -584,6 +603,7 @@ static const am_webui_file files[] = {
     {"js/components/signs.js", "text/javascript; charset=utf-8", ui_js_components_signs_js, sizeof ui_js_components_signs_js},
     {"js/components/storm-summary.js", "text/javascript; charset=utf-8", ui_js_components_storm_summary_js, sizeof ui_js_components_storm_summary_js},
     {"js/components/story.js", "text/javascript; charset=utf-8", ui_js_components_story_js, sizeof ui_js_components_story_js},
+    {"js/components/stray-click.js", "text/javascript; charset=utf-8", ui_js_components_stray_click_js, sizeof ui_js_components_stray_click_js},
     {"js/components/toast.js", "text/javascript; charset=utf-8", ui_js_components_toast_js, sizeof ui_js_components_toast_js},
     {"js/data/alert-facts.js", "text/javascript; charset=utf-8", ui_js_data_alert_facts_js, sizeof ui_js_data_alert_facts_js},
     {"js/data/clock.js", "text/javascript; charset=utf-8", ui_js_data_clock_js, sizeof ui_js_data_clock_js},
@@ -604,6 +624,7 @@ static const am_webui_file files[] = {
     {"js/data/shared-stream.js", "text/javascript; charset=utf-8", ui_js_data_shared_stream_js, sizeof ui_js_data_shared_stream_js},
     {"js/data/store.js", "text/javascript; charset=utf-8", ui_js_data_store_js, sizeof ui_js_data_store_js},
     {"js/data/stream.js", "text/javascript; charset=utf-8", ui_js_data_stream_js, sizeof ui_js_data_stream_js},
+    {"js/dom/aim.js", "text/javascript; charset=utf-8", ui_js_dom_aim_js, sizeof ui_js_dom_aim_js},
     {"js/dom/h.js", "text/javascript; charset=utf-8", ui_js_dom_h_js, sizeof ui_js_dom_h_js},
     {"js/dom/layout.js", "text/javascript; charset=utf-8", ui_js_dom_layout_js, sizeof ui_js_dom_layout_js},
     {"js/dom/render.js", "text/javascript; charset=utf-8", ui_js_dom_render_js, sizeof ui_js_dom_render_js},
@@ -661,8 +682,10 @@ static const am_webui_file files[] = {
     {"js/model/silence.js", "text/javascript; charset=utf-8", ui_js_model_silence_js, sizeof ui_js_model_silence_js},
     {"js/model/storm.js", "text/javascript; charset=utf-8", ui_js_model_storm_js, sizeof ui_js_model_storm_js},
     {"js/model/story.js", "text/javascript; charset=utf-8", ui_js_model_story_js, sizeof ui_js_model_story_js},
+    {"js/model/target-names.js", "text/javascript; charset=utf-8", ui_js_model_target_names_js, sizeof ui_js_model_target_names_js},
     {"js/model/urgency.js", "text/javascript; charset=utf-8", ui_js_model_urgency_js, sizeof ui_js_model_urgency_js},
     {"js/other-pages.js", "text/javascript; charset=utf-8", ui_js_other_pages_js, sizeof ui_js_other_pages_js},
+    {"js/pages/alerts/ack-comment.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_ack_comment_js, sizeof ui_js_pages_alerts_ack_comment_js},
     {"js/pages/alerts/details-link.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_details_link_js, sizeof ui_js_pages_alerts_details_link_js},
     {"js/pages/alerts/details.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_details_js, sizeof ui_js_pages_alerts_details_js},
     {"js/pages/alerts/headline.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_headline_js, sizeof ui_js_pages_alerts_headline_js},
@@ -709,6 +732,7 @@ static const am_webui_file files[] = {
     {"js/pages/silences/silence.js", "text/javascript; charset=utf-8", ui_js_pages_silences_silence_js, sizeof ui_js_pages_silences_silence_js},
     {"js/pages/status/configuration.js", "text/javascript; charset=utf-8", ui_js_pages_status_configuration_js, sizeof ui_js_pages_status_configuration_js},
     {"js/pages/status/page.js", "text/javascript; charset=utf-8", ui_js_pages_status_page_js, sizeof ui_js_pages_status_page_js},
+    {"js/start-check.js", "text/javascript; charset=utf-8", ui_js_start_check_js, sizeof ui_js_start_check_js},
     {"js/text/calendar.js", "text/javascript; charset=utf-8", ui_js_text_calendar_js, sizeof ui_js_text_calendar_js},
     {"js/text/duration.js", "text/javascript; charset=utf-8", ui_js_text_duration_js, sizeof ui_js_text_duration_js},
     {"js/text/export.js", "text/javascript; charset=utf-8", ui_js_text_export_js, sizeof ui_js_text_export_js},

@@ -16,6 +16,14 @@ KEEP_TOASTS = """{
     document.adoptedStyleSheets = [sheet];
 }"""
 
+# Tests press faster than a hand can aim, so each press comes a second later on the page's clock.
+TAKE_TIME = """{
+    const real = performance.now.bind(performance);
+    let taken = 0;
+    performance.now = () => real() + taken;
+    for (const type of ['pointerdown', 'keydown']) addEventListener(type, () => { taken += 1000; }, true);
+}"""
+
 
 @pytest.fixture(scope="session")
 def browser() -> Iterator[Browser]:
@@ -76,6 +84,7 @@ def page(
     ) as context:
         context.set_default_timeout(PATIENCE)
         context.add_init_script(KEEP_TOASTS)
+        context.add_init_script(TAKE_TIME)
         opened = context.new_page()
         opened.on("console", lambda message: messages.append(f"{message.text} {message.location['url']}"))
         opened.on("pageerror", lambda error: messages.append(str(error.stack)))

@@ -26,7 +26,8 @@ def compressed_size(url: str) -> int:
 
     page = load("")
     paths = re.findall(r'<(?:link|script) [^>]*(?:href|src)="([^"]+)"', gzip.decompress(page).decode())
-    later = [paths[-1].replace("main.js", "other-pages.js"), "js/data/json-worker.js"]
+    [main] = [path for path in paths if path.endswith("main.js")]
+    later = [main.replace("main.js", "other-pages.js"), "js/data/json-worker.js"]
     return len(page) + sum(len(load(path)) for path in [*paths, *later])
 
 

@@ -42,6 +42,10 @@ def silence(
     }
 
 
+def acknowledgement(matchers: str, author: str = "colleague") -> Json:
+    return silence(matchers, author=author) | {"annotations": {"amserver_ack": "true"}}
+
+
 def shop_alerts() -> list[Json]:
     """48 alerts. With the shop's silences 31 fire, 8 are silenced, 5 inhibited and 4 muted."""
     shop = tomllib.loads((SHOP / "alerts.toml").read_text())

@@ -1,8 +1,9 @@
 """What a user does in several tests."""
 
+from collections.abc import Callable
 from datetime import datetime
 
-from playwright.sync_api import Locator, Page, expect
+from playwright.sync_api import Locator, Page, Request, expect
 
 
 def visit(page: Page, url: str, link: str = "alerts") -> None:
@@ -27,25 +28,30 @@ def press(page: Page, *keys: str) -> None:
         page.keyboard.press(key)
 
 
-def type_text(field: Locator, text: str) -> None:
+def type_text(field: Locator, text: str, between_keys: Callable[[], None] = lambda: None) -> None:
     """Replaces the text key by key. `fill` would hide what a redraw does between two keys."""
     expect(field).to_be_editable()
     field.press("ControlOrMeta+a")
     if not text:
         press(field.page, "Backspace")
-    field.page.keyboard.type(text)
+    for key in text:
+        field.page.keyboard.type(key)
+        between_keys()
 
 
-def type_date(field: Locator, date: str) -> None:
+def type_date(field: Locator, date: str, between_keys: Callable[[], None] = lambda: None) -> None:
     """Types "2037-03-08T02:05" or "2037-03-08" in the US layout, with leading zeros. Keeps the focus."""
     time = datetime.fromisoformat(date)
+    keys = [*f"{time:%m%d%Y}"]
+    if "T" in date:
+        # A year can have six digits, so the browser does not move on by itself.
+        keys += ["ArrowRight", *f"{time:%I%M}", "A" if time.hour < 12 else "P"]
     expect(field).to_be_editable()
     field.focus()
     press(field.page, *["ArrowLeft"] * 5)
-    field.page.keyboard.type(f"{time:%m%d%Y}")
-    if "T" in date:
-        press(field.page, "ArrowRight")  # A year can have six digits, so the browser waits for more.
-        field.page.keyboard.type(f"{time:%I%M}{'A' if time.hour < 12 else 'P'}")
+    for key in keys:
+        press(field.page, key)
+        between_keys()
 
 
 def paste(field: Locator, text: str) -> None:
@@ -77,3 +83,18 @@ def open_schedule(page: Page, name: str) -> Locator:
 def copied(page: Page) -> str:
     shows(page, ".toast", "copied")
     return str(page.evaluate("navigator.clipboard.readText()"))
+
+
+def record_writes(page: Page) -> list[Request]:
+    """A list that collects the requests that change something on the server."""
+    writes: list[Request] = []
+
+    def record(sent: Request) -> None:
+        is_preview = sent.url.endswith(("/preview", "/routes/test")) or '"dryRun":true' in (
+            sent.post_data or ""
+        )
+        if sent.method != "GET" and not is_preview:
+            writes.append(sent)
+
+    page.on("request", record)
+    return writes

@@ -2,6 +2,7 @@
 
 import json
 import re
+import shutil
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -37,6 +38,21 @@ def test_a_server_that_had_an_alert_is_quiet_also_after_a_restart(page: Page, em
     empty.server.start()
     visit(page, empty.url)
     shows(page, "h1", "All quiet")
+
+
+@pytest.mark.failing_requests
+@pytest.mark.parametrize(("link", "end"), [("board", 120), ("alerts", 120), ("board", 0)])
+def test_an_open_page_is_not_all_quiet_when_the_server_comes_back_empty(
+    page: Page, empty: Deployment, link: str, end: int
+) -> None:
+    for minutes in (120, end):
+        empty.post_alerts([alert({"alertname": "Lonely"}, end=minutes)])
+    visit(page, empty.url, link)
+    shows(page, "main", "Lonely" if end else "All quiet")
+    empty.server.kill()
+    shutil.rmtree(f"{empty.server.folder}/data")
+    empty.server.start()
+    shows(page, "main", "No alerts yet")
 
 
 def test_links_of_alertmanager(page: Page, shop: Deployment) -> None:

@@ -4,7 +4,8 @@ import re
 from collections import Counter
 from urllib.request import ProxyHandler, build_opener
 
-from playwright.sync_api import Page, Route
+import pytest
+from playwright.sync_api import Browser, Page, Route, expect
 
 from deployment import Deployment
 from proxy import SOURCES, compressed_size
@@ -24,11 +25,11 @@ def test_the_modules_can_be_joined(page: Page) -> None:
         assert not re.search(r"(?m)^import|^export (default|[{*])|import\.meta", rest), file
 
 
-def test_a_visit_loads_four_files_and_the_next_only_the_page(page: Page, shop: Deployment) -> None:
+def test_a_visit_loads_five_files_and_the_next_only_checks_two(page: Page, shop: Deployment) -> None:
     fetched = """() => performance.getEntriesByType('resource')
         .filter(({ name, transferSize }) => transferSize > 0 && /[.](js|css)$/.test(name))
         .map(({ name }) => name.split('/').at(-1)).sort()"""
-    for files in (["all.css", "main.js", "other-pages.js"], []):
+    for files in (["all.css", "main.js", "other-pages.js", "start-check.js"], ["start-check.js"]):
         page.goto("about:blank")
         visit(page, shop.direct_url, "status")
         shows(page, "main", "Configuration")
@@ -53,3 +54,50 @@ def test_files_under_the_digest_of_another_version_are_not_kept(shop: Deployment
 
 def test_all_files_together_stay_under_150_kB(shop: Deployment) -> None:
     assert compressed_size(shop.direct_url) < 150_000
+
+
+TOO_OLD = "This browser is too old for AMServer. Use one from mid-2024 or later."
+
+
+@pytest.mark.parametrize("link", ["alerts?receiver=pager", "silences/new", "board"])
+@pytest.mark.parametrize("lack", ["Map.groupBy", "URL.canParse", "syntax"])
+def test_an_old_browser_is_told_so(browser: Browser, shop: Deployment, lack: str, link: str) -> None:
+    # The usual page would fail on the errors in the console.
+    with browser.new_page() as page:
+        if lack == "syntax":
+            page.route(
+                "**/main.js", lambda route: route.fulfill(content_type="text/javascript", body="a ?! b")
+            )
+        else:
+            page.add_init_script(f"delete {lack}")
+        page.goto(f"{shop.url}/#/{link}")
+        expect(page.locator("body")).to_have_text(TOO_OLD, use_inner_text=True)
+
+
+@pytest.mark.failing_requests
+@pytest.mark.parametrize("arrives", [True, False])
+def test_a_slow_or_lost_script_is_not_blamed_on_the_browser(
+    page: Page, shop: Deployment, arrives: bool
+) -> None:
+    held: list[Route] = []
+    page.route("**/main.js", lambda route: held.append(route), times=1)
+    with page.expect_request("**/main.js"), page.expect_response("**/start-check.js"):
+        page.goto(shop.url, wait_until="commit")
+    expect(page.locator("body")).to_have_text("AMServer", use_inner_text=True)
+    if arrives:
+        held[0].continue_()
+        shows(page, "h1", "6 critical")
+    else:
+        page.route("**/main.js", lambda route: route.abort())
+        held[0].abort()
+        expect(page.get_by_text("AMServer could not be loaded")).to_be_visible()
+    page.wait_for_load_state()
+    expect(page.get_by_text(TOO_OLD)).to_be_hidden()
+
+
+def test_no_text_is_offered_for_translation(page: Page, shop: Deployment) -> None:
+    """A translator replaces text nodes, and each redraw would add the original again."""
+    visit(page, shop.url)
+    page.keyboard.press("?")
+    shows(page, "dialog", "Keyboard shortcuts")
+    assert page.evaluate("[...document.querySelectorAll('*')].filter((one) => one.translate).length") == 0

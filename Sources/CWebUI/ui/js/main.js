@@ -5,7 +5,7 @@ import { address, addressEvents } from "./data/navigation.js";
 import { settingsEvents } from "./data/preferences.js";
 import { store } from "./data/store.js";
 import { elementById } from "./dom/layout.js";
-import { mount, redraw } from "./dom/render.js";
+import { mount, redraw, redrawLive } from "./dom/render.js";
 import { checkIconPolicy, frameView } from "./frame/frame.js";
 import { addPages } from "./frame/router.js";
 import { notifyOfNewAlerts } from "./frame/saved-views.js";
@@ -22,7 +22,7 @@ function tick() {
   clearTimeout(ticker);
   if (document.hidden) return;
   ticker = setTimeout(tick, connection.outage ? SECOND : TICK);
-  redraw();
+  redrawLive();
 }
 
 mount(elementById("app"), frameView);

@@ -1,6 +1,7 @@
 // What can be done to one alert or several.
 
 import { askForText } from "../components/dialog.js";
+import { rejectsClick } from "../components/stray-click.js";
 import { showToast } from "../components/toast.js";
 import { now } from "../data/clock.js";
 import { serverGroup } from "../data/groups.js";
@@ -13,6 +14,7 @@ import { describeRest } from "../model/explain.js";
 import { leadingGroup, membersOf, unacknowledged } from "../model/groups.js";
 import { exactSelectors } from "../model/selectors.js";
 import { longestDuration } from "../model/silence-policy.js";
+import { nameAlerts } from "../model/target-names.js";
 import { isoTime } from "../text/calendar.js";
 import { formatDuration, SECOND } from "../text/duration.js";
 import { alertAsMarkdown, alertAsText, amtoolCommand } from "../text/export.js";
@@ -24,19 +26,23 @@ import { applyChanges, createSilence, updateSilence } from "./write.js";
  * Acknowledges exactly these alerts as far as the user may, and renews the acknowledgements that they have.
  * @param {Alert[]} alerts
  * @param {string} [comment] without one, the message afterwards offers to add it
+ * @returns {boolean} false if the click was rejected, so that the caller keeps its comment or selection
  */
 export function acknowledge(alerts, comment = "") {
+  if (rejectsClick()) return false;
   const own = store.permission.own(alerts);
   const firing = own.filter((alert) => alert.state === "firing");
   if (own.length === 0) showToast(store.permission.explanation);
   else if (firing.length === 0) showToast("Only firing alerts can be acknowledged");
   else if (store.user) postAcknowledgements(firing, comment);
   else {
-    askForText({ title: "Who is working on it?", label: "Your name", action: "Acknowledge" }, (creator) => {
+    const title = `Who is working on ${nameAlerts(firing, store.lines)}?`;
+    askForText({ title, label: "Your name", action: "Acknowledge" }, (creator) => {
       changeSettings({ creator });
       postAcknowledgements(firing, comment);
     });
   }
+  return true;
 }
 
 /**
@@ -78,7 +84,7 @@ function postAcknowledgements(alerts, comment) {
       }),
   );
   const done = joinPresent([
-    `${plural(alerts.length, "alert")} acknowledged for ${formatDuration(duration)}`,
+    `${nameAlerts(alerts, store.lines)}: ${plural(alerts.length, "alert")} acknowledged for ${formatDuration(duration)}`,
     duration < wanted && "the most that max_duration allows",
     duration > longestDuration(store.policy) && "which overrides max_duration",
   ]);
@@ -86,19 +92,24 @@ function postAcknowledgements(alerts, comment) {
     [...creations, ...renewals],
     joinPresent([done, restOfGroup(alerts)], ". "),
     comment ? undefined : { label: "Add a comment", action: () => askForComment(alerts) },
+    `acknowledge ${alerts.map(({ id }) => id).sort()}`,
   );
 }
 
 /** @param {Alert[]} alerts that have just been acknowledged */
 function askForComment(alerts) {
-  askForText({ title: "Comment on the acknowledgement", label: "Comment", action: "Save" }, (comment) => {
-    const silences = unique(alerts.flatMap(({ id }) => store.alertsById.get(id)?.acknowledgement ?? []));
-    if (silences.length === 0) throw new Error("The acknowledgement has ended.");
-    applyChanges(
-      silences.map((silence) => () => updateSilence(silence, { comment })),
-      "Comment saved",
-    );
-  });
+  const names = nameAlerts(alerts, store.lines);
+  askForText(
+    { title: `Comment on the acknowledgement of ${names}`, label: "Comment", action: "Save" },
+    (comment) => {
+      const silences = unique(alerts.flatMap(({ id }) => store.alertsById.get(id)?.acknowledgement ?? []));
+      if (silences.length === 0) throw new Error("The acknowledgement has ended.");
+      applyChanges(
+        silences.map((silence) => () => updateSilence(silence, { comment })),
+        `Comment saved for ${names}`,
+      );
+    },
+  );
 }
 
 /**

@@ -180,10 +180,11 @@ async function postOverride({ member, receiver = "", away, comment }, { startsAt
  * There is no undo: posted again, the override would win over the changes that were made after it.
  * @param {Silence} override
  */
-export function endOverride({ raw, state, standIn }) {
+export function endOverride({ raw, state, standIn, startsAt, endsAt }) {
   const isActive = state === "active";
+  const shift = `${isolateText(standIn)}, ${calendar.remainingSpan({ from: startsAt, to: endsAt })}`;
   openDialog({
-    title: isActive ? `End the shift of ${standIn}?` : `Remove the shift of ${standIn}?`,
+    title: `${isActive ? "End" : "Remove"} the shift of ${shift}?`,
     action: isActive ? "End" : "Remove",
     content: () =>
       h(
@@ -193,7 +194,7 @@ export function endOverride({ raw, state, standIn }) {
           : "The shift stays with the participant who has it without this override.",
       ),
     waits: true,
-    submit: () => expireChange(raw.id, isActive ? "Override ended" : "Override removed"),
+    submit: () => expireChange(raw.id, `Override ${isActive ? "ended" : "removed"}: ${shift}`),
   });
 }
 

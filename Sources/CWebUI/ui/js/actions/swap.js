@@ -10,10 +10,11 @@ import { API_OWN, getJson, postJson } from "../data/http.js";
 import { calendar } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
+import { unique } from "../model/collections.js";
 import { shiftsToSwap, swapPartners } from "../model/shifts.js";
 import { isoTime } from "../text/calendar.js";
 import { DAY } from "../text/duration.js";
-import { isolateText, messageOf, plural } from "../text/words.js";
+import { isolateText, listWords, messageOf, plural } from "../text/words.js";
 import { expireChange } from "./overrides.js";
 import { deleteSilence, undoChanges } from "./write.js";
 
@@ -122,8 +123,9 @@ const swapSpan = (run) => `${run.receiver}, ${calendar.remainingSpan(run)}`;
 
 /** @param {Silence[]} parts the overrides of the swap that have not ended */
 export function undoSwap(parts) {
+  const people = listWords(unique(parts.map(({ standIn }) => isolateText(standIn))));
   openDialog({
-    title: "Undo the whole swap?",
+    title: `Undo the whole swap of ${people}?`,
     action: "Undo swap",
     waits: true,
     content: () =>
@@ -131,6 +133,6 @@ export function undoSwap(parts) {
         "p.text",
         `This gives back ${plural(parts.length, "shift")}. Past shifts and later changes stay as they are.`,
       ),
-    submit: () => expireChange(parts[0].id, "Swap undone"),
+    submit: () => expireChange(parts[0].id, `Swap undone: ${people}`),
   });
 }

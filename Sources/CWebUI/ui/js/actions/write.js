@@ -1,5 +1,6 @@
 // Writes silences to the server, and reports how it went.
 
+import { rejectsClick } from "../components/stray-click.js";
 import { showToast } from "../components/toast.js";
 import { connection } from "../data/connection.js";
 import { API_V2, postJson, request } from "../data/http.js";
@@ -7,6 +8,15 @@ import { store } from "../data/store.js";
 import { messageOf } from "../text/words.js";
 
 /** @typedef {() => Promise<unknown>} Undo */
+
+/** The longest time between the two presses of a double click, in milliseconds. */
+const DOUBLE_CLICK_TIME = 500;
+
+/**
+ * For each recent action, the time from which it may be repeated. That is `Infinity` while it is under way.
+ * @type {Map<string, number>}
+ */
+const repeatableAt = new Map();
 
 /**
  * @param {PostableSilence} silence
@@ -73,8 +83,13 @@ export async function updateSilence({ raw }, changes) {
  * @param {(() => Promise<Undo>)[]} changes
  * @param {string} success
  * @param {MenuItem} [next] what to offer if all succeed
+ * @param {string} [identity] the action and its target, if a quick repeat of it would do harm
  */
-export async function applyChanges(changes, success, next) {
+export async function applyChanges(changes, success, next, identity) {
+  const startedAt = performance.now();
+  for (const [other, time] of repeatableAt) if (time <= startedAt) repeatableAt.delete(other);
+  if (rejectsClick() || (identity && repeatableAt.has(identity))) return;
+  if (identity) repeatableAt.set(identity, Infinity);
   /** @type {Undo[]} */
   const undos = [];
   let message = success;
@@ -84,6 +99,7 @@ export async function applyChanges(changes, success, next) {
     message = `${undos.length ? `Stopped after ${undos.length} of ${changes.length}` : "Failed"}: ${messageOf(error)}`;
   }
   await connection.refresh();
+  if (identity) repeatableAt.set(identity, message === success ? startedAt + DOUBLE_CLICK_TIME : 0);
   showToast(
     message,
     undos.length ? () => undoChanges(undos) : undefined,
@@ -93,6 +109,7 @@ export async function applyChanges(changes, success, next) {
 
 /** @param {Undo[]} undos */
 export async function undoChanges(undos) {
+  repeatableAt.clear();
   const results = await Promise.allSettled(undos.map((undo) => undo()));
   const failure = results.find((result) => result.status === "rejected");
   await connection.refresh();

@@ -1,10 +1,13 @@
 // Dialogs and menus. Both are modal `<dialog>` elements, which hold the focus, return it, and close with Escape.
 
+import { calendar } from "../data/preferences.js";
 import { h } from "../dom/h.js";
 import { mount, redraw } from "../dom/render.js";
 import { clamp } from "../model/collections.js";
 import { messageOf } from "../text/words.js";
 import { bindText, button, icon, labelled } from "./controls.js";
+import { dateField } from "./date-field.js";
+import { rejectsClick } from "./stray-click.js";
 
 /**
  * @param {string} label
@@ -31,6 +34,9 @@ function showModal(label, className, view) {
  *   isBlocked?: () => boolean, other?: MenuItem}} options
  */
 export function openDialog({ title, content, action, submit, waits, isBlocked, other }) {
+  if (action && rejectsClick()) return;
+  /** @param {MouseEvent} event */
+  const onclick = (event) => rejectsClick() && event.preventDefault();
   let [problem, isBusy] = ["", false];
   showModal(title, "dialog", (close) => {
     /** @param {Event} event */
@@ -56,7 +62,7 @@ export function openDialog({ title, content, action, submit, waits, isBlocked, o
       problem && h("p.bad", { role: "alert" }, problem),
       h(
         "div.actions",
-        action && h("button.button.main", { disabled: isBlocked?.() }, action),
+        action && h("button.button.main", { disabled: isBlocked?.(), onclick }, action),
         button(action ? "Cancel" : "Close", close),
         other &&
           button(other.label, () => {
@@ -76,10 +82,18 @@ export function openDialog({ title, content, action, submit, waits, isBlocked, o
 export function askForText({ title, label, action, type, value = "" }, accept) {
   const answer = { value };
   const [tag, shape] = type === "lines" ? ["textarea.field", { rows: 6 }] : ["input.field", { type }];
+  /** @param {number | null} time */
+  const setTime = (time) => {
+    answer.value = calendar.toField(time ?? NaN);
+  };
+  const field = () =>
+    type === "datetime-local"
+      ? dateField(calendar.fromField(answer.value), setTime, { required: true })
+      : h(tag, { ...shape, required: true, ...bindText(answer, "value") });
   openDialog({
     title,
     action,
-    content: () => labelled(label, h(tag, { ...shape, required: true, ...bindText(answer, "value") })),
+    content: () => labelled(label, field()),
     submit: () => accept(answer.value.trim()),
   });
 }
@@ -91,6 +105,7 @@ export function askForText({ title, label, action, type, value = "" }, accept) {
  * @param {() => MenuItem[]} items
  */
 export function openMenu(event, label, items) {
+  if (rejectsClick()) return;
   const anchor = /** @type {Element} */ (event.currentTarget).getBoundingClientRect();
   const menu = showModal(label, "menu", (close) =>
     items().map((item) => {

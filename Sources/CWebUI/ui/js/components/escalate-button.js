@@ -9,6 +9,7 @@ import { redraw } from "../dom/render.js";
 import { withQuery } from "../model/address.js";
 import { describeEscalation, escalationTarget } from "../model/escalation.js";
 import { unacknowledged } from "../model/groups.js";
+import { nameAlerts } from "../model/target-names.js";
 import { capitalize, messageOf, plural } from "../text/words.js";
 import { bindText, button, labelled } from "./controls.js";
 import { openDialog } from "./dialog.js";
@@ -57,7 +58,7 @@ function confirmEscalation(alerts) {
     redraw();
   });
   openDialog({
-    title: "Notify the next step now?",
+    title: `Notify the next step of ${nameAlerts(alerts, store.lines)} now?`,
     action: "Escalate",
     waits: true,
     isBlocked: () => Boolean(preview.isRefused),

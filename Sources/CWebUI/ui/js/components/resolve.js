@@ -5,6 +5,7 @@ import { API_OWN, postJson } from "../data/http.js";
 import { changeSettings } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
+import { nameAlerts } from "../model/target-names.js";
 import { bindText, button, labelled } from "./controls.js";
 import { openDialog } from "./dialog.js";
 import { showToast } from "./toast.js";
@@ -18,7 +19,7 @@ function askToResolve(alert) {
   const isKnown = Boolean(store.user);
   const answer = { name: "" };
   openDialog({
-    title: `Resolve ${alert.name}?`,
+    title: `Resolve ${nameAlerts([alert], store.lines)}?`,
     action: "Resolve",
     waits: true,
     content: () => [

@@ -9,7 +9,8 @@ import { Query } from "../data/query.js";
 import { h } from "../dom/h.js";
 import { isoTime } from "../text/calendar.js";
 import { capitalize, isolateText } from "../text/words.js";
-import { bindText, labelled } from "./controls.js";
+import { labelled } from "./controls.js";
+import { dateField } from "./date-field.js";
 
 export const INVALID_RANGE = "Enter an end that is after the start and in the future.";
 
@@ -36,8 +37,13 @@ export class RangeFields {
   /** @param {string} [name] tells several ranges apart for screen readers */
   view(name) {
     /** @param {keyof Period} key */
-    const field = (key) =>
-      h("input.field", { type: "datetime-local", required: true, ...bindText(this.#texts, key) });
+    const field = (key) => {
+      /** @param {number | null} time */
+      const setTime = (time) => {
+        this.#texts[key] = calendar.toField(time ?? NaN);
+      };
+      return dateField(this.#time(key), setTime, { required: true });
+    };
     return h(
       "div.range-fields",
       { role: "group", "aria-label": name },

@@ -1,5 +1,6 @@
 // A short message at the bottom of the window, with a way back.
 
+import { isRepeatedClick } from "../dom/aim.js";
 import { h } from "../dom/h.js";
 import { redraw } from "../dom/render.js";
 
@@ -21,6 +22,8 @@ export function showToast(text, undo, next) {
 }
 
 export function undoLast() {
+  // The first click of a double click can bring up the message under the pointer.
+  if (isRepeatedClick()) return;
   toast?.undo?.();
   hideToast();
 }

@@ -1,6 +1,6 @@
 // Decides when to load: on the stream's announcements, by polling, or again after a failure.
 
-import { redraw } from "../dom/render.js";
+import { redraw, redrawLive } from "../dom/render.js";
 import { MINUTE, parseDuration, SECOND } from "../text/duration.js";
 import { messageOf } from "../text/words.js";
 import { now } from "./clock.js";
@@ -115,6 +115,7 @@ class Connection {
     if (this.#wanted.size === 0) return;
     const topics = this.outage ? new Set(TOPICS) : this.#wanted;
     this.#wanted = new Set();
+    const draw = store.isLoaded ? redrawLive : redraw;
     try {
       await loadTopics(topics, this.#announced);
       this.updatedAt = now();
@@ -131,7 +132,7 @@ class Connection {
       forgetServerKind();
     }
     this.schedule();
-    redraw();
+    draw();
   }
 }
 

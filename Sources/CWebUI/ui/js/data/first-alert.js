@@ -13,7 +13,7 @@ const isUnused = new Query(async () => {
 
 /** Whether the server has received no alert, and remembers none. Undefined until it has answered. */
 export function awaitsFirstAlert() {
-  if (store.turnover > 0 || !store.has("status") || isUnused.latest === false) return false;
+  if (store.hasHadAlerts || !store.has("status")) return false;
   return isUnused.read(null) ?? (isUnused.error ? false : undefined);
 }
 

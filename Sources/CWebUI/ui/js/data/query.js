@@ -1,6 +1,6 @@
 // An answer that only some view needs. Reading it asks the server when necessary and redraws on arrival.
 
-import { redraw } from "../dom/render.js";
+import { redraw, redrawLive } from "../dom/render.js";
 import { MINUTE, SECOND } from "../text/duration.js";
 import { messageOf } from "../text/words.js";
 import { now } from "./clock.js";
@@ -63,7 +63,7 @@ export class Query {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
       this.#redrawTime = 0;
-      redraw();
+      redrawLive();
     }, time - now());
   }
 
@@ -73,6 +73,7 @@ export class Query {
    */
   async #ask(input, key) {
     const [changes, demands] = [changeCount(), connection.demands];
+    const draw = this.#loaded.key ? redrawLive : redraw;
     this.#isLoading = true;
     // Views call this while they draw, and starting a request would hold up their frame.
     await new Promise((resolve) => setTimeout(resolve));
@@ -85,6 +86,6 @@ export class Query {
     }
     this.#loaded = { key, at: now(), changes, demands };
     this.#isLoading = false;
-    redraw();
+    draw();
   }
 }

@@ -14,6 +14,8 @@ class Store extends EventTarget {
   isLoaded = false;
   /** Counts the alerts that have come or gone. */
   turnover = 0;
+  /** Whether there has been an alert since the server last sent the whole list, as it does after a restart. */
+  hasHadAlerts = false;
   /** @type {ApiBootstrap} */
   server = { features: [], readOnly: false, defaults: {} };
   /**
@@ -156,6 +158,7 @@ class Store extends EventTarget {
     }
     this.alerts = this.alerts.filter((alert) => alert.state !== "resolved").concat(added);
     this.turnover += added.length + gone.size;
+    this.hasHadAlerts = changed.length > 0 || (this.hasHadAlerts && !full);
     this.isLoaded = true;
   }
 

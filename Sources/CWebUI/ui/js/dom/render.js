@@ -1,6 +1,7 @@
 // Makes the document match the views. Elements that stay are changed in place, so that focus, selected text
 // and scroll positions survive new data. All views are drawn again after each event that they handle.
 
+import { watchButtons } from "./aim.js";
 import { VNode } from "./h.js";
 
 /** @typedef {{source: VNode | string, node: ChildNode, children?: Map<string, Drawn>}} Drawn */
@@ -13,6 +14,15 @@ const painters = new Set();
 const currentProps = new WeakMap();
 /** @type {Promise<void> | undefined} */
 let scheduled;
+let isLiveRedraw = false;
+
+// A date field catches up on what it was spared while it had the focus.
+addEventListener("focusout", async ({ target }) => {
+  if (!isDateField(target)) return;
+  await redraw();
+  const value = currentProps.get(target)?.value;
+  if (value) setFieldState(target, "value", value);
+});
 
 /**
  * Keeps the content of an element equal to a view. Returns a function that ends this.
@@ -37,13 +47,25 @@ export function redraw() {
     scheduled = undefined;
     const focused = document.activeElement;
     const region = focused?.parentElement?.closest("[tabindex='-1']");
-    for (const paint of painters) paint();
+    const paint = isLiveRedraw ? () => watchButtons(paintAll) : paintAll;
+    isLiveRedraw = false;
+    paint();
     if (focused !== document.body && document.activeElement === document.body) {
       const heir = [focused, region, document.querySelector("main")].find((element) => element?.isConnected);
       if (heir instanceof HTMLElement) heir.focus({ preventScroll: true });
     }
   });
   return scheduled;
+}
+
+/** A redraw that the user has not asked for, and so cannot foresee. */
+export function redrawLive() {
+  isLiveRedraw = true;
+  return redraw();
+}
+
+function paintAll() {
+  for (const paint of painters) paint();
 }
 
 /**
@@ -149,12 +171,32 @@ function patchProp(element, name, props, old) {
     }
   } else if ((name === "value" && element.localName !== "option") || name === "checked") {
     // An option needs the attribute instead: without it, its value would follow its text.
-    if (Reflect.get(element, name) !== value) Reflect.set(element, name, value ?? "");
+    setFieldState(element, name, value);
   } else if (value === undefined || (value === false && !name.startsWith("aria-"))) {
     element.removeAttribute(name);
   } else if (name !== "key") {
     element.setAttribute(name, String(value));
   }
+}
+
+/**
+ * @param {unknown} element
+ * @returns {element is HTMLInputElement}
+ */
+function isDateField(element) {
+  return element instanceof HTMLInputElement && element.type.startsWith("date");
+}
+
+/**
+ * Leaves a focused date field alone. Between two digits it holds an empty or a wrong date, such as 01:00 on the way to
+ * 11:00, and a correction would discard the first digit.
+ * @param {HTMLElement} element
+ * @param {string} name
+ * @param {unknown} value
+ */
+function setFieldState(element, name, value) {
+  if (isDateField(element) && element === document.activeElement) return;
+  if (Reflect.get(element, name) !== value) Reflect.set(element, name, value ?? "");
 }
 
 /**

@@ -1,7 +1,7 @@
 // Keyboard shortcuts: those of the page, then those of the frame.
 
 import { copyText } from "../actions/clipboard.js";
-import { undoLast } from "../components/toast.js";
+import { showToast, undoLast } from "../components/toast.js";
 import { connection } from "../data/connection.js";
 import { navigate } from "../data/navigation.js";
 import { settings, toggleTheme } from "../data/preferences.js";
@@ -12,6 +12,30 @@ import { currentPage } from "./router.js";
 import { showShortcuts } from "./shortcut-list.js";
 
 let previousKey = "";
+/**
+ * The field that keys are meant for, until the user leaves it. A live update may remove it before that.
+ * @type {Element | undefined}
+ */
+let typedField;
+
+/** @param {EventTarget | null} target */
+const asField = (target) =>
+  target instanceof Element && target.matches("input:not([type=checkbox]), textarea, select")
+    ? target
+    : undefined;
+
+addEventListener("focusin", ({ target }) => {
+  typedField = asField(target) ?? typedField;
+});
+for (const type of ["click", "hashchange"]) {
+  addEventListener(
+    type,
+    ({ target }) => {
+      typedField = asField(target);
+    },
+    { capture: true },
+  );
+}
 
 /** @type {Shortcuts} */
 const GLOBAL = {
@@ -27,7 +51,10 @@ const GLOBAL = {
 
 /** @param {KeyboardEvent} event */
 export function handleShortcut(event) {
-  const { key, target } = event;
+  const { key } = event;
+  const field = asField(event.target);
+  const isFieldGone = !field && typedField && (!typedField.isConnected || typedField.matches(":disabled"));
+  typedField = ["Escape", "Tab", "Enter"].includes(key) ? undefined : (field ?? typedField);
   if (
     event.ctrlKey ||
     event.metaKey ||
@@ -36,8 +63,13 @@ export function handleShortcut(event) {
     document.querySelector("dialog[open]")
   )
     return;
-  if (target instanceof Element && target.matches("input:not([type=checkbox]), textarea, select")) {
+  if (field) {
     if (key === "Escape") focusOn("main", { preventScroll: true });
+    return;
+  }
+  if (isFieldGone) {
+    if (key.length === 1)
+      showToast("The field that you were typing in has gone. Press Esc to use the shortcuts.");
     return;
   }
   if (key.length === 1 && !settings.keyboardShortcuts) return;

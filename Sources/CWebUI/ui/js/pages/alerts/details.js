@@ -1,6 +1,6 @@
 // One alert: what is wrong, why it is quiet, who was notified, and what comes next.
 
-import { acknowledge, copyAlertMenu, restOfGroup } from "../../actions/alerts.js";
+import { copyAlertMenu, restOfGroup } from "../../actions/alerts.js";
 import { pageAboutAlert } from "../../actions/pages.js";
 import {
   acknowledgeButton,
@@ -9,7 +9,7 @@ import {
   silenceButton,
 } from "../../components/alert-buttons.js";
 import { linkedText, matcherChips, pairs, timeline, timeText } from "../../components/content.js";
-import { bindText, button, iconButton } from "../../components/controls.js";
+import { button, iconButton } from "../../components/controls.js";
 import { menuButton } from "../../components/dialog.js";
 import { escalateButton } from "../../components/escalate-button.js";
 import { labelFilterProps } from "../../components/filter-chips.js";
@@ -39,12 +39,10 @@ import { choiceLink } from "../../model/silence-prefill.js";
 import { storiesOf } from "../../model/story.js";
 import { formatDuration } from "../../text/duration.js";
 import { joinPresent } from "../../text/words.js";
+import { acknowledgeWithComment, commentField } from "./ack-comment.js";
 import { suppressions } from "./suppressions.js";
 
 const MOST_EARLIER = 5;
-
-/** The comment for the acknowledgement of the alert in the panel. */
-let ackDraft = { id: "", comment: "" };
 
 export const closeDetails = () => navigate(linkWith({}, "/alerts"));
 
@@ -76,6 +74,11 @@ export function detailsPanel(id) {
       ),
     ),
     h("p.bad", alertFacts.error || facts.historyError),
+    alert
+      ? aboutAlert(alert, groupTitle(alert.memberships[0]?.labels ?? {}).subtitle)
+      : story && aboutAlert(story),
+    // It stands outside both kinds of details, so that it survives when the alert resolves.
+    commentField(id, alert ? membersToAcknowledge(alert) : []),
     alert ? knownAlert(alert, facts) : resolvedAlert(stories, facts),
   );
 }
@@ -99,7 +102,6 @@ function knownAlert(alert, facts) {
     unacknowledged(membersOf(store.alerts, group)).filter((other) => other !== alert).length;
   const rest = alert.condition !== "firing" && restOfGroup([alert]);
   return [
-    aboutAlert(alert, groupTitle(alert.memberships[0]?.labels ?? {}).subtitle),
     actionButtons(alert, facts),
     rest && h("p.outcome", rest),
     suppressions(alert, facts),
@@ -184,12 +186,20 @@ const cutNote = ({ isCut }) =>
 /**
  * People are paged for the group, so that is what the main button takes.
  * @param {Alert} alert
+ */
+function membersToAcknowledge(alert) {
+  const group = leadingGroup(alert, store.routes);
+  const isOwn = store.permission.own([alert]).length > 0;
+  return isOwn && group && alert.state === "firing" ? membersOf(store.alerts, group) : [alert];
+}
+
+/**
+ * @param {Alert} alert
  * @param {AlertFacts} facts
  */
 function actionButtons(alert, facts) {
-  const group = leadingGroup(alert, store.routes);
   const isOwn = store.permission.own([alert]).length > 0;
-  const members = isOwn && group && alert.state === "firing" ? membersOf(store.alerts, group) : [alert];
+  const members = membersToAcknowledge(alert);
   const hasOthers = store.permission
     .own(members)
     .some((other) => other !== alert && other.state === "firing");
@@ -197,7 +207,6 @@ function actionButtons(alert, facts) {
     isOwn && !isManualPage(alert.labels) && store.prefill.choices(alert, []).find(({ id }) => id === "host");
   const pageId = alert.labels[PAGE_ID_LABEL];
   return [
-    commentField(alert, members),
     h(
       "div.actions.handle",
       acknowledgeButton(members, { class: "main" }, acknowledgeWithComment),
@@ -217,42 +226,6 @@ function actionButtons(alert, facts) {
     ),
     noteIfForeign(members),
   ];
-}
-
-/**
- * It keeps its place after acknowledging, so that the buttons below do not move. Enter acknowledges.
- * @param {Alert} alert
- * @param {Alert[]} members
- */
-function commentField(alert, members) {
-  if (ackDraft.id !== alert.id) ackDraft = { id: alert.id, comment: "" };
-  const firing = store.permission.own(members).filter(({ state }) => state === "firing");
-  const open = unacknowledged(firing);
-  const label = "Comment for the acknowledgement (optional)";
-  /** @param {KeyboardEvent} event */
-  const onkeydown = (event) => {
-    if (event.key !== "Enter" || event.isComposing) return;
-    // The same key would submit the dialog that asks for the name.
-    event.preventDefault();
-    acknowledgeWithComment(open);
-  };
-  return (
-    store.canAcknowledge &&
-    firing.length > 0 &&
-    h("input.field.ack-comment", {
-      "aria-label": label,
-      placeholder: label,
-      disabled: open.length === 0,
-      onkeydown,
-      ...bindText(ackDraft, "comment"),
-    })
-  );
-}
-
-/** @param {Alert[]} alerts */
-function acknowledgeWithComment(alerts) {
-  acknowledge(alerts, ackDraft.comment.trim());
-  ackDraft.comment = "";
 }
 
 /**
@@ -278,7 +251,6 @@ function resolvedAlert([story, ...earlier], facts) {
     return [h("h2.title", "Resolved or unknown"), h("p.text", "No alert with this fingerprint is firing.")];
   const ending = (/** @type {Story} */ one) => `${joinPresent([endingText(one), one.handling], ". ")}.`;
   return [
-    aboutAlert(story),
     h("p.outcome", ending(story)),
     h("div.actions.handle", linkButtons(story.annotations)),
     section("What happened", cutNote(facts), timeline(story.events)),

@@ -30,6 +30,12 @@ export const ORDERS = {
 /** How long the list stands still after a click in it. */
 const HOLD_TIME = 10 * SECOND;
 
+/**
+ * An alert that fires again is a new object, and a list that stands still has the old one.
+ * @param {Alert} alert
+ */
+const refiredOrSame = (alert) => store.alertsById.get(alert.id) ?? alert;
+
 export class AlertList {
   /** @type {Alert[]} */
   alerts = [];
@@ -140,10 +146,17 @@ export class AlertList {
 
   /** What a command applies to. */
   get targets() {
-    if (this.selected.size) return [...this.selected];
+    if (this.selected.size) return [...this.selected].map(refiredOrSame);
     if (!this.cursor) return [];
     const group = this.cursorGroup;
-    return group && !address.id && this.rowCount(group) === 0 ? group.alerts : [this.cursor];
+    return group && !address.id && this.rowCount(group) === 0
+      ? this.groupTargets
+      : [refiredOrSame(this.cursor)];
+  }
+
+  /** What a command for the cursor's whole group applies to. */
+  get groupTargets() {
+    return this.cursorGroup?.alerts.map(refiredOrSame) ?? [];
   }
 
   /**
@@ -155,7 +168,7 @@ export class AlertList {
     const isNewRequest = request !== this.#request;
     const isBeingRead =
       this.alerts.length > 0 && (this.groups.hasKeyboardFocus || scrollY > rem(2) || now() < this.#heldUntil);
-    if (isNewRequest || !isBeingRead) this.alerts = alerts;
+    if (alerts !== this.alerts && (isNewRequest || !isBeingRead)) this.#replaceAlerts(alerts);
     if (isNewRequest && !address.id && this.cursor && !alerts.includes(this.cursor)) this.cursor = undefined;
     this.#request = request;
     this.news = alerts === this.alerts ? undefined : this.#changes(this.alerts, alerts);
@@ -178,6 +191,18 @@ export class AlertList {
     this.groups.setItems(groups, (group) =>
       isTable ? group.alerts.length * sizes.row : this.#heightOf(group, sizes),
     );
+  }
+
+  /**
+   * Only what is listed stays selected, so that a command never reaches a hidden alert.
+   * @param {Alert[]} alerts
+   */
+  #replaceAlerts(alerts) {
+    this.alerts = alerts;
+    this.cursor &&= refiredOrSame(this.cursor);
+    if (this.selected.size === 0) return;
+    const ids = new Set(Array.from(this.selected, ({ id }) => id));
+    this.selected = new Set(alerts.filter(({ id }) => ids.has(id)));
   }
 
   hold() {

@@ -63,7 +63,7 @@ export class AlertsPage {
     c: () => copyText("Link", this.#list.cursor ? alertUrl(this.#list.cursor) : location.href),
     s: () => this.#silence(),
     a: () => this.#acknowledge(),
-    A: () => this.#acknowledge(this.#list.cursorGroup?.alerts ?? []),
+    A: () => this.#acknowledge(this.#list.groupTargets),
     e: () => this.#extend(),
     Escape: () => (address.id ? closeDetails() : this.#list.selected.clear()),
   };
@@ -110,6 +110,8 @@ export class AlertsPage {
 
   /** The focus goes into the details when they open, and back to their row when they close. */
   #followDetails() {
+    // The details may have opened on a resolved alert that now fires again.
+    if (address.id) this.#list.cursor ??= store.alertsById.get(address.id);
     if (address.id === this.#openId) return;
     this.#openId = address.id;
     if (address.id) this.#list.cursor = store.alertsById.get(address.id);
@@ -145,8 +147,7 @@ export class AlertsPage {
 
   #acknowledge(targets = this.#list.targets) {
     if (!store.has("ack") || targets.length === 0) return;
-    acknowledge(targets);
-    this.#list.selected.clear();
+    if (acknowledge(targets)) this.#list.selected.clear();
   }
 
   #extend() {

@@ -2,6 +2,7 @@
 
 import { emptyState, pageHead } from "../../components/content.js";
 import { button, choice, iconButton } from "../../components/controls.js";
+import { dateField } from "../../components/date-field.js";
 import { FilterBox } from "../../components/filter-box.js";
 import { filterTerms } from "../../components/filter-chips.js";
 import { now } from "../../data/clock.js";
@@ -130,30 +131,21 @@ export class HistoryPage {
     /**
      * @param {string} label
      * @param {"start" | "end"} name
-     * @param {string} value
+     * @param {number} shown
      */
-    const field = (label, name, value) =>
-      h(
-        "label.date",
-        h("span.soft", label),
-        h("input.field", {
-          type: "datetime-local",
-          value,
-          onchange: ({ target }) => {
-            const time = calendar.fromField(target.value);
-            // While a year is typed, it passes through the first centuries.
-            if (target.value && !(time > 0)) return;
-            changeQuery(
-              { range: null, start: isoTime(from), [name]: time ? isoTime(time) : null },
-              { replace: true },
-            );
-          },
-        }),
-      );
-    return [
-      field("From", "start", calendar.toField(from)),
-      field("To", "end", calendar.toField(address.query.has("end") ? to : now())),
-    ];
+    const field = (label, name, shown) => {
+      /** @param {number | null} time */
+      const setTime = (time) => {
+        // While a year is typed, it passes through the first centuries.
+        if (time !== null && !(time > 0)) return;
+        changeQuery(
+          { range: null, start: isoTime(from), [name]: time ? isoTime(time) : null },
+          { replace: true },
+        );
+      };
+      return h("label.date", h("span.soft", label), dateField(shown, setTime));
+    };
+    return [field("From", "start", from), field("To", "end", address.query.has("end") ? to : now())];
   }
 
   #rangeControls() {

@@ -1,6 +1,7 @@
 // The times and the reason in the silence form.
 
 import { bindText, button, iconButton, labelled, textButton } from "../../components/controls.js";
+import { dateField } from "../../components/date-field.js";
 import { now } from "../../data/clock.js";
 import { calendar, settings } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
@@ -39,23 +40,15 @@ export function timeFields(draft, field) {
   const setEnd = (end) => {
     draft.end = end;
   };
-  /** @param {FieldEvent} event */
-  const setStart = ({ target }) => {
-    draft.start = target.value ? calendar.fromField(target.value) : null;
+  /** @param {number | null} start */
+  const setStart = (start) => {
+    draft.start = start;
   };
   const remaining = to > from ? writeDuration(Math.ceil((to - from) / MINUTE) * MINUTE) : "";
   return [
     h(
       "div.times",
-      labelled(
-        "Start",
-        h("input.field", {
-          ...field("start"),
-          type: "datetime-local",
-          value: calendar.toField(draft.start ?? now()),
-          oninput: setStart,
-        }),
-      ),
+      labelled("Start", dateField(draft.start ?? now(), setStart, field("start"))),
       labelled(
         "Duration",
         h("input.field", {
@@ -66,12 +59,7 @@ export function timeFields(draft, field) {
       ),
       labelled(
         "End",
-        h("input.field", {
-          ...field("end"),
-          type: "datetime-local",
-          value: calendar.toField(to),
-          oninput: ({ target }) => setEnd(calendar.fromField(target.value)),
-        }),
+        dateField(to, (end) => setEnd(end ?? NaN), field("end")),
       ),
     ),
     h(
