@@ -40,6 +40,11 @@ export function timeFields(draft, field) {
   const setEnd = (end) => {
     draft.end = end;
   };
+  /** @param {number | null} end */
+  const setEndTime = (end) => {
+    // The field is also empty beside an incomplete start or duration. Passing through it must keep that duration.
+    if (end !== null || typeof draft.end === "number") setEnd(end ?? NaN);
+  };
   /** @param {number | null} start */
   const setStart = (start) => {
     draft.start = start;
@@ -57,10 +62,7 @@ export function timeFields(draft, field) {
           oninput: ({ target }) => setEnd(target.value),
         }),
       ),
-      labelled(
-        "End",
-        dateField(to, (end) => setEnd(end ?? NaN), field("end")),
-      ),
+      labelled("End", dateField(to, setEndTime, field("end"))),
     ),
     h(
       "p.small.faint",
