@@ -150,6 +150,9 @@ static const unsigned char ui_js_components_story_js[] = {
 static const unsigned char ui_js_components_stray_click_js[] = {
 #embed "ui/js/components/stray-click.js"
 };
+static const unsigned char ui_js_components_text_width_js[] = {
+#embed "ui/js/components/text-width.js"
+};
 static const unsigned char ui_js_components_toast_js[] = {
 #embed "ui/js/components/toast.js"
 };
@@ -293,6 +296,9 @@ static const unsigned char ui_js_model_explain_js[] = {
 };
 static const unsigned char ui_js_model_groups_js[] = {
 #embed "ui/js/model/groups.js"
+};
+static const unsigned char ui_js_model_intervals_js[] = {
+#embed "ui/js/model/intervals.js"
 };
 static const unsigned char ui_js_model_label_line_js[] = {
 #embed "ui/js/model/label-line.js"
@@ -604,6 +610,7 @@ static const am_webui_file files[] = {
     {"js/components/storm-summary.js", "text/javascript; charset=utf-8", ui_js_components_storm_summary_js, sizeof ui_js_components_storm_summary_js},
     {"js/components/story.js", "text/javascript; charset=utf-8", ui_js_components_story_js, sizeof ui_js_components_story_js},
     {"js/components/stray-click.js", "text/javascript; charset=utf-8", ui_js_components_stray_click_js, sizeof ui_js_components_stray_click_js},
+    {"js/components/text-width.js", "text/javascript; charset=utf-8", ui_js_components_text_width_js, sizeof ui_js_components_text_width_js},
     {"js/components/toast.js", "text/javascript; charset=utf-8", ui_js_components_toast_js, sizeof ui_js_components_toast_js},
     {"js/data/alert-facts.js", "text/javascript; charset=utf-8", ui_js_data_alert_facts_js, sizeof ui_js_data_alert_facts_js},
     {"js/data/clock.js", "text/javascript; charset=utf-8", ui_js_data_clock_js, sizeof ui_js_data_clock_js},
@@ -652,6 +659,7 @@ static const am_webui_file files[] = {
     {"js/model/escalation.js", "text/javascript; charset=utf-8", ui_js_model_escalation_js, sizeof ui_js_model_escalation_js},
     {"js/model/explain.js", "text/javascript; charset=utf-8", ui_js_model_explain_js, sizeof ui_js_model_explain_js},
     {"js/model/groups.js", "text/javascript; charset=utf-8", ui_js_model_groups_js, sizeof ui_js_model_groups_js},
+    {"js/model/intervals.js", "text/javascript; charset=utf-8", ui_js_model_intervals_js, sizeof ui_js_model_intervals_js},
     {"js/model/label-line.js", "text/javascript; charset=utf-8", ui_js_model_label_line_js, sizeof ui_js_model_label_line_js},
     {"js/model/label-order.js", "text/javascript; charset=utf-8", ui_js_model_label_order_js, sizeof ui_js_model_label_order_js},
     {"js/model/labels.js", "text/javascript; charset=utf-8", ui_js_model_labels_js, sizeof ui_js_model_labels_js},

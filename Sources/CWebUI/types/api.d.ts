@@ -419,6 +419,8 @@ interface MuteRecord {
   silence?: { id: string; createdBy: string; comment: string };
   inhibitedBy?: { fingerprint: string; labels: Labels; rule?: string };
   timeIntervals?: string[];
+  /** Whether these are active intervals. Not from the server: `fetchRecords` adds it. */
+  isOutside?: boolean;
 }
 
 interface ShiftRecord {

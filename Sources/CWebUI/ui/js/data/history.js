@@ -3,6 +3,7 @@
 import { equalMatchers, writeMatcher } from "../filter/matcher.js";
 import { memoize } from "../model/collections.js";
 import { episodeSegments, pastEpisodes, recordedSilences } from "../model/episodes.js";
+import { withIntervalKind } from "../model/intervals.js";
 import { labelsKey, routeGroupLabels } from "../model/labels.js";
 import { muteFinder } from "../model/mutes.js";
 import { routeFinder } from "../model/routes.js";
@@ -38,7 +39,7 @@ export async function fetchRecords(query, most = MOST_RECORDS, onDamage) {
     if (page.warning) onDamage?.();
     cursor = page.cursor;
   } while (cursor && records.length < most);
-  return records.slice(0, most);
+  return records.slice(0, most).map((record) => withIntervalKind(record, store.routes[0]));
 }
 
 /**

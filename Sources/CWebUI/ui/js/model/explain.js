@@ -3,6 +3,7 @@
 import { capitalize, formatNumber, isolateText, joinPresent, listWords, plural } from "../text/words.js";
 import { unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
+import { describeIntervals, outsideIntervals } from "./intervals.js";
 import { deliveryTitle, describeRecord, isMissedCall, muteEvents } from "./records.js";
 
 /** @type {Record<string, string>} */
@@ -58,10 +59,14 @@ export const describePlace = ({ by, position, since }, calendar) =>
  * @param {ApiGroup} group
  * @param {Calendar} calendar
  * @param {number} open how many other alerts of the group fire and are not acknowledged
+ * @param {ApiRoute[]} routes by id
  */
-export function explainGroup(alert, group, calendar, open = 0) {
+export function explainGroup(alert, group, calendar, open = 0, routes = []) {
   const { own, others } = recipientsOf(group, alert.startsAt);
   const who = group.onCall ? `${isolateText(group.onCall)} (${group.receiver})` : group.receiver;
+  const route = routes[group.route];
+  if (route && outsideIntervals(group.mutedBy, [route]).length)
+    return [`${who} is not notified ${describeIntervals(group.mutedBy, [route])}.`];
   if (group.mutedBy.length)
     return [`${who} is not notified because of the time interval ${listWords(group.mutedBy)}.`];
   if (alert.condition !== "firing" && open)

@@ -101,10 +101,11 @@ export function describeRecord(record) {
 }
 
 /** @param {MuteRecord} record */
-export function muteTitle({ silence, inhibitedBy, timeIntervals }) {
+export function muteTitle({ silence, inhibitedBy, timeIntervals, isOutside }) {
   if (silence) return `Silenced by ${isolateText(silence.createdBy)}`;
   if (inhibitedBy) return `Inhibited by ${inhibitedBy.labels.alertname ?? "another alert"}`;
-  return timeIntervals ? `Muted by the time interval ${listWords(timeIntervals)}` : "No longer muted";
+  if (!timeIntervals) return "No longer muted";
+  return `${isOutside ? "Outside" : "Muted by the time interval"} ${listWords(timeIntervals)}`;
 }
 
 /** @param {MuteRecord} record */

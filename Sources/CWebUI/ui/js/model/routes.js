@@ -17,13 +17,36 @@ export const flattenRoutes = (route) => [route, ...route.routes.flatMap(flattenR
  * @param {ApiRoute} route
  * @returns {(labels: Labels) => ApiRoute}
  */
-export function routeFinder(route) {
-  const children = route.routes.map((child) => ({
-    matches: labelsTest(child.matchers.map(matcherFromApi)),
-    find: routeFinder(child),
-  }));
-  return (labels) => children.find((child) => child.matches(labels))?.find(labels) ?? route;
+export const routeFinder = (route) => (labels) => matchingRoutes(route, labels)[0];
+
+/** @type {WeakMap<ApiRoute, (labels: Labels) => boolean>} */
+const routeTests = new WeakMap();
+
+/**
+ * The routes that notify of an alert, among a route that it has reached and those below it.
+ * @param {ApiRoute} route
+ * @param {Labels} labels
+ * @returns {ApiRoute[]}
+ */
+export function matchingRoutes(route, labels) {
+  const found = [];
+  for (const child of route.routes) {
+    const matches = routeTests.get(child) ?? labelsTest(child.matchers.map(matcherFromApi));
+    routeTests.set(child, matches);
+    if (!matches(labels)) continue;
+    found.push(...matchingRoutes(child, labels));
+    if (!child.continue) break;
+  }
+  return found.length ? found : [route];
 }
+
+/**
+ * The routes of an alert's groups. Empty if the server does not list its routes.
+ * @param {Alert} alert
+ * @param {ApiRoute[]} routes by id
+ */
+export const routesOfAlert = ({ memberships }, routes) =>
+  memberships.flatMap(({ route = -1 }) => routes[route] ?? []);
 
 /**
  * The wanted routes and those that lead to them.

@@ -111,7 +111,7 @@ function knownAlert(alert, facts) {
       h(
         "div.explanation",
         facts.groups
-          .flatMap((group) => explainGroup(alert, group, calendar, openIn(group)))
+          .flatMap((group) => explainGroup(alert, group, calendar, openIn(group), store.routes))
           .map((text) => h("p", text)),
       ),
       cutNote(facts),

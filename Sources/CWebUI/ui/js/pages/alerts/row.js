@@ -5,6 +5,7 @@ import { icon } from "../../components/controls.js";
 import { labelFilterProps } from "../../components/filter-chips.js";
 import { labelWords, lineWords, severityWord } from "../../components/line.js";
 import { alertSign, swatch } from "../../components/signs.js";
+import { boldEms } from "../../components/text-width.js";
 import { now } from "../../data/clock.js";
 import { address } from "../../data/navigation.js";
 import { settings } from "../../data/preferences.js";
@@ -14,9 +15,11 @@ import { isPhone } from "../../dom/layout.js";
 import { listItem } from "../../dom/virtual-list.js";
 import { labelValue } from "../../filter/matcher.js";
 import { toggleAll } from "../../model/collections.js";
+import { describeIntervals } from "../../model/intervals.js";
 import { labelsText, pickLabels } from "../../model/labels.js";
 import { labelsBeside } from "../../model/lines.js";
 import { withoutBorrowed } from "../../model/page-labels.js";
+import { routesOfAlert } from "../../model/routes.js";
 import { roughDuration, SECOND } from "../../text/duration.js";
 import { isolateText } from "../../text/words.js";
 import { detailsLink } from "./details-link.js";
@@ -68,10 +71,11 @@ export function alertRow(list, group, alert, index) {
     hasColumns && h("b.cut-off", alert.name),
     h(
       "div.about",
+      { style: { "--name-width": hasName ? `calc(${boldEms(alert.name)} * var(--t-14))` : undefined } },
       h(
         "a.summary",
         { href: detailsLink(alert.id), title: labelsText(alert.labels), ...cursorProps(list, alert) },
-        hasName && h("span.name", alert.name),
+        hasName && [h("span.name", alert.name), " "],
         line.text ? lineWords(line) : (hasColumns || group.labels.alertname) && alert.name,
       ),
       h(
@@ -143,11 +147,14 @@ export function labelButton({ name, value }, hasName = true) {
  * Why nobody is notified, in few words.
  * @param {Alert} alert
  */
-export function conditionText({ condition, silences, raw: { status } }) {
+export function conditionText(alert) {
+  const { condition, silences } = alert;
+  const { status } = alert.raw;
   const silence = silences.find((one) => one.isAcknowledgement === (condition === "acknowledged"));
   if (condition === "inhibited")
     return `inhibited by ${store.alertsById.get(status.inhibitedBy[0])?.name ?? "another alert"}`;
-  if (condition === "muted") return `muted by ${status.mutedBy?.join(", ")}`;
+  if (condition === "muted")
+    return describeIntervals(status.mutedBy ?? [], routesOfAlert(alert, store.routes));
   if (condition === "resolved" || !silence) return condition;
   return `${condition} by ${isolateText(silence.raw.createdBy)}, ${roughDuration(silence.endsAt - now())} left`;
 }

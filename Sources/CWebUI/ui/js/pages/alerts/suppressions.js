@@ -9,6 +9,8 @@ import { now } from "../../data/clock.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { labelsTest, matcherFromApi } from "../../filter/matcher.js";
+import { outsideIntervals } from "../../model/intervals.js";
+import { routesOfAlert } from "../../model/routes.js";
 import { formatDuration } from "../../text/duration.js";
 import { capitalize, isolateText, listWords } from "../../text/words.js";
 import { detailsLink } from "./details-link.js";
@@ -18,11 +20,13 @@ import { detailsLink } from "./details-link.js";
  * @param {AlertFacts} facts
  */
 export function suppressions(alert, { rules, groups }) {
-  const { inhibitedBy, mutedBy } = alert.raw.status;
+  const { inhibitedBy } = alert.raw.status;
+  const mutedBy = alert.raw.status.mutedBy ?? [];
+  const outside = outsideIntervals(mutedBy, routesOfAlert(alert, store.routes));
   return [
     alert.silences.map(silenceBox),
     inhibitedBy.map((id) => inhibitionBox(id, rules)),
-    mutedBy?.map((name) => intervalBox(name, groups)),
+    mutedBy.map((name) => intervalBox(name, outside.includes(name), groups)),
   ];
 }
 
@@ -83,16 +87,17 @@ export function inhibitionRule({ sourceMatchers, targetMatchers, equal }) {
 
 /**
  * @param {string} name
+ * @param {boolean} isOutside
  * @param {ApiGroup[]} groups
  */
-function intervalBox(name, groups) {
+function intervalBox(name, isOutside, groups) {
   const until = groups.find((group) => group.mutedBy.includes(name))?.mutedUntil;
   return h(
     "div.suppression.muted",
     h("p", h("strong", "Muted", until && [" until ", timeText(until)])),
     h(
       "p.soft",
-      "Time interval: ",
+      isOutside ? "Outside " : "Time interval: ",
       store.has("intervals") ? h("a", { href: "#/routes?tab=intervals" }, name) : name,
     ),
   );

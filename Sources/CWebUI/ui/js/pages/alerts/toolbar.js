@@ -23,7 +23,7 @@ const STATE_HINTS = {
   firing: "Not suppressed",
   silenced: "Silenced by a person",
   inhibited: "Suppressed by another alert",
-  muted: "Muted by a time interval",
+  muted: "During a mute interval, or outside the active intervals",
 };
 
 const countStates = memoize((/** @type {Alert[]} */ alerts) => countBy(alerts, (alert) => alert.state));
