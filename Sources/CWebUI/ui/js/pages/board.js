@@ -5,6 +5,7 @@ import { icon } from "../components/controls.js";
 import { filterTerms } from "../components/filter-chips.js";
 import { wholeLine } from "../components/line.js";
 import { alertSign, severitySign, swatch } from "../components/signs.js";
+import { boldEms } from "../components/text-width.js";
 import { now } from "../data/clock.js";
 import { connection } from "../data/connection.js";
 import { quietTitle } from "../data/first-alert.js";
@@ -19,7 +20,7 @@ import { groupTitle } from "../model/labels.js";
 import { countSeverities, severityCount } from "../model/severity.js";
 import { nameCounts, namesFirst, sortByUrgency } from "../model/urgency.js";
 import { roughDuration } from "../text/duration.js";
-import { formatNumber, isolateText, listWords, plural } from "../text/words.js";
+import { formatNumber, isolateText, joinPresent, listWords, plural } from "../text/words.js";
 
 /** Four rows of six. The tile of a critical group takes three, any other two. */
 const CELLS = 24;
@@ -39,7 +40,7 @@ export class BoardPage {
     const firing = alerts.filter(({ state }) => state === "firing");
     const groups = namesFirst(groupAlerts(alerts, label ? [label] : null));
     const shown = fittingGroups(groups);
-    const titled = new Set(shown.flatMap((group) => (group.labels.alertname ? group.alerts : [])));
+    const titled = new Set(shown.flatMap(({ alerts }) => namesakesOfWorst(alerts)));
     const unconfirmed = firing.filter(({ isUnconfirmed }) => isUnconfirmed).length;
     const problem = boardProblem(terms);
     const counts = countSeverities(firing)
@@ -72,9 +73,10 @@ export class BoardPage {
               h(
                 "span.bad",
                 icon("problem"),
-                `${listWords(unique(store.failures.map(({ receiver }) => receiver)))} failing`,
+                h("bdi.cut-off", listWords(unique(store.failures.map(({ receiver }) => receiver)))),
+                " failing",
               ),
-            terms.length > 0 && h("span", writeFilter(terms)),
+            terms.length > 0 && h("span", h("bdi.cut-off", writeFilter(terms))),
             firing.length > 0 &&
               groups.length > shown.length &&
               h("span.end", `and ${plural(groups.length - shown.length, "more group")}`),
@@ -113,10 +115,28 @@ function fittingGroups(groups) {
   });
 }
 
+/** @param {Alert[]} alerts the worst first */
+const namesakesOfWorst = (alerts) => alerts.filter(({ name }) => name === alerts[0].name);
+
+/**
+ * Every tile names its worst alert. That name is the title, unless the user has asked for a tile per value of a label.
+ * @param {Group} group
+ */
+function tileWords({ alerts, labels, groupBy }) {
+  const [{ name }] = alerts;
+  const namesakes = namesakesOfWorst(alerts).length;
+  const share = namesakes < alerts.length ? `${formatNumber(namesakes)} of ` : "";
+  const count = alerts.length > 1 ? share + plural(alerts.length, "alert") : "";
+  if (groupBy && !labels.alertname && Object.keys(labels).length > 0)
+    return { ...groupTitle(labels), lead: joinPresent([name, count]) };
+  return { ...groupTitle({ ...labels, alertname: name }), lead: count };
+}
+
 /** @param {Group} group */
-function tile({ key, alerts, labels }) {
+function tile(group) {
+  const { key, alerts, labels } = group;
   const [worst] = alerts;
-  const { title, subtitle } = groupTitle(labels);
+  const { title, subtitle, lead } = tileWords(group);
   const owner = worst.acknowledgement?.raw.createdBy;
   const isUnconfirmed = worst.isUnconfirmed && unacknowledged(alerts).every((alert) => alert.isUnconfirmed);
   const state = owner
@@ -126,11 +146,10 @@ function tile({ key, alerts, labels }) {
     "article.tile",
     { key, class: [lookOf(worst), owner && "acknowledged", isUnconfirmed && "unconfirmed"] },
     alertSign(worst),
-    h("b.tile-name", { style: { "--letters": title.length } }, title),
+    h("b.tile-name", { style: { "--ems": boldEms(title) } }, title),
     h(
-      "p",
-      alerts.length > 1 && h("strong", `${plural(alerts.length, "alert")}: `),
-      wholeLine(store.lines.lineOf(worst), labels),
+      "div.tile-text",
+      h("p", lead && h("strong", `${lead}: `), wholeLine(store.lines.lineOf(worst), labels)),
     ),
     h("span.place.cut-off", state, state && subtitle && " · ", subtitle),
     timeText(worst.startsAt, roughDuration(now() - worst.startsAt)),
