@@ -2,7 +2,7 @@
 
 import { settings } from "../data/preferences.js";
 import { h } from "../dom/h.js";
-import { rem } from "../dom/layout.js";
+import { rem, smallTextWidth } from "../dom/layout.js";
 import { memoize } from "../model/collections.js";
 import { countNames, fittingCount, sharedLabels } from "../model/storm.js";
 import { formatNumber, plural } from "../text/words.js";
@@ -11,6 +11,12 @@ import { alertSign } from "./signs.js";
 
 /** Even on request, since a sender may give each alert a name of its own. */
 const MOST_NAMES = 200;
+
+/**
+ * In pixels, with the padding and an allowance for bold figures. A wrong estimate only costs a line.
+ * @param {string} text
+ */
+const buttonWidth = (text) => (smallTextWidth(text) * 13) / 12 + rem(1.25);
 
 export class StormSummary {
   #names = memoize(countNames);
@@ -28,13 +34,11 @@ export class StormSummary {
    * @param {number} width in pixels
    */
   view(alerts, width) {
-    // In characters. The estimate is generous, and a wrong one only costs a line.
-    const room = width / rem(0.45);
     return h(
       "section.storm",
       { "aria-label": "Summary of the alerts" },
-      this.#namesLine(alerts, room),
-      this.#labelsLine(alerts, room),
+      this.#namesLine(alerts, width),
+      this.#labelsLine(alerts, width),
     );
   }
 
@@ -44,8 +48,10 @@ export class StormSummary {
    */
   #namesLine(alerts, room) {
     const names = this.#names(alerts);
-    const widths = names.map(({ lead, count }) => lead.name.length + formatNumber(count).length + 5);
-    const fitting = fittingCount(widths, room, 2, "99 more names".length);
+    const widths = names
+      .slice(0, MOST_NAMES)
+      .map(({ lead, count }) => buttonWidth(`${formatNumber(count)} ${lead.name}`) + rem(1.25));
+    const fitting = fittingCount(widths, room, room > rem(64) ? 1 : 2, buttonWidth("999 more names"));
     const toggle = () => {
       this.#isExpanded = !this.#isExpanded;
     };
@@ -81,7 +87,7 @@ export class StormSummary {
    */
   #labelsLine(alerts, room) {
     const labels = this.#labels(alerts, settings);
-    const widths = labels.map(({ name, value }) => name.length + value.length + 7);
+    const widths = labels.map(({ name, value }) => buttonWidth(`${name} ${value} 100 %`));
     return h(
       "p",
       labels
