@@ -16,7 +16,7 @@ export CONDA_PREFIX=$tools/tools PYTHONPATH=$root/Tests:$root/Tests/Conformance
 export PATH=$CONDA_PREFIX/bin:$PATH
 
 install_browser() {
-    need_packages chromium-headless-shell fonts-inter
+    need_packages chromium-headless-shell fonts-inter fonts-dejavu-core
     use_test_packages
 }
 

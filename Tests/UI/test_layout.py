@@ -1,0 +1,142 @@
+"""Long names on every screen, from a phone to a wall."""
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from kube_prometheus import KubeDeployment
+from screens import visit_screens
+from steps import shows, visit
+
+# The default of many Linux desktops, and about a tenth wider than Inter.
+WIDE_FONT = """{
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync(':root { --sans: "DejaVu Sans" }');
+    document.adoptedStyleSheets = [...document.adoptedStyleSheets, sheet];
+}"""
+# 384, 705 and 1089 are the least widths of their layouts.
+TOUCH_SCREENS = [(320, 568), (384, 800), (705, 1000), (768, 1024)]
+OTHER_SCREENS = [(1089, 800), (1366, 657), (1920, 1080)]
+CUT_NAMES = """(names) => names.filter((name) => {
+    const range = new Range();
+    range.selectNodeContents(name);
+    const box = name.closest('.summary, .cut-off, .tile-name').getBoundingClientRect();
+    return range.getBoundingClientRect().right > box.right + 1;
+}).map((name) => name.textContent)"""
+
+
+@pytest.fixture(scope="module")
+def kube() -> Iterator[KubeDeployment]:
+    with KubeDeployment() as server:
+        yield server.with_resolved().with_alerts()
+
+
+@pytest.fixture(autouse=True)
+def still_page(page: Page) -> None:
+    page.emulate_media(reduced_motion="reduce")
+    page.add_init_script(path=Path(__file__).with_name("text-faults.js"))
+
+
+def resize(page: Page, width: int, height: int) -> None:
+    page.set_viewport_size({"width": width, "height": height})
+    page.evaluate("new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)))")
+
+
+@pytest.mark.parametrize("has_touch", [True, False], ids=["touch", "mouse"])
+def test_all_text_can_be_read_in_a_wide_font(page: Page, kube: KubeDeployment, has_touch: bool) -> None:
+    page.add_init_script(WIDE_FONT)
+    # With a name that is on call, the bar has its badge too.
+    page.add_init_script(
+        """localStorage['amserver.settings'] = '{"creator": "payments-engineer-europe@example.org"}'"""
+    )
+    faults = []
+    for name in visit_screens(page, kube, kube.subjects()):
+        for width, height in TOUCH_SCREENS if has_touch else OTHER_SCREENS:
+            resize(page, width, height)
+            faults += [f"{name} at {width}: {fault}" for fault in page.evaluate("textFaults()")[:3]]
+    assert not faults, "\n".join(faults)
+
+
+def test_the_check_finds_each_kind_of_fault(page: Page, kube: KubeDeployment) -> None:
+    for style, fault in {
+        "h1 + p { margin-top: -1.5rem !important }": "overlaps",
+        "h1 { height: 1rem; overflow: hidden }": "is sliced",
+        "h1 + p { width: 4rem; overflow: hidden; white-space: nowrap }": "is cut without an ellipsis",
+        "h1 + p { width: 1.5rem }": "breaks",
+        "h1 { position: fixed; left: 99vw; width: 20rem }": "leaves the window",
+        "h1 { width: 101vw }": "scrolls sideways",
+    }.items():
+        visit(page, kube.url, "routes")
+        page.evaluate("(style) => document.adoptedStyleSheets[0].replaceSync(style)", style)
+        assert fault in "\n".join(page.evaluate("textFaults()")), style
+
+
+@pytest.mark.parametrize("has_touch", [True])
+def test_nothing_crowds_out_the_name_of_an_alert(page: Page, kube: KubeDeployment) -> None:
+    page.add_init_script(WIDE_FONT)
+    for link, ready, names in (
+        ("alerts?filter=namespace=payments-production", ".brief .icon", ".group h2 b"),
+        ("alerts?filter=namespace=monitoring", ".brief .icon", ".summary .name"),
+        ("board", ".tile", ".tile-name"),
+    ):
+        resize(page, 768, 3000)
+        visit(page, kube.url, link)
+        expect(page.locator(ready).first).to_be_visible()
+        for size in ((705, 3000), (768, 3000), (1089, 3000), (1920, 1080)):
+            resize(page, *size)
+            assert page.locator(names).count() > 2
+            assert page.locator(names).evaluate_all(CUT_NAMES) == [], (link, size)
+
+
+@pytest.mark.parametrize("is_wide", [False, True], ids=["Inter", "DejaVu"])
+def test_the_list_has_most_of_a_small_laptop(page: Page, kube: KubeDeployment, is_wide: bool) -> None:
+    if is_wide:
+        page.add_init_script(WIDE_FONT)
+    resize(page, 1366, 657)
+    visit(page, kube.url)
+    for part in (".banner", ".day", ".storm"):
+        expect(page.locator(part)).to_be_visible()
+    assert (
+        page.locator(".list").evaluate("(list) => 1 - list.getBoundingClientRect().top / innerHeight") >= 0.6
+    )
+
+
+def test_each_tile_names_its_worst_alert(page: Page, kube: KubeDeployment) -> None:
+    for query, texts in {
+        # Groups without any label, with only a namespace, and with a name.
+        "filter=alertname=~Kube.*Down": ["KubeControllerManagerDown", "1 of 2 alerts: ", ""],
+        "filter=job=node-exporter": ["NodeFilesystemAlmostOutOfSpace", "2 alerts: ", "namespace monitoring"],
+        "filter=namespace=payments-production": [
+            "KubePersistentVolumeFillingUp",
+            "The volume ",
+            "namespace payments-production",
+        ],
+        "filter=job=node-exporter&by=job": [
+            "job=node-exporter",
+            "NodeFilesystemAlmostOutOfSpace, 2 of 36 alerts: ",
+            "",
+        ],
+    }.items():
+        visit(page, kube.url, f"board?{query}")
+        title, text, place = texts
+        tile = page.locator(".tile").first
+        expect(tile.locator(".tile-name")).to_have_text(title)
+        expect(tile.locator("p")).to_have_text(re.compile(f"^{text}"))
+        expect(tile.locator(".place")).to_have_text(place)
+
+
+def test_the_tiles_fit_beside_an_alarm_on_any_wall(page: Page, kube: KubeDeployment) -> None:
+    page.add_init_script(WIDE_FONT)
+    visit(page, kube.url, "board")
+    page.evaluate(
+        """localStorage['amserver.settings'] = '{"watchdog": "PrometheusNotificationPipelineHeartbeat"}'"""
+    )
+    page.reload()
+    shows(page, ".alarm", "is not firing")
+    for size in ((1024, 768), (1920, 1080), (3440, 1440), (3840, 2160), (1080, 1920)):
+        resize(page, *size)
+        assert page.evaluate("textFaults()") == [], size
+        expect(page.locator(".tile p").first).to_be_visible()
