@@ -126,6 +126,9 @@ static const unsigned char ui_js_components_lane_js[] = {
 static const unsigned char ui_js_components_line_js[] = {
 #embed "ui/js/components/line.js"
 };
+static const unsigned char ui_js_components_occurrence_js[] = {
+#embed "ui/js/components/occurrence.js"
+};
 static const unsigned char ui_js_components_page_status_js[] = {
 #embed "ui/js/components/page-status.js"
 };
@@ -336,6 +339,9 @@ static const unsigned char ui_js_model_pins_js[] = {
 static const unsigned char ui_js_model_quiet_kinds_js[] = {
 #embed "ui/js/model/quiet-kinds.js"
 };
+static const unsigned char ui_js_model_recent_names_js[] = {
+#embed "ui/js/model/recent-names.js"
+};
 static const unsigned char ui_js_model_records_js[] = {
 #embed "ui/js/model/records.js"
 };
@@ -516,6 +522,9 @@ static const unsigned char ui_js_pages_silence_form_page_js[] = {
 static const unsigned char ui_js_pages_silence_form_preview_js[] = {
 #embed "ui/js/pages/silence-form/preview.js"
 };
+static const unsigned char ui_js_pages_silence_form_recent_js[] = {
+#embed "ui/js/pages/silence-form/recent.js"
+};
 static const unsigned char ui_js_pages_silence_form_rules_js[] = {
 #embed "ui/js/pages/silence-form/rules.js"
 };
@@ -602,6 +611,7 @@ static const am_webui_file files[] = {
     {"js/components/freshness.js", "text/javascript; charset=utf-8", ui_js_components_freshness_js, sizeof ui_js_components_freshness_js},
     {"js/components/lane.js", "text/javascript; charset=utf-8", ui_js_components_lane_js, sizeof ui_js_components_lane_js},
     {"js/components/line.js", "text/javascript; charset=utf-8", ui_js_components_line_js, sizeof ui_js_components_line_js},
+    {"js/components/occurrence.js", "text/javascript; charset=utf-8", ui_js_components_occurrence_js, sizeof ui_js_components_occurrence_js},
     {"js/components/page-status.js", "text/javascript; charset=utf-8", ui_js_components_page_status_js, sizeof ui_js_components_page_status_js},
     {"js/components/resolve.js", "text/javascript; charset=utf-8", ui_js_components_resolve_js, sizeof ui_js_components_resolve_js},
     {"js/components/shift-form.js", "text/javascript; charset=utf-8", ui_js_components_shift_form_js, sizeof ui_js_components_shift_form_js},
@@ -672,6 +682,7 @@ static const am_webui_file files[] = {
     {"js/model/permission.js", "text/javascript; charset=utf-8", ui_js_model_permission_js, sizeof ui_js_model_permission_js},
     {"js/model/pins.js", "text/javascript; charset=utf-8", ui_js_model_pins_js, sizeof ui_js_model_pins_js},
     {"js/model/quiet-kinds.js", "text/javascript; charset=utf-8", ui_js_model_quiet_kinds_js, sizeof ui_js_model_quiet_kinds_js},
+    {"js/model/recent-names.js", "text/javascript; charset=utf-8", ui_js_model_recent_names_js, sizeof ui_js_model_recent_names_js},
     {"js/model/records.js", "text/javascript; charset=utf-8", ui_js_model_records_js, sizeof ui_js_model_records_js},
     {"js/model/report.js", "text/javascript; charset=utf-8", ui_js_model_report_js, sizeof ui_js_model_report_js},
     {"js/model/routes.js", "text/javascript; charset=utf-8", ui_js_model_routes_js, sizeof ui_js_model_routes_js},
@@ -732,6 +743,7 @@ static const am_webui_file files[] = {
     {"js/pages/silence-form/matchers.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_matchers_js, sizeof ui_js_pages_silence_form_matchers_js},
     {"js/pages/silence-form/page.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_page_js, sizeof ui_js_pages_silence_form_page_js},
     {"js/pages/silence-form/preview.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_preview_js, sizeof ui_js_pages_silence_form_preview_js},
+    {"js/pages/silence-form/recent.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_recent_js, sizeof ui_js_pages_silence_form_recent_js},
     {"js/pages/silence-form/rules.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_rules_js, sizeof ui_js_pages_silence_form_rules_js},
     {"js/pages/silence-form/scope.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_scope_js, sizeof ui_js_pages_silence_form_scope_js},
     {"js/pages/silences/list.js", "text/javascript; charset=utf-8", ui_js_pages_silences_list_js, sizeof ui_js_pages_silences_list_js},

@@ -118,7 +118,7 @@ def test_times_across_a_change_of_clocks(page: Page, empty: Deployment) -> None:
     click(page, "Add annotation")
     type_text(page.get_by_label("Name of annotation 1"), "ticket")
     type_text(page.get_by_label("Text of annotation 1"), "7")
-    click(page, "Silence for 23 h")
+    click(page, "Silence for 23 h from 2037-03-28 12:00")
     shows(page, "h1", "Starts 2037-03-28 12:00")
     [saved] = empty.silences()
     assert (saved["endsAt"], saved["annotations"]) == ("2037-03-29T10:00:00.000Z", {"ticket": "7"})

@@ -208,7 +208,6 @@ interface ApiPreview {
   differingLabels: Record<string, number>;
   sameAs: string[];
   warning?: string;
-  alerts: ApiAlert[];
 }
 
 interface ApiStatus {

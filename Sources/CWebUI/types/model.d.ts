@@ -14,10 +14,21 @@ interface Matcher {
   value: string;
 }
 
+/** A matcher in the silence form. */
+interface MatcherRow extends Matcher {
+  enabled: boolean;
+  /** Whether `name` is text that the user has typed, which may be a whole matcher. */
+  isTyped?: boolean;
+  /** Why that text could not be read when the field was left. */
+  error?: string;
+}
+
 /** One part of a filter. An invalid one keeps its source in `value`, and matches nothing. */
 interface Term extends Matcher {
   kind: "label" | "field" | "text" | "invalid";
   error?: string;
+  /** If the term is still being typed: the text whose continuations `value` accepts. */
+  prefix?: string;
 }
 
 /** What a filter can be applied to. */
@@ -28,6 +39,8 @@ interface Filterable {
   readonly searchText: string;
   /** The values of `@name`. */
   field(name: string): string[];
+  /** Of a silence: whether its matchers for this label, or for any one label, select the value. */
+  selects?(value: string, name?: string): boolean;
 }
 
 /** A value of the severity label. Rank 0 is the worst; `level` chooses shape and colour. */

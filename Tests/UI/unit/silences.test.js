@@ -79,11 +79,10 @@ test("an edit keeps what makes it the same silence", () => {
 });
 
 test("a broad, long or repeated silence is warned about", () => {
-  const preview = previewLocally(
-    parseFilter("a=1"),
-    { alerts: [makeAlert({ a: "1", severity: "critical" })], silences: [makeSilence("a=1")] },
-    10,
-  );
+  const preview = previewLocally(parseFilter("a=1"), {
+    alerts: [makeAlert({ a: "1", severity: "critical" })],
+    silences: [makeSilence("a=1")],
+  });
   deepEqual(
     silenceWarnings(preview, { duration: 2 * WEEK }, DEFAULT_SETTINGS).map(({ text }) => text),
     [

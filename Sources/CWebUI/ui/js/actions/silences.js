@@ -1,6 +1,8 @@
 // What can be done to one silence or several.
 
+import { matcherChips } from "../components/content.js";
 import { askForText, openDialog } from "../components/dialog.js";
+import { occurrenceNote } from "../components/occurrence.js";
 import { showToast } from "../components/toast.js";
 import { now } from "../data/clock.js";
 import { serverUrl } from "../data/navigation.js";
@@ -8,16 +10,56 @@ import { calendar } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
 import { describeExpiry } from "../model/silence.js";
+import { tellingMatchers } from "../model/silence-line.js";
 import { tooLongText } from "../model/silence-policy.js";
 import { isoTime } from "../text/calendar.js";
 import { DAY, formatDuration, HOUR, MINUTE } from "../text/duration.js";
 import { silenceAsCommand } from "../text/export.js";
-import { capitalize, plural } from "../text/words.js";
+import { capitalize, formatNumber, isolateText, joinPresent, plural, shortenMiddle } from "../text/words.js";
 import { copyMenu } from "./clipboard.js";
 import { applyChanges, deleteSilence, postSilence, updateSilence } from "./write.js";
 
+const MAX_LISTED = 3;
+const MAX_VALUE_LENGTH = 40;
+
 /** @param {Silence[]} silences */
 const nameOf = (silences) => (silences.length === 1 ? silences[0].noun : plural(silences.length, "silence"));
+
+/**
+ * Their telling matchers in one line, for a message that offers Undo.
+ * @param {Silence[]} silences
+ */
+function targetsOf(silences) {
+  const [first] = silences;
+  const matchers = tellingMatchers(first, store.silences, []).map(
+    ({ name, operator, value }) => name + operator + isolateText(shortenMiddle(value, MAX_VALUE_LENGTH)),
+  );
+  const isOccurrence = silences.length === 1 && store.nextOccurrence(first);
+  return joinPresent(
+    [
+      matchers.join(", "),
+      silences.length > 1 && `and ${formatNumber(silences.length - 1)} more`,
+      isOccurrence && "(only this occurrence)",
+    ],
+    " ",
+  );
+}
+
+/**
+ * What a dialog is about: the matchers and the comment of each.
+ * @param {Silence[]} silences
+ */
+function targetList(silences) {
+  const listed = silences.slice(0, MAX_LISTED);
+  return h(
+    "ul.silence-targets",
+    listed.map(({ matchers, raw }) =>
+      h("li", h("p.matchers", matcherChips(matchers)), h("p.soft.cut-off", h("bdi", raw.comment))),
+    ),
+    silences.length > listed.length &&
+      h("li.soft", `and ${formatNumber(silences.length - listed.length)} more`),
+  );
+}
 
 /**
  * @param {Silence[]} silences
@@ -27,7 +69,7 @@ export function extendSilences(silences, duration) {
   if (!store.canChange(silences)) return showToast(store.permission.explanation);
   return applyChanges(
     silences.map((silence) => () => updateSilence(silence, { endsAt: isoTime(silence.endsAt + duration) })),
-    `${capitalize(nameOf(silences))} extended by ${formatDuration(duration)}`,
+    `${capitalize(nameOf(silences))} extended by ${formatDuration(duration)}: ${targetsOf(silences)}`,
   );
 }
 
@@ -53,6 +95,7 @@ function askForEnd(silences) {
   askForText(
     {
       title: `Extend ${nameOf(silences)}`,
+      about: () => [targetList(silences), occurrenceNote(silences, "This changes")],
       label: `Until (${calendar.zone} time)`,
       action: "Extend",
       type: "datetime-local",
@@ -65,7 +108,7 @@ function askForEnd(silences) {
       if (limited) throw new Error(tooLongText(store.longestFor(limited.matchers)));
       applyChanges(
         silences.map((silence) => () => updateSilence(silence, { endsAt: isoTime(end) })),
-        `Extended until ${calendar.moment(end)}`,
+        `Extended until ${calendar.moment(end)}: ${targetsOf(silences)}`,
       );
     },
   );
@@ -84,11 +127,13 @@ export function expireSilences(silences) {
     title: `Expire ${nameOf(silences)}?`,
     action: "Expire",
     content: () => [
+      targetList(silences),
       h("p.text", describeExpiry(silences, store.alerts, store.routes)),
       silences.some(({ raw }) => raw.annotations?.amserver_repeat) &&
         h("p.text", "It will no longer repeat."),
+      occurrenceNote(silences, "This ends"),
     ],
-    submit: () => applyChanges(changes, `${capitalize(nameOf(silences))} expired`),
+    submit: () => applyChanges(changes, `${capitalize(nameOf(silences))} expired: ${targetsOf(silences)}`),
   });
 }
 
@@ -97,6 +142,7 @@ export function changeComments(silences) {
   askForText(
     {
       title: `Comment on ${nameOf(silences)}`,
+      about: () => [targetList(silences), occurrenceNote(silences, "This changes")],
       label: "Comment",
       action: "Save",
       type: "lines",
@@ -105,7 +151,7 @@ export function changeComments(silences) {
     (comment) =>
       applyChanges(
         silences.map((silence) => () => updateSilence(silence, { comment })),
-        "Comment changed",
+        `Comment changed: ${targetsOf(silences)}`,
       ),
   );
 }

@@ -75,11 +75,11 @@ export function openDialog({ title, content, action, submit, waits, isBlocked, o
 }
 
 /**
- * @param {{title: string, label: string, action: string, type?: string, value?: string}} question `type` is
- *   that of an input, or "lines"
+ * @param {{title: string, label: string, action: string, type?: string, value?: string, about?: () => Child}} question
+ *   `type` is that of an input, or "lines"; `about` is shown above the field
  * @param {(text: string) => unknown} accept
  */
-export function askForText({ title, label, action, type, value = "" }, accept) {
+export function askForText({ title, label, action, type, value = "", about }, accept) {
   const answer = { value };
   const [tag, shape] = type === "lines" ? ["textarea.field", { rows: 6 }] : ["input.field", { type }];
   /** @param {number | null} time */
@@ -93,7 +93,7 @@ export function askForText({ title, label, action, type, value = "" }, accept) {
   openDialog({
     title,
     action,
-    content: () => labelled(label, field()),
+    content: () => [about?.(), labelled(label, field())],
     submit: () => accept(answer.value.trim()),
   });
 }

@@ -49,7 +49,7 @@ export function unfinishedTerms(text) {
     .filter((term) => !term.error && term.value)
     .map((term) =>
       term.kind !== "text" && term.operator === "="
-        ? { ...term, operator: "=~", value: `${escapeRegex(term.value)}.*` }
+        ? { ...term, operator: "=~", value: `${escapeRegex(term.value)}.*`, prefix: term.value }
         : term,
     );
 }
@@ -73,13 +73,17 @@ function termTest(term, now) {
   if (term.kind === "invalid") return () => false;
   const wanted = !isNegative(term);
   const lowered = term.value.toLowerCase();
-  if (term.kind === "text") return (item) => item.searchText.includes(lowered) === wanted;
+  if (term.kind === "text")
+    return (item) => (item.searchText.includes(lowered) || Boolean(item.selects?.(term.value))) === wanted;
   const test = valueTest(term);
   if (term.kind === "label") {
-    // A silence is also found by one of its own matchers.
+    // A silence is also found by a value that it selects, and by one of its own matchers.
     const written = writeMatcher(term);
-    return (item) =>
-      test(labelValue(item.labels, term.name)) === wanted || item.field("matcher").includes(written);
+    const value = isRegex(term) ? term.prefix : term.value;
+    /** @param {Filterable} item */
+    const isFound = (item) =>
+      test(labelValue(item.labels, term.name)) || Boolean(value && item.selects?.(value, term.name));
+    return (item) => isFound(item) === wanted || item.field("matcher").includes(written);
   }
   if (term.name === "age") {
     const limit = now - parseDuration(term.value);

@@ -8,7 +8,7 @@ import { termsOfQuery } from "./address.js";
 import { unique } from "./collections.js";
 
 export class SilenceDraft {
-  /** @type {(Matcher & {enabled: boolean})[]} */
+  /** @type {MatcherRow[]} */
   rows = [];
   /**
    * Parts of a link's filter that a silence cannot have. Leaving them out would silence more.
@@ -101,6 +101,24 @@ export class SilenceDraft {
     }
   }
 
+  /**
+   * Ends the typing in a row's label field. Matchers replace the row, a plain name stays, and anything else stays
+   * with an error.
+   * @param {MatcherRow} row
+   * @returns {boolean} whether the row was replaced
+   */
+  finishTyping(row) {
+    if (!row.isTyped || !this.rows.includes(row)) return false;
+    const terms = typedTerms(row);
+    row.error = typingError(row);
+    if (row.error) return false;
+    Object.assign(row, { name: row.name.trim(), isTyped: false });
+    if (!terms) return false;
+    const rows = terms.map(({ name, operator, value }) => ({ name, operator, value, enabled: row.enabled }));
+    this.rows.splice(this.rows.indexOf(row), 1, ...rows);
+    return true;
+  }
+
   /** @param {string} name */
   annotation(name) {
     return this.annotations.find((pair) => pair[0] === name)?.[1];
@@ -115,8 +133,19 @@ export class SilenceDraft {
     if (text) this.annotations.push([name, text]);
   }
 
+  /**
+   * With those in a label field that has not been left yet: a tap on Save may not leave it.
+   * @returns {Matcher[]}
+   */
   get matchers() {
-    return this.rows.filter((row) => row.enabled && row.name);
+    return this.rows
+      .filter((row) => row.enabled && row.name && !typingError(row))
+      .flatMap((row) => /** @type {Matcher[] | null} */ (typedTerms(row)) ?? [row]);
+  }
+
+  /** Whether a label field has a matcher that cannot be read. Leaving it out would silence more. */
+  get hasUnreadableRow() {
+    return this.rows.some((row) => row.enabled && typingError(row));
   }
 
   /**
@@ -139,6 +168,7 @@ export class SilenceDraft {
     /** @type {Record<string, string>} */
     const problems = {};
     if (this.refused.length) problems.matchers = "Remove the parts of the filter that a silence cannot have.";
+    else if (this.hasUnreadableRow) problems.matchers = "Correct or remove the matcher that cannot be read.";
     else if (this.rows.some((row) => row.enabled && row.value && !row.name))
       problems.matchers = "A matcher has no label name.";
     else if (this.matchers.length === 0) problems.matchers = "Add at least one matcher.";
@@ -169,6 +199,25 @@ export class SilenceDraft {
     };
   }
 }
+
+/**
+ * What was typed into a row's label field, unless that is a plain name. A name that came from a link or a silence
+ * may contain any character, so it is never parsed.
+ * @param {MatcherRow} row
+ */
+function typedTerms({ name, isTyped }) {
+  const terms = isTyped ? parseFilter(name) : [];
+  return terms.every(({ kind }) => kind === "text") ? null : terms;
+}
+
+/** @param {MatcherRow} row */
+function typingError(row) {
+  const refused = typedTerms(row)?.find(({ kind }) => kind !== "label");
+  return refused ? whyRefused(refused) : "";
+}
+
+/** @param {Term} term one that is no matcher */
+export const whyRefused = (term) => term.error ?? "A silence can only match labels, not fields or free text.";
 
 /**
  * Common values for `SilenceDraft.end`, with their labels.

@@ -13,10 +13,9 @@ import { SeverityScale } from "./severity.js";
  * The same as the server's preview, for servers that have none.
  * @param {Matcher[]} matchers
  * @param {{alerts: Alert[], silences: Silence[]}} data
- * @param {number} limit
  * @returns {ApiPreview}
  */
-export function previewLocally(matchers, { alerts, silences }, limit) {
+export function previewLocally(matchers, { alerts, silences }) {
   const matches = labelsTest(matchers);
   const matched = alerts.filter((alert) => matches(alert.labels));
   const common = commonLabels(matched);
@@ -34,7 +33,6 @@ export function previewLocally(matchers, { alerts, silences }, limit) {
     sameAs: silences
       .filter((one) => writeSelector(sortMatchers(one.matchers)) === selector)
       .map(({ id }) => id),
-    alerts: matched.slice(0, limit).map((alert) => alert.raw),
   };
 }
 

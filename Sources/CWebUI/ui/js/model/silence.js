@@ -1,6 +1,7 @@
 // A silence, prepared for sorting and filtering.
 
-import { isNegative, labelsTest, matcherFromApi, writeMatcher } from "../filter/matcher.js";
+import { isNegative, isRegex, labelsTest, matcherFromApi, writeMatcher } from "../filter/matcher.js";
+import { unescapeRegex } from "../filter/regex.js";
 import { formatDuration, SECOND } from "../text/duration.js";
 import {
   capitalize,
@@ -23,6 +24,8 @@ const DEFAULT_ACK_COMMENTS = [
 ];
 /** How many characters of its comment identify a silence in the result of an import. */
 const MAX_NAMING_COMMENT = 60;
+/** A matcher that accepts this value accepts nearly all. */
+const UNLIKELY_VALUE = "zq";
 
 export class Silence {
   #searchText = "";
@@ -32,6 +35,8 @@ export class Silence {
   #written;
   /** @type {((labels: Labels) => boolean) | undefined} */
   #test;
+  /** @type {Map<string, (value: string) => boolean> | undefined} By label. */
+  #valueTests;
 
   /** @param {ApiSilence} raw */
   constructor(raw) {
@@ -88,11 +93,32 @@ export class Silence {
       createdBy,
       comment,
       ...this.matchers.map(({ name, value }) => `${name} ${value}`),
+      ...this.matchers.filter(isRegex).map(({ value }) => unescapeRegex(value)),
       ...Object.values(annotations ?? {}),
     ]
       .join("\n")
       .toLowerCase();
     return this.#searchText;
+  }
+
+  /**
+   * Whether its matchers for a label accept the value. Without a label, any will do whose matchers are not as wide
+   * as `.+` or `!=`, by which each word would find this silence.
+   * @param {string} value
+   * @param {string} [name]
+   */
+  selects(value, name) {
+    this.#valueTests ??= new Map(
+      Array.from(
+        Map.groupBy(this.matchers, (one) => one.name),
+        ([label, matchers]) => {
+          const matches = labelsTest(matchers);
+          return [label, (/** @type {string} */ text) => matches({ [label]: text })];
+        },
+      ),
+    );
+    if (name !== undefined) return this.#valueTests.get(name)?.(value) ?? false;
+    return [...this.#valueTests.values()].some((accepts) => accepts(value) && !accepts(UNLIKELY_VALUE));
   }
 
   /** @param {string} name */

@@ -1,6 +1,6 @@
 // Names the alerts that an action is for, in a dialog or a confirmation.
 
-import { formatNumber, isolateText, listWords, shortenMiddle } from "../text/words.js";
+import { isolateText, listFirst, shortenMiddle } from "../text/words.js";
 import { unique } from "./collections.js";
 
 const MAX_TARGET_NAMES = 3;
@@ -15,12 +15,11 @@ const MAX_TARGET_TEXT = 60;
 export function nameAlerts(alerts, lines) {
   const short = (/** @type {string} */ text) => isolateText(shortenMiddle(text, MAX_TARGET_TEXT));
   const names = unique(alerts.map(({ labels }) => labels.alertname ?? "Unnamed alert"));
-  const listed = names.slice(0, MAX_TARGET_NAMES).map(short);
-  if (names.length > listed.length) listed.push(`${formatNumber(names.length - listed.length)} more`);
+  const listed = listFirst(names.map(short), MAX_TARGET_NAMES);
   const shared = lines
     .lineOf(alerts[0])
     .labels.filter(({ name, value }) => alerts.every(({ labels }) => labels[name] === value))
     .slice(0, MAX_TARGET_LABELS)
     .map(({ name, value }) => `${name}=${short(value)}`);
-  return shared.length ? `${listWords(listed)} (${shared.join(", ")})` : listWords(listed);
+  return shared.length ? `${listed} (${shared.join(", ")})` : listed;
 }

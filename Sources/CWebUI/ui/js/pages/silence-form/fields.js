@@ -85,7 +85,10 @@ function scheduleFields(draft) {
     const chosen = DAYS.filter((day) => days.includes(day) !== (day === toggled)).join();
     draft.setAnnotation("amserver_repeat", chosen && `${chosen} ${days.length ? zone : calendar.zoneName}`);
   };
-  const mayRepeat = store.longestFor(draft.matchers) === Infinity;
+  const edited = store.silencesById.get(draft.id ?? "");
+  // Days on a running occurrence would start a second series.
+  const mayRepeat =
+    store.longestFor(draft.matchers) === Infinity && !(edited && store.nextOccurrence(edited));
   return h(
     "div.schedule",
     (mayRepeat || days.length > 0) &&

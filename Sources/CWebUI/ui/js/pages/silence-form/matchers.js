@@ -18,6 +18,7 @@ import { parseFilter } from "../../filter/parse.js";
 import { frequentNames, frequentValues } from "../../filter/suggest.js";
 import { negateTerm, writeTerm } from "../../filter/terms.js";
 import { memoize, toggleAll } from "../../model/collections.js";
+import { whyRefused } from "../../model/silence-draft.js";
 import { formatNumber, plural } from "../../text/words.js";
 
 const MOST_OFFERED = 200;
@@ -47,25 +48,28 @@ let focusedName = "";
  * @param {(id: string) => Props} field
  */
 export function matcherFields(draft, field) {
-  const addRow = () => {
-    draft.addRow();
-    focusOn(`name-${draft.rows.length - 1}`);
-  };
   return [
     draft.refused.map((term, index) =>
       h(
         "p.matchers",
         h("span.chip.invalid", writeTerm(term)),
-        h("span.bad", term.error ?? "A silence can only match labels, not fields or free text."),
+        h("span.bad", whyRefused(term)),
         textButton("Remove", () => draft.refused.splice(index, 1)),
       ),
     ),
     h(
       "div.stack",
       { ...field("matchers"), role: "group", "aria-label": "Matchers", tabindex: -1 },
-      draft.rows.map((_, index) => matcherRow(draft, index)),
+      draft.rows.map(({ error }, index) => [
+        matcherRow(draft, index),
+        error && h("p.bad", { id: `error-${index}`, role: "alert" }, `Cannot be read: ${error}`),
+      ]),
     ),
-    h("p", textButton("Add matcher", addRow), h("span.faint", ' or paste {a="b", c=~"d"} as a label')),
+    h(
+      "p",
+      textButton("Add matcher", () => focusNewRow(draft)),
+      h("span.faint", ' or type or paste a="b", c=~"d" as a label'),
+    ),
     offeredNames(store.alerts),
     offeredValues(store.alerts, focusedName),
   ];
@@ -82,7 +86,7 @@ function matcherRow(draft, index) {
   const plain = { autocapitalize: "off", spellcheck: "false" };
   return h(
     "div.matcher",
-    { class: [!row.enabled && "off"] },
+    { class: [!row.enabled && "off"], onkeydown: (event) => onRowKey(event, draft, index) },
     checkbox({
       "aria-label": `Use ${name}`,
       checked: row.enabled,
@@ -95,8 +99,14 @@ function matcherRow(draft, index) {
       list: "label-names",
       placeholder: "label",
       "aria-label": `Label ${index + 1}`,
+      "aria-invalid": Boolean(row.error),
+      "aria-describedby": row.error ? `error-${index}` : undefined,
       ...plain,
-      ...bindText(row, "name"),
+      value: row.name,
+      oninput: ({ target }) => Object.assign(row, { name: target.value, isTyped: true, error: "" }),
+      // The field keeps the focus if only the window loses it, such as to copy a value.
+      onblur: (/** @type {Event} */ { target }) =>
+        document.activeElement !== target && draft.finishTyping(row),
       onpaste: (event) => pasteSelector(event, draft),
     }),
     dropdown(
@@ -108,6 +118,7 @@ function matcherRow(draft, index) {
       },
     ),
     h("input.field.value", {
+      id: `value-${index}`,
       list: "label-values",
       placeholder: "value",
       "aria-label": `Value of ${name}`,
@@ -134,6 +145,27 @@ function matcherRow(draft, index) {
     ),
     iconButton("close", `Remove ${name}`, () => draft.rows.splice(index, 1)),
   );
+}
+
+/**
+ * In Alertmanager, Enter adds a matcher and the next one can follow. So here it never saves the silence.
+ * @param {KeyboardEvent} event
+ * @param {SilenceDraft} draft
+ * @param {number} index
+ */
+function onRowKey(event, draft, index) {
+  if (event.key !== "Enter" || event.isComposing || event.target instanceof HTMLButtonElement) return;
+  event.preventDefault();
+  if (event.target !== document.getElementById(`name-${index}`)) return;
+  const row = draft.rows[index];
+  if (draft.finishTyping(row)) focusNewRow(draft);
+  else if (row.name && !row.error) focusOn(`value-${index}`);
+}
+
+/** @param {SilenceDraft} draft */
+function focusNewRow(draft) {
+  draft.addRow();
+  focusOn(`name-${draft.rows.length - 1}`);
 }
 
 /**

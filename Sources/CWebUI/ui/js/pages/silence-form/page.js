@@ -3,6 +3,7 @@
 import { saveSilence, undoChanges } from "../../actions/write.js";
 import { pageHead } from "../../components/content.js";
 import { button, textButton } from "../../components/controls.js";
+import { occurrenceNote } from "../../components/occurrence.js";
 import { showToast } from "../../components/toast.js";
 import { now } from "../../data/clock.js";
 import { connection } from "../../data/connection.js";
@@ -52,7 +53,6 @@ export class SilenceFormPage {
   #form(draft) {
     draft.createdBy = store.server.user || draft.createdBy;
     const problems = this.#wasSubmitted ? obstaclesTo(draft) : {};
-    const { from, to } = draft.period(now());
     /** @param {string} id */
     const field = (id) => ({
       id,
@@ -72,6 +72,7 @@ export class SilenceFormPage {
     const parts = isPhone()
       ? { What: what, "How long": howLong, Why: why, More: [times, annotations] }
       : { What: what, "How long": [howLong, times], Why: [why, annotations] };
+    const edited = store.silencesById.get(draft.id ?? "");
     return [
       pageHead(draft.id ? "Edit silence" : "New silence"),
       h(
@@ -79,6 +80,7 @@ export class SilenceFormPage {
         { novalidate: true, onsubmit: (event) => this.#submit(event, draft) },
         h(
           "div.form",
+          edited && occurrenceNote([edited], "This changes"),
           this.#problemList(problems),
           Object.entries(parts).map(([legend, fields]) =>
             h("fieldset", h("legend", legend), h("div.stack", fields)),
@@ -90,14 +92,11 @@ export class SilenceFormPage {
           preview,
           h(
             "div.actions.submit",
-            h(
-              "button.button.main",
-              { disabled: this.#isSaving },
-              !draft.id && to > from ? `Silence for ${formatDuration(to - from)}` : "Save",
-            ),
+            h("button.button.main", { disabled: this.#isSaving }, saveLabel(draft)),
             button("Cancel", cancelForm, { class: "bare" }),
             h("strong", this.#preview.summary),
             this.#preview.caution,
+            this.#preview.note && h("p.recent-note", { role: "status" }, this.#preview.note),
           ),
         ),
       ),
@@ -148,6 +147,20 @@ const settingsWithinPolicy = () => ({
   silenceDuration: Math.min(settings.silenceDuration, longestDuration(store.policy) / SECOND),
 });
 
+/**
+ * " from Sat 02:00" for a silence that starts later, so that a wrong start is seen.
+ * @param {SilenceDraft} draft
+ */
+const laterStart = ({ start }) => (start !== null && start > now() ? ` from ${calendar.moment(start)}` : "");
+
+/** @param {SilenceDraft} draft */
+function saveLabel(draft) {
+  const { from, to } = draft.period(now());
+  if (!(to > from)) return "Save";
+  if (draft.id) return laterStart(draft) ? `Save, to silence${laterStart(draft)}` : "Save";
+  return `Silence for ${formatDuration(to - from)}${laterStart(draft)}`;
+}
+
 function cancelForm() {
   if (hasNavigated) history.back();
   else navigate(`#/silences/${address.id}`);
@@ -168,5 +181,8 @@ async function save(draft) {
   if (!draft.id) changeSettings({ creator: silence.createdBy });
   await connection.refresh();
   navigate(`#/silences/${id}`, { replace: true });
-  showToast(`Silenced until ${calendar.moment(silence.endsAt)}`, () => undoChanges([undo]));
+  const done = laterStart(draft)
+    ? `Will be silenced from ${calendar.span({ from: Date.parse(silence.startsAt), to: Date.parse(silence.endsAt) })}`
+    : `Silenced until ${calendar.moment(silence.endsAt)}`;
+  showToast(done, () => undoChanges([undo]));
 }

@@ -13,11 +13,13 @@ import { h } from "../../dom/h.js";
 import { isRegex, matcherToApi, writeSelector } from "../../filter/matcher.js";
 import { compileRegex } from "../../filter/regex.js";
 import { frequentValues } from "../../filter/suggest.js";
-import { byPriority, STATES } from "../../model/alert.js";
+import { STATES } from "../../model/alert.js";
 import { muteTest } from "../../model/page-labels.js";
 import { severityCount } from "../../model/severity.js";
 import { previewLocally, silenceWarnings } from "../../model/silence-preview.js";
+import { explainUnbounded } from "../../model/silence-reach.js";
 import { formatNumber, joinPresent, plural } from "../../text/words.js";
+import { RecentNames } from "./recent.js";
 
 const FIRST_ALERTS = 10;
 const MOST_PREVIEWED = 200;
@@ -32,27 +34,42 @@ export class SilencePreview {
   caution;
   #limit = FIRST_ALERTS;
   #query = new Query(fetchPreview);
+  #recent = new RecentNames();
 
   get summary() {
     return this.#query.latest && plural(this.#query.latest.count, "alert");
   }
 
+  /** What else it would have muted, if that is critical. */
+  get note() {
+    return this.#recent.note;
+  }
+
   /** @param {SilenceDraft} draft */
   view(draft) {
-    const { matchers } = draft;
+    const obstacle = whyNoPreview(draft);
+    const matchers = obstacle ? [] : draft.matchers;
+    const matches = muteTest(matchers);
+    const matched = obstacle ? [] : store.alerts.filter(({ labels }) => matches(labels));
     this.caution = null;
-    const invalid = matchers.find((matcher) => isRegex(matcher) && !compileRegex(matcher.value));
-    if (draft.refused.length) return unavailable("Remove the parts in red first.");
-    if (matchers.length === 0) return unavailable("Add a matcher to see which alerts it silences.");
-    if (invalid) return unavailable(`The value of ${invalid.name} is not a regular expression.`);
-    const preview =
-      this.#query.read({ matchers, limit: this.#limit, total: store.alerts.length }) ?? this.#query.latest;
+    return [
+      obstacle ? unavailable(obstacle) : this.#current(draft, matched),
+      // An acknowledgement does not apply to alerts that start later.
+      this.#recent.view(draft.annotation("amserver_ack") ? [] : matchers, matched),
+    ];
+  }
+
+  /**
+   * @param {SilenceDraft} draft
+   * @param {Alert[]} matched by priority
+   */
+  #current(draft, matched) {
+    const { matchers } = draft;
+    const preview = this.#query.read({ matchers, total: store.alerts.length }) ?? this.#query.latest;
     if (!preview) return unavailable(this.#query.error || "Loading…");
 
     const { from, to } = draft.period(now());
-    const alerts = preview.alerts
-      .flatMap(({ fingerprint }) => store.alertsById.get(fingerprint) ?? [])
-      .sort(byPriority);
+    const alerts = matched.toSorted((a, b) => a.severity.rank - b.severity.rank).slice(0, this.#limit);
     const warnings = silenceWarnings(preview, { duration: to - from, id: draft.id }, settings);
     const cautions = warnings.map(({ level, text, silenceId }) =>
       h(
@@ -72,8 +89,8 @@ export class SilencePreview {
       preview.count > 0 && shares(preview),
       cautions,
       alertLines(alerts, { target: "_blank" }),
-      preview.count > preview.alerts.length && this.#showMore(matchers),
-      preview.count > 1 && differences(preview, matchers),
+      matched.length > alerts.length && this.#showMore(matchers),
+      preview.count > 1 && differences(preview, matched),
     ];
   }
 
@@ -94,11 +111,9 @@ export class SilencePreview {
 /**
  * The values of the labels in which the alerts differ, those with the fewest first.
  * @param {ApiPreview} preview
- * @param {Matcher[]} matchers
+ * @param {Alert[]} matched
  */
-function differences({ differingLabels }, matchers) {
-  const matches = muteTest(matchers);
-  const matched = store.alerts.filter(({ labels }) => matches(labels));
+function differences({ differingLabels }, matched) {
   const telling = new Set(
     matched
       .slice(0, MOST_PREVIEWED)
@@ -119,20 +134,30 @@ function differences({ differingLabels }, matchers) {
   return rows.length > 0 && [h("h3.faint", "They differ in"), pairs(rows)];
 }
 
+/** @param {SilenceDraft} draft */
+function whyNoPreview({ matchers, refused, hasUnreadableRow }) {
+  const invalid = matchers.find((matcher) => isRegex(matcher) && !compileRegex(matcher.value));
+  if (refused.length) return "Remove the parts in red first.";
+  if (hasUnreadableRow) return "Complete the matcher in the label field.";
+  if (matchers.length === 0) return "Add a matcher to see which alerts it silences.";
+  if (explainUnbounded(matchers)) return "At least one matcher must not accept an empty value.";
+  return invalid ? `The value of ${invalid.name} is not a regular expression.` : "";
+}
+
 /** @param {string} reason */
 const unavailable = (reason) => [h("h2", "Preview"), h("p.soft", reason)];
 
 /**
  * `total` is part of the input so that the preview is renewed when alerts come or go.
- * @param {{matchers: Matcher[], limit: number, total: number}} input
+ * @param {{matchers: Matcher[], total: number}} input
  * @returns {Promise<ApiPreview>}
  */
-async function fetchPreview({ matchers, limit }) {
-  if (!store.has("preview")) return previewLocally(matchers, store, limit);
+async function fetchPreview({ matchers }) {
+  if (!store.has("preview")) return previewLocally(matchers, store);
   /** @type {ApiPreview} */
   const preview = await postJson(`${API_OWN}/silences/preview`, {
     matchers: matchers.map(matcherToApi),
-    limit,
+    limit: 0,
     severityLabel: settings.severityLabel,
   });
   // The API counts acknowledged alerts as silenced.

@@ -46,10 +46,11 @@ export class ScopeFields {
 
   /** @param {(id: string) => Props} field */
   view(field) {
-    const { matchers, refused } = this.#draft;
+    const { matchers, refused, hasUnreadableRow } = this.#draft;
     const matches = muteTest(matchers);
     const matched = store.alerts.filter(({ labels }) => matches(labels));
-    const reach = matchers.length > 0 && refused.length === 0 && describeReach(matchers, matched);
+    const isReadable = refused.length === 0 && !hasUnreadableRow;
+    const reach = matchers.length > 0 && isReadable && describeReach(matchers, matched);
     // A row that is being typed has no value yet, which needs no explanation.
     const unbounded = this.#detail !== "rows" && explainUnbounded(matchers);
     return [
