@@ -196,10 +196,12 @@ def test_matchers_are_typed_as_in_alertmanager(page: Page, cluster: Deployment) 
 def test_a_running_occurrence_says_that_its_series_stays(page: Page, cluster: Deployment) -> None:
     daily = silence("namespace=data", comment="Backup") | {"annotations": {"amserver_repeat": "daily UTC"}}
     running, single = (
-        cluster.api("silences", one)["silenceID"] for one in (daily, silence("namespace=data"))
+        cluster.api("silences", one)["silenceID"] for one in (daily, silence("namespace=logs"))
     )
     visit(page, cluster.url, f"silences/{running}/edit")
     shows(page, ".form", "This changes only this occurrence.")
+    shows(page, ".result", "No alerts match now")
+    expect(page.locator(".result")).not_to_contain_text("exists already")
     expect(page.get_by_role("group", name="Repeat on")).to_have_count(0)
     visit(page, cluster.url, f"silences/{running}")
     click(page, "Expire")

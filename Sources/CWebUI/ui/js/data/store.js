@@ -111,10 +111,10 @@ class Store extends EventTarget {
   /**
    * The pending occurrence after a running one of a repeating silence. The series has moved on to it, so a change
    * of the running one does not reach it.
-   * @param {Silence} silence
+   * @param {Silence | undefined} silence
    */
   nextOccurrence(silence) {
-    return this.silences.find((other) => other.state === "pending" && silence.isFollowedBy(other));
+    return silence && this.silences.find((other) => other.state === "pending" && silence.isFollowedBy(other));
   }
 
   get canAcknowledge() {

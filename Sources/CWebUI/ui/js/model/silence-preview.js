@@ -38,15 +38,15 @@ export function previewLocally(matchers, { alerts, silences }) {
 
 /**
  * @param {ApiPreview} preview
- * @param {{duration: number, id?: string}} silence
+ * @param {{duration: number, ids?: (string | undefined)[]}} silence `ids`: its own and its next occurrence's
  * @param {Settings} settings
  */
-export function silenceWarnings(preview, { duration, id }, settings) {
+export function silenceWarnings(preview, { duration, ids = [] }, settings) {
   const scale = new SeverityScale(settings);
   const critical = Object.entries(preview.bySeverity)
     .filter(([name]) => scale.named(name).level === "critical")
     .reduce((sum, [, count]) => sum + count, 0);
-  const duplicate = preview.sameAs.find((other) => other !== id);
+  const duplicate = preview.sameAs.find((other) => !ids.includes(other));
   const most = settings.silenceWarningCount;
   /** @type {{level: string, text: string, silenceId?: string}[]} */
   const warnings = [];

@@ -87,8 +87,7 @@ function scheduleFields(draft) {
   };
   const edited = store.silencesById.get(draft.id ?? "");
   // Days on a running occurrence would start a second series.
-  const mayRepeat =
-    store.longestFor(draft.matchers) === Infinity && !(edited && store.nextOccurrence(edited));
+  const mayRepeat = store.longestFor(draft.matchers) === Infinity && !store.nextOccurrence(edited);
   return h(
     "div.schedule",
     (mayRepeat || days.length > 0) &&

@@ -68,7 +68,7 @@ export function matcherFields(draft, field) {
     h(
       "p",
       textButton("Add matcher", () => focusNewRow(draft)),
-      h("span.faint", ' or type or paste a="b", c=~"d" as a label'),
+      h("span.faint", ' or enter a="b", c=~"d" as a label'),
     ),
     offeredNames(store.alerts),
     offeredValues(store.alerts, focusedName),

@@ -32,13 +32,11 @@ export class SilencePreview {
    * @type {Child}
    */
   caution;
+  /** The number of alerts in the last view. */
+  summary = "";
   #limit = FIRST_ALERTS;
   #query = new Query(fetchPreview);
   #recent = new RecentNames();
-
-  get summary() {
-    return this.#query.latest && plural(this.#query.latest.count, "alert");
-  }
 
   /** What else it would have muted, if that is critical. */
   get note() {
@@ -51,7 +49,7 @@ export class SilencePreview {
     const matchers = obstacle ? [] : draft.matchers;
     const matches = muteTest(matchers);
     const matched = obstacle ? [] : store.alerts.filter(({ labels }) => matches(labels));
-    this.caution = null;
+    [this.caution, this.summary] = [null, ""];
     return [
       obstacle ? unavailable(obstacle) : this.#current(draft, matched),
       // An acknowledgement does not apply to alerts that start later.
@@ -68,9 +66,11 @@ export class SilencePreview {
     const preview = this.#query.read({ matchers, total: store.alerts.length }) ?? this.#query.latest;
     if (!preview) return unavailable(this.#query.error || "Loading…");
 
+    this.summary = plural(preview.count, "alert");
     const { from, to } = draft.period(now());
     const alerts = matched.toSorted((a, b) => a.severity.rank - b.severity.rank).slice(0, this.#limit);
-    const warnings = silenceWarnings(preview, { duration: to - from, id: draft.id }, settings);
+    const ids = [draft.id, store.nextOccurrence(store.silencesById.get(draft.id ?? ""))?.id];
+    const warnings = silenceWarnings(preview, { duration: to - from, ids }, settings);
     const cautions = warnings.map(({ level, text, silenceId }) =>
       h(
         "p.caution",

@@ -48,7 +48,11 @@ export class RecentNames {
         "li",
         { key: recent.name },
         severitySign(recent.severity, recent.severity.name),
-        h("a", { href: historyLink(recent.name, matchers), target: "_blank" }, h("bdi", recentTitle(recent))),
+        h(
+          "a.link",
+          { href: historyLink(recent.name, matchers), target: "_blank" },
+          h("bdi", recentTitle(recent)),
+        ),
       ),
     );
     return (

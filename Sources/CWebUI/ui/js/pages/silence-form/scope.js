@@ -49,8 +49,9 @@ export class ScopeFields {
     const { matchers, refused, hasUnreadableRow } = this.#draft;
     const matches = muteTest(matchers);
     const matched = store.alerts.filter(({ labels }) => matches(labels));
-    const isReadable = refused.length === 0 && !hasUnreadableRow;
-    const reach = matchers.length > 0 && isReadable && describeReach(matchers, matched);
+    // Each matcher is incomplete while it is typed, and without any sentence its row would jump.
+    const sentence = hasUnreadableRow ? "One matcher is incomplete." : describeReach(matchers, matched);
+    const reach = matchers.length > 0 && refused.length === 0 && sentence;
     // A row that is being typed has no value yet, which needs no explanation.
     const unbounded = this.#detail !== "rows" && explainUnbounded(matchers);
     return [
