@@ -53,6 +53,9 @@ ARGS ?=
 
 EXAMPLE_FLAGS = --config.file=examples/alertmanager.yml --storage.path=data/ --web.listen-address=$(LISTEN) \
     $(if $(findstring --web.cors.origin,$(ARGS)),,--web.cors.origin=) $(ARGS)
+# A listen address without a host, or with an unspecified one, is none that a browser can open.
+BROWSER_ADDRESS = $(patsubst :%,localhost:%,$(patsubst 0.0.0.0:%,:%,$(patsubst [::]:%,:%,$(LISTEN))))
+WELCOME = printf '\nOpen http://%s/ in a browser.\nThe tutorial is %s\n\n' '$(BROWSER_ADDRESS)' docs/guides/getting-started.md
 
 # The scenarios test the release build, unless AMSERVER and AMTOOL name other programs.
 PROGRAMS := $(if $(and $(AMSERVER),$(AMTOOL)),,programs)
@@ -90,11 +93,13 @@ run:
 	@[ -x $(SERVER) ] || echo "The first build can take half an hour on two cores."
 	@$(MAKE) --no-print-directory $(SERVER)
 	@mkdir -p data
+	@$(WELCOME)
 	$(SERVER) $(EXAMPLE_FLAGS)
 
 dev: setup
 	scripts/swift.sh debug build --product amserver
 	@mkdir -p data
+	@$(WELCOME)
 	.build-debug/debug/amserver $(EXAMPLE_FLAGS)
 
 # Always run: swift build knows what has changed.

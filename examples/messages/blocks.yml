@@ -29,6 +29,6 @@ receivers:
               - type: mrkdwn
                 verbatim: true
                 text: |-
-                  {{ if ne .CommonLabels.alertname "ManualPage" -}}
+                  {{ if not (and .CommonLabels.__amserver_page__ (eq .CommonLabels.alertname "ManualPage")) -}}
                   {{ with .CommonLabels.Remove .GroupLabels.Names }}{{ .String | slackEscape | printf "%.2000s" }} · {{ end -}}
                   {{ end }}<{{ template "__alertmanagerURL" . }}|Details>
