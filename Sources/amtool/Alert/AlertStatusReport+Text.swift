@@ -69,7 +69,8 @@ extension OutputFormats {
     private func details(of status: AlertStatusReport.GroupStatus, for alert: APIAlert?) -> [String] {
         var out: [String] = []
         if !status.mutedBy.isEmpty {
-            out.append(paint("muted by \(status.mutedBy.joined(separator: ", "))", .yellow))
+            let cause = status.isOutsideIntervals ? "outside" : "muted by"
+            out.append(paint("\(cause) \(status.mutedBy.joined(separator: ", "))", .yellow))
         }
         guard let group = status.group, let alert else { return out }
         if !group.onCall.isEmpty { out.append("on call now: \(Self.plain(group.onCall))") }

@@ -12,6 +12,8 @@ struct AlertStatusReport {
         var labels: LabelSet
         /// Names of the time intervals that mute the group now.
         var mutedBy: [String]
+        /// Whether `mutedBy` has the route's active intervals, none of which applies.
+        var isOutsideIntervals: Bool
         /// Nil if the server has no such group, or does not report groups.
         var group: APIExplanation.Group?
     }
@@ -85,9 +87,10 @@ struct AlertStatusFinder {
     /// server.
     private func groupStatuses(of labels: LabelSet) -> [AlertStatusReport.GroupStatus] {
         router.match(labels).map(\.route).map { route in
-            AlertStatusReport.GroupStatus(
+            let mutedBy = settings.intervals(muting: route, at: now)
+            return AlertStatusReport.GroupStatus(
                 route: route, receiver: route.receiver, labels: route.groupBy.groupLabels(of: labels),
-                mutedBy: settings.intervals(muting: route, at: now), group: nil)
+                mutedBy: mutedBy, isOutsideIntervals: isOutside(mutedBy, on: route), group: nil)
         }
     }
 
@@ -101,10 +104,18 @@ struct AlertStatusFinder {
             let at = routes.firstIndex { route in
                 route.receiver.sameBytes(as: group.receiver) && route.groupBy.groupLabels(of: labels) == set
             }
+            let route = at.map { routes.remove(at: $0) }
             return AlertStatusReport.GroupStatus(
-                route: at.map { routes.remove(at: $0) }, receiver: group.receiver, labels: set,
-                mutedBy: group.mutedBy, group: group)
+                route: route, receiver: group.receiver, labels: set, mutedBy: group.mutedBy,
+                isOutsideIntervals: route.map { isOutside(group.mutedBy, on: $0) } ?? false, group: group)
         }
+    }
+
+    /// Whether the intervals that mute a route do so because they are its active intervals.
+    private func isOutside(_ mutedBy: [String], on route: Route) -> Bool {
+        guard !mutedBy.isEmpty, mutedBy == route.activeTimeIntervals else { return false }
+        // Ask this machine's clock only if they are all mute intervals too, because the server's may differ.
+        return !mutedBy.allSatisfy(route.muteTimeIntervals.contains) || settings.isOutside(mutedBy, at: now)
     }
 }
 
