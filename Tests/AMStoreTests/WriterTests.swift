@@ -97,6 +97,25 @@ import Testing
 
     @Test func `a caller waits only at the limit`() throws {
         let directory = TestDirectory()
+        let reported = Reported(isBlocked: true)
+        var options = JournalOptions()
+        options.waitingChanges = 10
+        let writer = try JournalWriter(directory.open(options)) { reported.note($0, $1) }
+        writer.submit([.alive(.epoch)], number: 1)
+        reported.settle(1)
+        // Each batch counts as two changes. The deadline has passed, so a caller that must wait gives up.
+        let taken = (2...7 as ClosedRange<UInt64>).filter {
+            writer.submit([.alive(.epoch)], number: $0, until: SystemClock.steady())
+        }
+        let waiting = writer.stats.waiting
+        reported.unblock()
+        writer.stop()
+        #expect(taken == [2, 3, 4, 5, 6] && waiting == 10)
+        #expect(reported.durable == 6 && reported.refused == [])
+    }
+
+    @Test func `callers at the limit continue, also with a batch that exceeds it`() throws {
+        let directory = TestDirectory()
         let reported = Reported()
         var options = JournalOptions()
         options.waitingChanges = 10
