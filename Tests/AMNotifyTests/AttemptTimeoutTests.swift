@@ -9,7 +9,7 @@ import Testing
 /// The key `timeout`, with services that never respond.
 @Suite struct AttemptTimeoutTests {
     /// Returns how the attempt ended, and how long it took in milliseconds.
-    /// - Parameter answers: The responses before the service hangs; each takes two seconds.
+    /// - Parameter responses: The response bodies before the service hangs; each takes two seconds.
     private static func attempt(
         _ entry: SampleEntry, responses: [String] = []
     ) async throws -> (result: DeliveryOutcome.Result, took: Int) {

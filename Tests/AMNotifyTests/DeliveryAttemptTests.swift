@@ -33,7 +33,7 @@ import Testing
 
     /// How attempts end. The result is `delivered`, `retry` or `failed`; then the pause, if the service asks
     /// for one.
-    /// - Parameter answers: The responses by URL. A nil response means that the connection fails.
+    /// - Parameter responses: The responses by URL. A nil response means that the connection fails.
     private static func ending(
         _ addresses: [String], _ responses: [String: IncomingResponse?]
     ) async -> String {

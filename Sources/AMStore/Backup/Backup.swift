@@ -70,7 +70,7 @@ package struct Backup {
     }
 
     /// Writes the backup as a compressed tar archive.
-    /// - Parameter places: Candidate directories for the temporary copy. The first writable one with enough
+    /// - Parameter parents: Candidate directories for the temporary copy. The first writable one with enough
     ///   space is used.
     package func write(toArchive descriptor: CInt, using parents: [String]) throws(FileFailure) -> Report {
         var files: [(name: String, file: BackupFile)] = []
