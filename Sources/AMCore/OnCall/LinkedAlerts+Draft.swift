@@ -62,21 +62,8 @@ extension LinkedAlerts {
         return parts.map(\.draft)
     }
 
-    /// Matchers for the labels that all alerts have in common, and a regular expression for `alertname` if
-    /// that differs.
     private var matchers: [SilenceDraft.DraftMatcher] {
-        var matchers = LabelSet(commonTo: labelSets).labels.map {
-            SilenceDraft.DraftMatcher(name: $0.name, value: $0.value, op: .equal)
-        }
-        var listed = Set<ByteKey>()
-        let alertNames = labelSets.map { $0["alertname"] ?? "" }.filter {
-            listed.insert(ByteKey($0)).inserted
-        }
-        if alertNames.count > 1, !matchers.isEmpty || !alertNames.contains("") {
-            let pattern = alertNames.sorted().map(Regexp.quoteMeta).joined(separator: "|")
-            matchers.append(.init(name: "alertname", value: pattern, op: .regexp))
-        }
-        return matchers
+        SharedSelector(labelSets).matchers.map { .init(name: $0.name, value: $0.value, op: $0.op) }
     }
 }
 

@@ -5,13 +5,17 @@ extension Matcher: CustomStringConvertible {
     /// newline, double quote). If the name contains a reserved character, both are quoted like Go string
     /// literals.
     /// Source: pkg/labels/matcher.go Matcher.String.
-    package var description: String {
+    package var description: String { Self.text(name: name, op: op, value: value) }
+
+    /// The printed form of a matcher, without compiling its regular expression, which could fail for its size.
+    package static func text(name: String, op: MatchOperator, value: String) -> String {
         var out: [UInt8] = []
-        appendText(to: &out)
+        appendText(name: name, op: op, value: value, to: &out)
         return String(decoding: out, as: UTF8.self)
     }
 
-    fileprivate func appendText(to out: inout [UInt8]) {
+    fileprivate static func appendText(name: String, op: MatchOperator, value: String, to out: inout [UInt8])
+    {
         if name.unicodeScalars.contains(where: MatcherLexer.isReserved) {
             out += (Quote.quote(name) + op.text + Quote.quote(value)).utf8
             return
@@ -40,7 +44,7 @@ extension Sequence<Matcher> {
         out.append(UInt8(ascii: "{"))
         for matcher in self {
             if out.count > 1 { out.append(UInt8(ascii: ",")) }
-            matcher.appendText(to: &out)
+            Matcher.appendText(name: matcher.name, op: matcher.op, value: matcher.value, to: &out)
         }
         out.append(UInt8(ascii: "}"))
         return String(decoding: out, as: UTF8.self)

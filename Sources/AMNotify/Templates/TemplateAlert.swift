@@ -21,7 +21,7 @@ package final class TemplateAlert: TemplateObject {
         methods: [
             TemplateMethod("SilenceURL") { receiver, _, _ in
                 guard case .object(let alert as TemplateAlert) = receiver else { return .text("") }
-                return .text(alert.labels.silenceURL(below: alert.externalURL))
+                return .text(SilenceLink.url(for: [alert.labels], below: alert.externalURL))
             },
             TemplateMethod("Unconfirmed") { receiver, _, _ in
                 guard case .object(let alert as TemplateAlert) = receiver,

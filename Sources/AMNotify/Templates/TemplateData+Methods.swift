@@ -56,21 +56,9 @@ extension TemplateData.Subject {
         return latest.flatMap(AlertAge(at: now, reason: reason, groupingDelay: groupingDelay).text) ?? ""
     }
 
-    /// The URL of the form for a new silence, with the labels that the firing alerts share.
+    /// The link to silence the firing alerts, or all if none fires.
     fileprivate var silenceURL: String {
         let firing = alerts.filter { !$0.isResolved }
-        return CommonLabels.labels(of: firing.isEmpty ? alerts : firing).silenceURL(below: externalURL)
-    }
-}
-
-extension LabelSet {
-    /// Returns the URL of the form for a new silence on these labels.
-    func silenceURL(below externalURL: String) -> String {
-        let matchers = labels.compactMap {
-            try? Matcher(name: $0.name, op: .equal, value: $0.value)
-        }
-        // Not every parser decodes `+` in a URL fragment as a space.
-        let filter = URLEscape.queryComponent(matchers.listText).map { $0 == "+" ? "%20" : String($0) }
-        return "\(externalURL)/#/silences/new?filter=\(filter.joined())"
+        return SilenceLink.url(for: (firing.isEmpty ? alerts : firing).map(\.labels), below: externalURL)
     }
 }
