@@ -68,6 +68,24 @@ struct OnCallCommandTests {
         #expect(!other.requests.contains { $0.hasPrefix("POST") })
     }
 
+    @Test(arguments: [
+        ("America/Los_Angeles", ["--repeat=mon"], true), ("Europe/London", ["--repeat=mon, tue"], true),
+        ("America/Los_Angeles", ["--repeat=mon UTC"], false), ("America/Los_Angeles", [], false),
+        ("Europe/London", ["--repeat=daily Europe/London"], false), ("Etc/UTC", ["--repeat=mon"], false),
+        ("Atlantic/Reykjavik", ["--repeat=mon"], false),
+    ])
+    func `days without a time zone get a warning where local time is not UTC`(
+        local: String, flags: [String], warns: Bool
+    ) async throws {
+        let zones = ZoneDatabase(local: try SystemZones.database.zone(named: local)) { _ in nil }
+        let machine = FakeMachine(zones: zones) { method, _, _ in
+            (200, method == "POST" ? #"{"silenceID":"7"}"# : "[]")
+        }
+        let result = await machine.run(["silence", "add", "A", "-c", "c"] + flags)
+        #expect(result.out == "7\n")
+        #expect(warns ? result.errors.contains("in UTC, not in your local time") : result.errors.isEmpty)
+    }
+
     /// A server that lets the user silence only alerts with `team=~"db|web"`.
     private static func confined(teams: [String]) -> FakeMachine {
         let alerts = teams.map { #"{"labels":{"alertname":"A","team":"\#($0)"}}"# }.joined(separator: ",")

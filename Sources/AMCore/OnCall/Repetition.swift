@@ -46,6 +46,9 @@ package struct Repetition {
         return ([list] + words.dropFirst().map { String($0) }).joined(separator: " ")
     }
 
+    /// Whether a time zone follows the days. Without one, they count in UTC.
+    package static func namesZone(_ text: String) -> Bool { words(of: text).count > 1 }
+
     /// Splits at spaces, except those around commas.
     private static func words(of text: String) -> [Substring] {
         text.split(separator: ",", omittingEmptySubsequences: false)

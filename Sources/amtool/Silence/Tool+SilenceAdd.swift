@@ -27,7 +27,8 @@ extension ToolCommand {
                 .string(
                     "repeat", \.repetition,
                     help:
-                        "Return on these days at the same local times: daily, mon-fri, 'tue,thu Europe/Berlin'."
+                        "Return on these days at the same times, in UTC unless a time zone follows: "
+                        + "daily, mon-fri, 'tue,thu Europe/Berlin'."
                 ),
             ],
             arguments: [matchers],
@@ -60,6 +61,21 @@ extension Tool {
         if !own.isEmpty { try await requireOnCall(client) }
         let id = try await ask { () async throws(ClientError) in try await client.post(silence) }
         if let text = SilenceContradiction.warning(about: matchers) { warn("Warning: " + text) }
+        if repeatsInUnexpectedZone(from: start.moment) {
+            warn(
+                "Warning: --repeat counts days and times in UTC, not in your local time. "
+                    + "To use a time zone, name it: --repeat='\(options.repetition) Europe/Berlin'.")
+        }
         write(id + "\n")
+    }
+
+    /// Whether `--repeat` falls back to UTC although local time differs from it. London's does only in summer,
+    /// when the series would shift by an hour, so each month of the next year counts.
+    private func repeatsInUnexpectedZone(from start: Timestamp) -> Bool {
+        if options.repetition.isEmpty || Repetition.namesZone(options.repetition) { return false }
+        let local: Zone = system.zones().local
+        return (0..<12).contains { (month: Int64) in
+            local.offset(at: start + .seconds(month * 30 * 86_400)) != 0
+        }
     }
 }
