@@ -27,7 +27,7 @@ package struct ServerTLSSettings: Sendable, Hashable {
     package var clientCAFile = ""
     /// `client_auth_type` as written in the file. `policy` parses it.
     package var clientAuthType = ""
-    /// Go's names of the suites for TLS 1.2 and below. If empty, the TLS library chooses.
+    /// Go's names of the suites for TLS 1.2 and below. If empty, all known suites are allowed.
     package var cipherSuites: [String] = []
     /// `X25519`, `CurveP256`, `CurveP384` or `CurveP521`. If empty, the TLS library chooses.
     package var curves: [String] = []

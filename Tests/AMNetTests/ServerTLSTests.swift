@@ -349,7 +349,8 @@ import Testing
             ),
             (
                 changed { $0.key = authority.bytes("other.key") },
-                "\(pair)private key does not match public key"
+                "\(pair)private key does not match public key, or the certificate's keyUsage lacks "
+                    + "digitalSignature"
             ),
             (changed { $0.minVersion = "TLS9" }, "unknown TLS version: TLS9"),
             (changed { $0.cipherSuites = ["ROT13"] }, "unknown cipher: ROT13"),

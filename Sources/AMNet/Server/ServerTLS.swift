@@ -29,7 +29,7 @@ package struct ServerTLS: Sendable, Equatable {
     package var minVersion = ""
     /// The maximum version. Empty means `TLS13`.
     package var maxVersion = ""
-    /// Cipher suites up to TLS 1.2 by Go's names, or empty for the library's defaults.
+    /// Cipher suites up to TLS 1.2 by Go's names, or empty for all that Alertmanager accepts.
     package var cipherSuites: [String] = []
     /// Curves by Go's names, in order of preference, or empty for the library's defaults.
     package var curves: [String] = []

@@ -31,22 +31,22 @@ struct ServerTLSContext {
         tls.shutdownTimeout = .milliseconds(500)
         tls.minimumTLSVersion = try Self.version(settings.minVersion, otherwise: .tlsv12)
         tls.maximumTLSVersion = try Self.version(settings.maxVersion, otherwise: .tlsv13)
+        // The library's default has RSA key exchange, which lacks forward secrecy.
+        tls.cipherSuiteValues = Self.configurable(Self.suiteNumbers.values.sorted())
         if !settings.cipherSuites.isEmpty {
-            let suites = try settings.cipherSuites.map(Self.suite)
-            tls.cipherSuiteValues = suites.filter { $0.rawValue >> 8 != 0x13 }
-            // The suites of TLS 1.3 cannot be configured, so they were filtered out above. If no suite is
-            // left, the operator listed only TLS 1.3 suites. Then allow only TLS 1.3.
-            if tls.cipherSuites.isEmpty {
-                tls.cipherSuites = defaultCipherSuites
-                tls.minimumTLSVersion = .tlsv13
-            }
+            let listed: [NIOTLSCipher] = Self.configurable(try settings.cipherSuites.map(Self.suiteNumber))
+            // If the operator listed only TLS 1.3 suites, allow only TLS 1.3.
+            if listed.isEmpty { tls.minimumTLSVersion = .tlsv13 } else { tls.cipherSuiteValues = listed }
         }
         if !settings.curves.isEmpty { tls.curves = try settings.curves.map(Self.curve) }
         try Self.setClientAuth(of: &tls, settings)
         do {
             context = try NIOSSLContext(configuration: tls)
         } catch {
-            throw PEMPair.unusable("tls: private key does not match public key")
+            // BoringSSL also rejects an EC certificate that may not sign.
+            throw PEMPair.unusable(
+                "tls: private key does not match public key, or the certificate's keyUsage lacks "
+                    + "digitalSignature")
         }
         allowedSANs = settings.allowedSANs
         requiresCertificate =
@@ -111,21 +111,27 @@ struct ServerTLSContext {
         }
     }
 
-    /// Source: Go crypto/tls `CipherSuites`, the names that Alertmanager accepts.
-    private static func suite(_ name: String) throws(HTTPServerError) -> NIOTLSCipher {
-        let numbers: [String: UInt16] = [
-            "TLS_AES_128_GCM_SHA256": 0x1301, "TLS_AES_256_GCM_SHA384": 0x1302,
-            "TLS_CHACHA20_POLY1305_SHA256": 0x1303, "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA": 0xC009,
-            "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA": 0xC00A, "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA": 0xC013,
-            "TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA": 0xC014, "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256": 0xC02B,
-            "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384": 0xC02C,
-            "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256": 0xC02F,
-            "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384": 0xC030,
-            "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256": 0xCCA8,
-            "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256": 0xCCA9,
-        ]
-        guard let number = numbers[name] else { throw HTTPServerError(.tls, "unknown cipher: \(name)") }
-        return NIOTLSCipher(rawValue: number)
+    /// Source: Go crypto/tls `CipherSuites`, the names that Alertmanager accepts. They are also its default.
+    private static let suiteNumbers: [String: UInt16] = [
+        "TLS_AES_128_GCM_SHA256": 0x1301, "TLS_AES_256_GCM_SHA384": 0x1302,
+        "TLS_CHACHA20_POLY1305_SHA256": 0x1303, "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA": 0xC009,
+        "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA": 0xC00A, "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA": 0xC013,
+        "TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA": 0xC014, "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256": 0xC02B,
+        "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384": 0xC02C,
+        "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256": 0xC02F,
+        "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384": 0xC030,
+        "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256": 0xCCA8,
+        "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256": 0xCCA9,
+    ]
+
+    private static func suiteNumber(_ name: String) throws(HTTPServerError) -> UInt16 {
+        guard let number = suiteNumbers[name] else { throw HTTPServerError(.tls, "unknown cipher: \(name)") }
+        return number
+    }
+
+    /// The suites without those of TLS 1.3, which cannot be configured.
+    private static func configurable(_ numbers: [UInt16]) -> [NIOTLSCipher] {
+        numbers.filter { $0 >> 8 != 0x13 }.map { NIOTLSCipher(rawValue: $0) }
     }
 
     private static func curve(_ name: String) throws(HTTPServerError) -> NIOTLSCurve {
