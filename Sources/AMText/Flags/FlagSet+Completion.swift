@@ -35,8 +35,9 @@ extension FlagSet {
     /// A script that makes zsh ask the program for completions.
     func zshScript() -> String {
         let name = program.name
+        // compinit reads only the first line of an installed file. zsh then runs the whole file as the
+        // function for the first Tab, so the file must also complete.
         return """
-
             #compdef \(name)
 
             _\(name)() {
@@ -47,7 +48,11 @@ extension FlagSet {
                     _files
                 fi
             }
-            compdef _\(name) \(name)
+            if [[ ${funcstack[1]} == _\(name) ]]; then
+                _\(name) "$@"
+            else
+                compdef _\(name) \(name)
+            fi
 
             """
     }
