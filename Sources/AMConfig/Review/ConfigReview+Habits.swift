@@ -2,8 +2,8 @@ internal import AMModel
 internal import AMText
 
 extension ConfigReview {
-    /// Finds keys and matchers that later versions may reject.
-    mutating func reviewDeprecated(_ warnings: [LogLine]) {
+    /// Finds keys that later versions may reject.
+    mutating func reviewDeprecated() {
         let document = written.document
         if !document.muteTimeIntervals.isEmpty {
             add(
@@ -15,11 +15,6 @@ extension ConfigReview {
             add(
                 .note, "deprecated", at: path, "match and match_re are deprecated",
                 suggestion: "Write matchers.")
-        }
-        let inputs = warnings.map { Self.text($0, "input") }
-        let paths = written.locations.paths(ofTexts: Set(inputs.compactMap { $0 }))
-        for (line, input) in zip(warnings, inputs) {
-            if let input { reviewParserWarning(line, of: input, at: paths[input] ?? ConfigPath()) }
         }
     }
 
@@ -37,23 +32,6 @@ extension ConfigReview {
         for (index, rule) in document.inhibitRules.enumerated() where isOld(rule.source) || isOld(rule.target)
         {
             return ConfigPath().key("inhibit_rules").index(index)
-        }
-        return nil
-    }
-
-    /// Reports a matcher that the UTF-8 parser rejects, or reads differently from the classic parser.
-    private mutating func reviewParserWarning(_ line: LogLine, of input: String, at path: ConfigPath) {
-        let better = Self.text(line, "suggestion").map { "Write it as \($0)" } ?? "Quote the value."
-        add(
-            .warning, "matcher-read-the-old-way", at: path,
-            "\(Quote.quote(input)) is read by the rules of older versions; later versions may refuse it or "
-                + "read it in another way",
-            suggestion: better)
-    }
-
-    private static func text(_ line: LogLine, _ key: String) -> String? {
-        for field in line.fields where field.key == key {
-            if case .text(let text) = field.value { return text }
         }
         return nil
     }

@@ -35,7 +35,6 @@ extension ConfigReview {
         }
         var before = TerminalRoutes()
         for sibling in siblings {
-            reviewMatchers(sibling.own, at: sibling.path)
             let isReached = reviewReach(sibling, behind: before)
             if isReached {
                 reviewRoute(sibling.route, at: sibling.path, above: sibling.all.clauses)
@@ -44,21 +43,6 @@ extension ConfigReview {
         }
         reviewContinuation(siblings, below: route)
         reviewRepetition(siblings)
-    }
-
-    /// Finds `=` and `!=` matchers whose value looks like a regular expression.
-    private mutating func reviewMatchers(_ clauses: [Clause], at path: ConfigPath) {
-        for clause in clauses where clause.matcher.op == .equal || clause.matcher.op == .notEqual {
-            let matcher = clause.matcher
-            let signs = [".*", ".+", "|"].filter { matcher.value.contains($0) }
-            guard let sign = signs.first else { continue }
-            let other = matcher.op == .equal ? "=~" : "!~"
-            add(
-                .warning, "matcher-looks-like-regexp", at: path,
-                "\(matcher) compares the whole text, and \(sign) in it stands for itself",
-                suggestion: "Write \(matcher.name)\(other)\(Quote.quote(matcher.value)) if it is meant as a "
-                    + "regular expression.")
-        }
     }
 
     /// Whether alerts can reach a route.

@@ -25,6 +25,7 @@ extension Configuration {
     /// Those about `--config.dir` as a whole come first, and the others follow in the order of the file.
     package func review(_ options: ReviewOptions, files: FileAccess) -> [ReviewFinding] {
         var review = ConfigReview(written: written, settings: settings, options: options)
+        review.reviewMatchers(warnings)
         review.reviewRoutes()
         review.reviewTimes()
         review.reviewUse()
@@ -40,7 +41,7 @@ extension Configuration {
         review.reviewTexts(written.locations.document)
         review.reviewSilentReceivers()
         review.reviewEntries()
-        review.reviewDeprecated(warnings)
+        review.reviewDeprecated()
         if options.looksForFiles { review.reviewFiles(files, globs: templates) }
         review.reviewProblems()
         return written.directoryProblems + located(review.findings)
