@@ -44,7 +44,8 @@ struct BackupCommand {
         ]
         command.arguments = [
             .one(
-                "folder", \.target, isRequired: false, help: "The directory to create, which must not exist.")
+                "directory", \.target, isRequired: false,
+                help: "The directory to create, which must not exist.")
         ]
         return FlagSet(command, version: Version.text, initial: Options())
     }

@@ -27,7 +27,7 @@ struct ExportStateCommand {
             .string("storage.path", \.storagePath, default: "data/", help: "The directory with the journal.")
         ]
         command.arguments = [
-            .one("folder", \.target, isRequired: true, help: "The output directory, which must exist.")
+            .one("directory", \.target, isRequired: true, help: "The output directory, which must exist.")
         ]
         return FlagSet(command, version: Version.text, initial: Options())
     }

@@ -153,7 +153,7 @@ extension ServerOptions {
                     template. Without this flag, the server logs a warning.
                     """ + FlagHelp.own),
             .string(
-                "storage.path", \.storagePath, default: "data/", help: "The folder that holds all state."),
+                "storage.path", \.storagePath, default: "data/", help: "The directory that holds all state."),
             duration(
                 "data.retention", \.retention, "120h",
                 "How long ended silences and old entries of the notification log are kept."),
