@@ -7,7 +7,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from kube_prometheus import KubeDeployment
+from kube_prometheus import KubeDeployment, kube_alerts
+from link_page import link_of
 from screens import visit_screens
 from steps import shows, visit
 
@@ -58,6 +59,16 @@ def test_all_text_can_be_read_in_a_wide_font(page: Page, kube: KubeDeployment, h
             resize(page, width, height)
             faults += [f"{name} at {width}: {fault}" for fault in page.evaluate("textFaults()")[:3]]
     assert not faults, "\n".join(faults)
+
+
+def test_the_page_of_a_link_can_be_read(page: Page) -> None:
+    page.add_init_script(WIDE_FONT.replace("--sans", "font-family").replace(":root", "html body"))
+    with link_of([one for one in kube_alerts() if one["labels"].get("job") == "node-exporter"]) as link:
+        page.goto(link)
+        shows(page, "body", "NodeFilesystemAlmostOutOfSpace")
+        for size in TOUCH_SCREENS + OTHER_SCREENS:
+            resize(page, *size)
+            assert page.evaluate("textFaults()") == [], size
 
 
 def test_the_check_finds_each_kind_of_fault(page: Page, kube: KubeDeployment) -> None:
