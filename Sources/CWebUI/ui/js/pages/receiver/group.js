@@ -37,7 +37,7 @@ import { conditionText } from "../alerts/row.js";
 const MOST_ENTRIES = 4;
 const MAX_COMMENTS = 5;
 /** A longer label value loses its middle. Cloud IDs are shorter, and may differ only there. */
-const MAX_VALUE_LENGTH = 300;
+const MAX_SENT_VALUE_LENGTH = 300;
 
 /**
  * @param {import("../../model/sent.js").SentGroup} group
@@ -130,7 +130,7 @@ function sentEntry(alert, line, { title, notOnLines, hasEnding }) {
 function withShortValues(line) {
   const labels = line.labels.map((label) => ({
     ...label,
-    value: shortenMiddle(label.value, MAX_VALUE_LENGTH),
+    value: shortenMiddle(label.value, MAX_SENT_VALUE_LENGTH),
   }));
   return { ...line, labels };
 }
