@@ -48,6 +48,12 @@ package struct ClientLimits: Sendable {
     package var idleConnections = 256
     /// How long an idle connection stays open.
     package var idleSeconds = 300
+    /// How many idle connections of one `ConnectionDestination` stay open that long. The most recently used
+    /// ones are kept.
+    package var idlePerDestination: Int = 8
+    /// How long its other idle connections stay open. They may fill a proxy or a server that limits its
+    /// clients, while requests that have already dialed wait to be accepted.
+    package var surplusIdleTime: GoDuration = .seconds(2)
     /// The shortest time between two replacements of an origin's connections; see `ConnectionGenerations`.
     /// Without it, the handshakes of retries could keep an overloaded receiver from recovering.
     package var generationInterval: GoDuration = .seconds(60)

@@ -100,7 +100,13 @@ import Testing
                     "\(Int(client.maxGateWait.inSeconds)) s",
                 ]
             ),
-            ("an idle HTTP connection", ["\(client.idleSeconds / 60) minutes"]),
+            (
+                "an idle HTTP connection",
+                [
+                    "\(client.idleSeconds / 60) minutes", "the \(client.idlePerDestination) most",
+                    "\(Int(client.surplusIdleTime.inSeconds)) s",
+                ]
+            ),
             ("response headers", ["\(client.headerBytes >> 10) KiB"]),
             ("an attempt", ["\(engine.minFlushTimeout.nanoseconds / 1_000_000_000) s"]),
             ("pause between attempts", ["0.5 s", "\(engine.maxRetryDelay.nanoseconds / 1_000_000_000) s"]),

@@ -117,6 +117,25 @@ import Testing
         #expect(try await send(on: 1).value == "200")
     }
 
+    @Test func `earlier generations count among the eight idle connections, and the oldest go first`()
+        async throws
+    {
+        limits.generationInterval = .zero
+        try serve(responses: Array(repeating: 1, count: 9) + [100])
+        for connection in 0..<9 {
+            #expect(try await send(on: connection).value == "200")
+            await cancel(try await send(on: connection))
+            clock.advance(milliseconds: 10_000)
+            await client.catchUp()
+        }
+        try await pollWhile { proxy?.openConnections != 8 }
+        #expect(try await send(on: 9).value == "200")
+        clock.advance(milliseconds: 2_000)
+        await client.catchUp()
+        try await pollWhile { proxy?.openConnections != 8 }
+        #expect(try await send(on: 9).value == "200")
+    }
+
     @Test func `other requests and origins keep their connections`() async throws {
         try serve(responses: [1, 100, 100])
         #expect(try await send(on: 0).value == "200")

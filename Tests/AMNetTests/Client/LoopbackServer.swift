@@ -139,8 +139,10 @@ final class LoopbackServer: Sendable {
             }
             Self.thread { [self] in
                 serve(fd, number)
-                _ = state.withLock { $0.open.remove(fd) }
-                close(fd)
+                state.withLock {
+                    $0.open.remove(fd)
+                    _ = close(fd)
+                }
             }
         }
         close(listener)

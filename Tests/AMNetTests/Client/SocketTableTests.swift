@@ -10,6 +10,7 @@ import Testing
 @Suite(.exclusive) final class SocketTableTests {
     private let table = SocketTable(wakeEvent: -1, limits: ClientLimits()) { SystemClock.steady() }
     private let tally = DialTally()
+    private let destination = ConnectionDestination(origin: "http://far.test", connectionKey: 0)
     private var pair: [Int32] = [-1, -1]
     private var opened: [Int32] = []
 
@@ -78,7 +79,7 @@ import Testing
     ) throws {
         let connection = try connect()
         if hasWaited { try readResponseEarly(on: connection) }
-        table.watchWhileIdle(connection.client, isHTTP1: isHTTP1)
+        table.watchWhileIdle(connection.client, to: destination, isHTTP1: isHTTP1)
         try receiveByte(on: connection)
         table.wait(milliseconds: 0, wakeEvent: -1) { _, _ in Issue.record("libcurl waits for nothing.") }
         #expect(isUsable(connection.client) == !isHTTP1)
@@ -86,14 +87,14 @@ import Testing
 
     @Test func `the event of a response that was read already does not end its connection`() throws {
         let connection = try connect()
-        table.watchWhileIdle(connection.client, isHTTP1: true)
+        table.watchWhileIdle(connection.client, to: destination, isHTTP1: true)
         try readResponseEarly(on: connection)
         #expect(isUsable(connection.client))
     }
 
     @Test func `a connection that gets the number of a closed socket is left alone`() throws {
         let connection = try connect()
-        table.watchWhileIdle(connection.client, isHTTP1: true)
+        table.watchWhileIdle(connection.client, to: destination, isHTTP1: true)
         try receiveByte(on: (pair[0], pair[1]))
         try readResponseEarly(on: connection) { #expect(throws: Never.self) { try reuse(connection.client) } }
         #expect(isUsable(connection.client))

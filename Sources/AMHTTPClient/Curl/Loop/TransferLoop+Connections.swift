@@ -5,14 +5,16 @@ import Glibc
 /// Decides what happens to a connection after a request on it has ended.
 extension TransferLoop {
     /// Removes a transfer from libcurl and checks its connection.
-    func detachTransfer(_ transfer: Transfer, from origin: String) {
+    func detachTransfer(_ transfer: Transfer, from destination: ConnectionDestination) {
         countDial(of: transfer)
         let isHTTP1: Bool = usedHTTP1(transfer)
         if transfer.awaitsSilentConnection, let generation = transfer.generation {
-            generations.retire(generation, of: origin, at: clock())
+            generations.retire(generation, of: destination.origin, at: clock())
         }
         curl_multi_remove_handle(multi, transfer.easy)
-        for socket in transfer.dial?.sockets ?? [] { sockets.watchWhileIdle(socket, isHTTP1: isHTTP1) }
+        for socket in transfer.dial?.sockets ?? [] {
+            sockets.watchWhileIdle(socket, to: destination, isHTTP1: isHTTP1)
+        }
     }
 
     private func usedHTTP1(_ transfer: Transfer) -> Bool {

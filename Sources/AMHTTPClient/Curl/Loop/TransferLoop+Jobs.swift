@@ -173,7 +173,7 @@ extension TransferLoop {
     func endTransfer(of job: QueuedRequest) {
         defer { endHandshake(of: job) }
         guard let transfer = job.transfer else { return }
-        detachTransfer(transfer, from: job.parsedURL.origin)
+        detachTransfer(transfer, from: job.destination(with: transfer.profile))
         job.transfer = nil
         transfer.profile.running -= 1
         release(transfer)

@@ -8,7 +8,8 @@ import Glibc
 /// The socket of an idle connection stays in the epoll set, so that the next request on it costs no system
 /// call. If the server closes the connection meanwhile, or sends data on an HTTP/1.1 connection, the socket
 /// is shut down and removed from the set. So is one that stays idle for `ClientLimits.idleSeconds`, because
-/// libcurl checks the age of its connections only when a request starts.
+/// libcurl checks the age of its connections only when a request starts. An idle connection is *surplus*, and
+/// is shut down much sooner, if `ClientLimits.idlePerDestination` others of its destination became idle later.
 ///
 /// This works only for sockets that libcurl opens and closes through this table. Other sockets, such as those
 /// of its resolver, are removed as soon as libcurl stops waiting for them.
@@ -24,8 +25,10 @@ final class SocketTable {
         var dial: ClientDial?
         /// Whether it has carried an HTTP/1.x response.
         var isHTTP1 = false
-        /// When it is shut down, or nil if it is not idle.
-        var expiry: SteadyTime?
+        /// Nil until the transfer that opened it has ended.
+        var destination: ConnectionDestination?
+        /// Nil if it is in use, or has been shut down.
+        var idleSince: SteadyTime?
 
         /// The events that end the connection while it is idle. With HTTP/1.1, any data does, because
         /// libcurl 7.88 would read it as the next response. With HTTP/2, data such as a PING is left for
@@ -39,12 +42,16 @@ final class SocketTable {
     private var unacknowledgedLimit: Int32 = 30_000
     private var events = [epoll_event](repeating: epoll_event(), count: 256)
     private let idleTime: GoDuration
+    private let surplusIdleTime: GoDuration
+    private let idlePerDestination: Int
     private let clock: HTTPClient.Clock
-    /// When `shutDownExpired` must be called next. No socket expires earlier.
+    /// When `shutDownExpired` must be called next.
     private(set) var nextExpiry: SteadyTime?
 
     init(wakeEvent: Int32, limits: ClientLimits, clock: @escaping HTTPClient.Clock) {
         idleTime = .seconds(Int64(limits.idleSeconds))
+        surplusIdleTime = min(limits.surplusIdleTime, idleTime)
+        idlePerDestination = limits.idlePerDestination
         self.clock = clock
         epoll = epoll_create1(Int32(EPOLL_CLOEXEC))
         if epoll < 0 { SystemError.exit("cannot create an epoll set", errno) }
@@ -64,7 +71,7 @@ final class SocketTable {
         if what & CURL_POLL_OUT != 0, what != CURL_POLL_REMOVE { mask |= EPOLLOUT.rawValue }
         slots[Int(fd)].wanted = mask
         if mask != 0 {
-            slots[Int(fd)].expiry = nil
+            slots[Int(fd)].idleSince = nil
             register(mask, on: fd)
         } else if slots[Int(fd)].own == nil {
             register(0, on: fd)
@@ -103,7 +110,8 @@ final class SocketTable {
     ///
     /// The events that are registered by then may lack data: `handleIdle` may have run in between, or the
     /// response came so soon that libcurl never waited for it.
-    func watchWhileIdle(_ fd: Int32, isHTTP1: Bool) {
+    func watchWhileIdle(_ fd: Int32, to destination: ConnectionDestination, isHTTP1: Bool) {
+        slots[Int(fd)].destination = destination
         slots[Int(fd)].isHTTP1 = isHTTP1
         guard slots[Int(fd)].wanted == 0 else { return }
         register(slots[Int(fd)].idleEndings, on: fd)
@@ -111,27 +119,44 @@ final class SocketTable {
     }
 
     private func beginIdleTime(of fd: Int32) {
-        let expiry: SteadyTime = clock() + idleTime
-        slots[Int(fd)].expiry = expiry
-        if nextExpiry == nil { nextExpiry = expiry }
+        let now: SteadyTime = clock()
+        slots[Int(fd)].idleSince = now
+        // Whether this connection or an older one is surplus by then depends on the requests in between.
+        scheduleExpiry(at: now + surplusIdleTime)
     }
+
+    private func scheduleExpiry(at time: SteadyTime) { nextExpiry = min(nextExpiry ?? time, time) }
 
     /// Shuts down the connections that have been idle for too long.
     func shutDownExpired() {
         guard let due = nextExpiry else { return }
         let now: SteadyTime = clock()
         guard due <= now else { return }
-        for index in slots.indices {
-            guard let expiry = slots[index].expiry, expiry <= now else { continue }
-            slots[index].expiry = nil
-            register(0, on: Int32(index))
-            if slots[index].own?.isOpen == true { shutDown(Int32(index)) }
+        nextExpiry = nil
+        for (fd, expiry) in idleExpiries() {
+            if expiry <= now { shutDown(fd) } else { scheduleExpiry(at: expiry) }
         }
-        nextExpiry = slots.lazy.compactMap(\.expiry).min()
+    }
+
+    /// When each idle connection expires, if no other one becomes idle or busy.
+    private func idleExpiries() -> [(fd: Int32, expiry: SteadyTime)] {
+        let idle: [(index: Int, since: SteadyTime)] = slots.indices.compactMap { index in
+            slots[index].idleSince.map { (index, $0) }
+        }
+        var counts: [ConnectionDestination: Int] = [:]
+        return idle.sorted { $0.since > $1.since }.map { index, since in
+            guard let destination = slots[index].destination else { return (Int32(index), since + idleTime) }
+            let newer: Int = counts[destination] ?? 0
+            counts[destination] = newer + 1
+            return (Int32(index), since + (newer < idlePerDestination ? idleTime : surplusIdleTime))
+        }
     }
 
     /// Shuts down an idle connection. libcurl detects that before reusing it, and closes the socket.
     private func shutDown(_ fd: Int32) {
+        slots[Int(fd)].idleSince = nil
+        register(0, on: fd)
+        guard slots[Int(fd)].own?.isOpen == true else { return }
         _ = shutdown(fd, Int32(SHUT_RDWR))
         // Drain the socket: libcurl 7.88 considers a connection with unread bytes open, even if they are a
         // TLS close_notify or a 408 response.
@@ -150,7 +175,6 @@ final class SocketTable {
         // poll has the same event bits as epoll, and always reports errors and hang-ups.
         var state: pollfd = pollfd(fd: fd, events: Int16(endings), revents: 0)
         guard poll(&state, 1, 0) > 0 else { return register(endings, on: fd) }
-        register(0, on: fd)
         shutDown(fd)
     }
 

@@ -26,6 +26,10 @@ server {{ listen 127.0.0.1:{2} ssl; keepalive_timeout 200ms; location / {{ proxy
 server {{
     listen 127.0.0.1:{3} ssl; keepalive_timeout 200ms; http2 on; location / {{ proxy_pass http://webhook; }}
 }}
+server {{
+    listen 127.0.0.1:{4} ssl backlog=4096; http2 on; keepalive_requests 20; keepalive_timeout 1h;
+    location / {{ proxy_pass http://webhook; }}
+}}
 """
 
 
@@ -105,7 +109,9 @@ class Site(Machine):
         self.receiver_ports = {protocol: free_port() for protocol in PROTOCOLS}
         # On these, nginx soon closes idle connections.
         self.closing_ports = {protocol: free_port() for protocol in PROTOCOLS}
-        ports = [*self.receiver_ports.values(), *self.closing_ports.values()]
+        # On this one, it keeps idle connections, but ends each after 20 requests. HTTP/2 gets a GOAWAY.
+        self.rotating_port = free_port()
+        ports = [*self.receiver_ports.values(), *self.closing_ports.values(), self.rotating_port]
         settings = NGINX.format(*ports, backend=self.webhook.server_port, folder=self.folder)
         self.start_nginx(self.receiver_ports["HTTP/2"], settings)
         self.address = ""

@@ -1,6 +1,7 @@
 """No delivery depends on the connections, TLS sessions or addresses that libcurl caches."""
 
 import threading
+from collections import Counter
 from itertools import product
 from pathlib import Path
 
@@ -37,15 +38,50 @@ def expect_pages_at_first_attempt(site, sizes):
         assert copies == 1, f"{receiver} has got the page {copies} times"
 
 
-def wait_until_closed(ports):
+def open_connections(ports):
     def is_open(row):
         _, _, remote, state, *_ = row
         return state == "01" and int(remote.split(":")[1], 16) in ports
 
-    def are_closed():
-        return not any(is_open(line.split()) for line in Path("/proc/net/tcp").read_text().splitlines()[1:])
+    return sum(is_open(line.split()) for line in Path("/proc/net/tcp").read_text().splitlines()[1:])
 
-    eventually("nginx closes its idle connections", are_closed)
+
+def wait_until_closed(ports):
+    eventually("nginx closes its idle connections", lambda: open_connections(ports) == 0)
+
+
+@pytest.mark.parametrize("is_proxied", [False, True], ids=["direct", "proxied"])
+@pytest.mark.parametrize("enable_http2", [False, True], ids=["HTTP/1.1", "GOAWAY"])
+def test_a_storm_leaves_at_most_eight_connections(site, command, exit_stack, enable_http2, is_proxied):
+    """Over HTTP/2, each request that a GOAWAY refuses is retried on a connection of its own."""
+    port = site.rotating_port
+    settings = {"enable_http2": enable_http2}
+    if is_proxied:
+        proxy = exit_stack.enter_context(relay(port, proxy=proxy_context(site, "receiver")))
+        settings["proxy_url"] = f"https://127.0.0.1:{proxy}"
+    site.serve(command, {"pager": {"url": f"https://127.0.0.1:{port}/", "http_config": settings}})
+    # With one connection ready, the whole storm takes it.
+    notify(site, "pager")
+
+    def pages():
+        return len(site.messages("pager"))
+
+    def storm_needs_many_connections():
+        """How many requests are refused depends on timing. nginx closes each connection that has had 20."""
+        site.webhook.may_respond.clear()
+        notify(site, "pager", groups=60, first=pages())
+        site.webhook.may_respond.set()
+        eventually("the storm is over", lambda: site.attempts().succeeded == pages())
+        requests = Counter(message.connection for message in site.messages("pager"))
+        return sum(count < 20 for count in requests.values()) > 8
+
+    eventually("a storm needs more than eight connections", storm_needs_many_connections)
+    eventually("the other connections are shut down", lambda: open_connections([port]) <= 8)
+    before, failed = pages(), site.attempts().failed
+    notify(site, "pager", groups=BURST, first=before)
+    eventually("the next burst is over", lambda: site.attempts().succeeded == before + BURST)
+    assert site.attempts().failed == failed, "an attempt has failed"
+    assert pages() == before + BURST, "a page has arrived twice"
 
 
 def test_connections_that_were_closed_after_a_burst_fail_no_attempt(site, command, exit_stack):

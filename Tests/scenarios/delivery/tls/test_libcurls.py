@@ -13,8 +13,8 @@ pytestmark = pytest.mark.parametrize("version", LIBCURLS)
 
 SWIFT_TESTS = ROOT / ".build-debug/debug/AMServerPackageTests.xctest"
 SUITES = (
-    r"^AMNetTests\."
-    r"(Client(Address|Connection|Generation|Isolation|Loopback|Reuse|Throttle|TLS|Token|Version)|Trust)Tests"
+    r"^AMNetTests\.(Trust|Client"
+    r"(Address|Connection|Generation|Idle|Isolation|Loopback|Reuse|Throttle|TLS|Token|Version))Tests"
 )
 
 
