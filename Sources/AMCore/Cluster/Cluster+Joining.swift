@@ -184,6 +184,7 @@ extension Cluster {
         case .refresh:
             set(.refresh, in: limits.peerRefresh)
             lookUp(.refresh)
+        case .forgetUnreachable: forgetUnreachable()
         case .forgetFailed:
             set(.forgetFailed, in: limits.failedPeerSweep)
             for endpoint in failed.removeAll(before: now.steady + settings.reconnectTimeout * -1) {

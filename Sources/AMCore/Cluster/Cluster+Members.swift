@@ -21,6 +21,9 @@ extension Cluster {
 
     private mutating func updateMembers(_ notice: GossipNotice) {
         lost.update(with: notice, at: now)
+        let change = unreachable.update(with: notice, at: now.steady)
+        if let warning = change.begun { log(.warn, warning) }
+        if let warning = change.over { logEnd(of: warning) }
         switch notice {
         case .joined(let member):
             if failed.remove(member.endpoint) { log(.debug, "peer rejoined", Self.fields(member)) }
@@ -40,6 +43,7 @@ extension Cluster {
         case .pingedOnlyOnStream(let member):
             guard membership.member(member.name)?.state.isGone == false else { return }
             if let warning = packetLoss.add(member, usesTLS: settings.usesTLS) { log(.warn, warning) }
+        case .pingFromNonMember: break
         case .joinEnded(let endpoint, let failure): joinEnded(endpoint, failure)
         case .sendEnded(let tag, let attempts, let failures):
             sendEnded(tag, attempts: attempts, failures: failures)
@@ -54,6 +58,7 @@ extension Cluster {
         guard member.name != membership.settings.name else { return }
         counters.pings[member.name] = nil
         endPacketLoss(of: member.name)
+        forgetUnreachable()
         // Do not reconnect if a node with another name now has the same address.
         if !peers.contains(where: { $0.endpoint == member.endpoint }) {
             failed.add(member.endpoint, at: now.steady, maxCount: limits.failedPeers)
@@ -80,8 +85,16 @@ extension Cluster {
     }
 
     private mutating func endPacketLoss(of name: NodeName) {
-        if let warning = packetLoss.remove(name) { log(.info, "no longer so: " + warning) }
+        if let warning = packetLoss.remove(name) { logEnd(of: warning) }
     }
+
+    /// Ends the warnings about unreachable peers that stay away, and sets the timer for the next of them.
+    mutating func forgetUnreachable() {
+        for warning in unreachable.forgetAbsent(at: now.steady) { logEnd(of: warning) }
+        if let due = unreachable.forgetAt { set(.forgetUnreachable, in: due - now.steady) }
+    }
+
+    private mutating func logEnd(of warning: String) { log(.info, "no longer so: " + warning) }
 
     private mutating func warnOfState(of owner: String) {
         warn(
@@ -105,7 +118,8 @@ extension Cluster {
             name: membership.settings.name.description, isReady: settling.isReady, peers: peers,
             position: membership.position, healthScore: membership.healthScore, failedPeers: failed.count,
             queuedUpdates: membership.queuedUpdates, gossip: membership.counts, counters: counters,
-            warnings: (recent + packetLoss.warnings + others).sorted(), lostPeers: lost.all(at: now.steady))
+            warnings: (recent + packetLoss.warnings + unreachable.warnings + others).sorted(),
+            lostPeers: lost.all(at: now.steady))
     }
 
     /// Descriptions of all broken invariants, for tests.

@@ -55,6 +55,7 @@ struct Cluster: Sendable {
     /// Warnings for operators.
     var warnings = RecentWarnings()
     var packetLoss = PacketLoss()
+    var unreachable: UnreachablePeers
 
     private var timers: [Timer: SteadyTime] = [:]
     /// The time of the input that is being handled.
@@ -79,6 +80,8 @@ struct Cluster: Sendable {
         case refresh
         /// Forget peers that failed long ago.
         case forgetFailed
+        /// Forget what is known of the reachability of absent peers.
+        case forgetUnreachable
     }
 
     /// Why an address is joined.
@@ -122,6 +125,7 @@ struct Cluster: Sendable {
         self.limits = limits
         self.now = now
         lost = LostPeers(settings, maxCount: limits.failedPeers)
+        unreachable = UnreachablePeers(limits)
         readiness = Readiness(settings, at: now.steady)
         var gossip = settings.gossip
         var peerMetadata = PeerMetadata(
@@ -219,6 +223,13 @@ struct Cluster: Sendable {
         position = isShadow ? 0 : membership.position
         keepOutboxes(for: live.map(\.name).filter { $0 != own })
         actions.append(.membersChanged)
+    }
+
+    /// The live members except this node and shadows, sorted.
+    var otherNotifyingMembers: [NodeName] {
+        membership.liveMembers.map(\.name).filter {
+            $0 != settings.gossip.name && !$0.description.hasPrefix(ShadowOptions.namePrefix)
+        }
     }
 
     /// Whether this node and all named nodes support offers. An offer has only the hash of an alert's new

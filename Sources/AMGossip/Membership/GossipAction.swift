@@ -85,6 +85,8 @@ package enum GossipNotice: Sendable, Equatable {
     case pingedIndirectly(NodeName)
     /// A member responded to a ping on a stream, but with no packet.
     case pingedOnlyOnStream(Member)
+    /// A node that is unknown here, or counts as gone, has pinged this one.
+    case pingFromNonMember(NodeName)
     /// A join ended. `failure` is nil if it was successful.
     case joinEnded(Endpoint, failure: String?)
     /// A `sendToMembers` has finished, with the number of members that were tried and the number that failed.

@@ -14,6 +14,7 @@ extension Membership {
             guard isForThisNode(ping.node) else {
                 return step.log(.warn, "got a ping for unexpected node \(ping.node) from \(from)")
             }
+            reportSender(of: ping, &step)
             let asker = ping.source.endpoint ?? from
             send(.ack(Ack(sequence: ping.sequence, payload: [])), to: asker, &step)
             // If the ping comes from a node that is considered dead here, tell it so, so that it can refute
@@ -42,6 +43,13 @@ extension Membership {
 
     /// Whether a ping is for this node.
     func isForThisNode(_ name: NodeName) -> Bool { name.bytes.isEmpty || name == settings.name }
+
+    /// Reports the sender of a ping if it is not a live member, because the ping shows that it runs.
+    func reportSender(of ping: Ping, _ step: inout Step) {
+        let name = ping.source.node
+        guard !name.bytes.isEmpty, member(name)?.state.isGone != false else { return }
+        step.actions.append(.notice(.pingFromNonMember(name)))
+    }
 
     /// This node's name and address, which its pings carry so that responses reach it.
     var source: MessageSource {

@@ -114,6 +114,7 @@ extension Membership {
             step.log(.warn, "refusing a ping of another cluster")
         case .ping(let ping):
             if isForThisNode(ping.node) {
+                reportSender(of: ping, &step)
                 return reply(.ack(Ack(sequence: ping.sequence, payload: nil)), id, &step)
             }
             step.log(.warn, "got a ping for unexpected node \(ping.node) on a stream")

@@ -170,6 +170,15 @@ extension World {
         }
     }
 
+    /// All simulated nodes advertise their real addresses, so none may be reported as unreachable. Random
+    /// faults are exempt, because a one-way partition or a crash loop has the same symptom.
+    mutating func checkWarning(_ text: String, of machine: Int) {
+        guard isStrict || faultPlan == FaultPlan() && network == NetworkFaultPlan(),
+            text.contains(UnreachablePeers.symptom)
+        else { return }
+        checkers.fault("node \(machine) warned at \(second): \(text)")
+    }
+
     /// No silence moves between clusters.
     private mutating func checkStrangers() {
         func silences(_ isStranger: Bool) -> Set<String> {

@@ -277,6 +277,7 @@ package struct World {
             if line.level == .error, line.message != "Notify for alerts failed" {
                 checkers.fault("an error was logged at \(second) by \(process.machine): \(line.message)")
             }
+            if line.level == .warn { checkWarning(line.message, of: process.machine) }
         }
     }
 }

@@ -64,6 +64,10 @@ struct ClusterScene {
     private(set) var notifications: [(at: Double, node: Int, notification: Notification)] = []
     /// The addresses of peers by name.
     var addresses: [String: Endpoint] = [:]
+    /// The addresses of the nodes that do not listen where they advertise.
+    var listening: [Int: Endpoint] = [:]
+    /// The nodes whose user messages on streams are refused, while their probes and push/pulls work.
+    var unheard: Set<Int> = []
     /// Whether each lookup fails after 15 seconds.
     var lookupsTimeOut = false
     /// One in this many packets is lost, or none if it is 0.
@@ -135,6 +139,21 @@ struct ClusterScene {
     mutating func kill(_ number: Int) {
         nodes[number].isUp = false
         nodes[number].process += 1
+    }
+
+    /// Suspends a process. What is sent to it meanwhile is lost.
+    mutating func pause(_ number: Int) { nodes[number].isUp = false }
+
+    mutating func resume(_ number: Int) {
+        nodes[number].isUp = true
+        turn(number, [.wake])
+    }
+
+    /// Lets a node leave the cluster, which takes two seconds.
+    mutating func stop(_ number: Int) {
+        turn(number, [.stop])
+        run(to: seconds + 2)
+        kill(number)
     }
 
     /// Starts a new process from the node's disk.
@@ -339,7 +358,7 @@ struct ClusterScene {
     }
 
     private func reachable(_ endpoint: Endpoint, from number: Int) -> Int? {
-        let target = nodes.indices.first { nodes[$0].options.cluster?.gossip.advertised == endpoint }
+        let target = nodes.indices.first { self.endpoint(of: $0) == endpoint }
         return target.flatMap { nodes[$0].isUp && nodes[$0].side == nodes[number].side ? $0 : nil }
     }
 
@@ -356,10 +375,12 @@ struct ClusterScene {
         }
     }
 
-    private func endpoint(of number: Int) -> Endpoint? { nodes[number].options.cluster?.gossip.advertised }
+    private func endpoint(of number: Int) -> Endpoint? {
+        listening[number] ?? nodes[number].options.cluster?.gossip.advertised
+    }
 
     private mutating func take(_ dial: Dial, from: Int, process: Int) {
-        guard let target = reachable(dial.to, from: from) else {
+        guard let target = reachable(dial.to, from: from), dial.awaitsReply || !unheard.contains(from) else {
             let end = GossipEvent.ended(dial.id, .failed("connection refused"))
             later(.input(node: from, process: process, .gossip(end)), in: randomDelay())
             return

@@ -25,10 +25,7 @@ struct LostPeerTests {
             let node = Int(step.utf8.last ?? 0) - Int(UInt8(ascii: "a"))
             switch step.prefix(while: { $0 != " " }) {
             case "kill": scene.kill(node)
-            case "stop":
-                scene.turn(node, [.stop])
-                scene.run(to: scene.seconds + 2)
-                scene.kill(node)
+            case "stop": scene.stop(node)
             case "start": scene.restart(node)
             case "rename":
                 // Crashes and starts at once with a new name, as with the default `--cluster.peer-name`.
