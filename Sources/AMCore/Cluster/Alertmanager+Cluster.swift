@@ -28,7 +28,8 @@ extension Alertmanager {
                 Installation.Node(
                     name: $0.name, endpoint: $0.endpoint, configuration: $0.peerMetadata.configuration)
             }
-            share(.peers(nodes, makesOffers: cluster?.allSupportOffers(nodes.map(\.name)) == true))
+            let makesOffers = cluster?.allSupportOffers(nodes.map(\.name)) == true
+            share(.peers(nodes, members: cluster?.otherNotifyingMembers ?? [], makesOffers: makesOffers))
             for index in queues.all.indices { sendToQueue(index, .changed) }
         case .missedAlerts:
             share(.compare)

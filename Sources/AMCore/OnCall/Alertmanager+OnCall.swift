@@ -95,7 +95,8 @@ extension Alertmanager {
             awaitsSenders: tables.gapTracker.awaitsSenders(at: now.wall) && !tables.gapTracker.startedEmpty,
             isAlone: cluster.map { $0.peers.count + $0.failed.count <= 1 } ?? true,
             hasFailedPeers: cluster?.failed.count ?? 0 > 0,
-            hasAlertsOfPeers: sharing != nil && !tables.gapTracker.mayLackUnconfirmedAlerts(at: now.wall))
+            hasAlertsOfPeers: sharing?.hasAlertsOfAllMembers(for: options.limits.resendWindow) == true
+                && !tables.gapTracker.mayLackUnconfirmedAlerts(at: now.wall))
     }
 
     /// The pipeline stage for on-call: finds the acknowledged alerts of a flush, and chooses its recipients.

@@ -23,7 +23,8 @@ struct NodeCondition {
     /// Whether it knows of no other node, alive or failed.
     var isAlone: Bool
     var hasFailedPeers: Bool
-    /// Whether it shares alerts, and has also received those that are in their resolve grace.
+    /// Whether every member has shared its alerts with it for the whole resend window, including those that are
+    /// in their resolve grace.
     var hasAlertsOfPeers: Bool
 }
 

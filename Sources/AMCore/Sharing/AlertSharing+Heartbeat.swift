@@ -77,7 +77,8 @@ extension AlertSharing {
             ClusterHealth.ClusterProblem(
                 key: "stranger \($0.name)",
                 sentence: "\($0.name) at \($0.endpoint) belongs to another installation: it shares silences, "
-                    + "but no alerts; give each cluster its own --cluster.label", minDuration: .zero)
+                    + "but no alerts; give each cluster its own --cluster.label, or if the node belongs to "
+                    + "this cluster, list its advertised address in --cluster.peer", minDuration: .zero)
         }
     }
 

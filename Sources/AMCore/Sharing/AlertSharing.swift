@@ -45,6 +45,7 @@ struct AlertSharing: Sendable {
     var endedEarly = SlotSet()
     /// What is known about `peers`, and about some nodes that have left.
     var known: [NodeName: PeerKnowledge] = [:]
+    var coverage = SharingCoverage()
 
     /// Slots of alerts to send with the next batch.
     var outbox: ArraySlice<AlertSlot> = []
@@ -112,7 +113,9 @@ struct AlertSharing: Sendable {
         _ input: SharingInput, _ reader: AlertReader, using random: inout SeededRandom
     ) -> [SharingAction] {
         switch input {
-        case .peers(let nodes, let makesOffers):
+        case .peers(let nodes, let members, let makesOffers):
+            reviewCoverage()
+            coverage.members = members
             installation?.nodes = nodes
             if installation == nil { setPeers(nodes.map(\.name), reader, using: &random) }
             reviewInstallation(reader, using: &random)
@@ -134,6 +137,7 @@ struct AlertSharing: Sendable {
             if let compareAt, compareAt <= now.steady { sendDigests() }
             if heartbeatAt <= now.steady {
                 heartbeatAt = now.steady + limits.heartbeat
+                reviewCoverage()
                 installation?.beginRound()
                 reviewInstallation(reader, using: &random)
                 sendHeartbeat(using: &random)
@@ -192,9 +196,12 @@ struct AlertSharing: Sendable {
     private var hasUnreachablePeer: Bool {
         known.values.contains { peer in
             if let lostAt = peer.lostAt { return now.steady - lostAt < limits.lostPeerTimeout }
-            return now.steady - peer.receivedAt > limits.unreachableAfter
+            return isSilent(peer)
         }
     }
+
+    /// Whether several heartbeats of a peer are overdue.
+    func isSilent(_ peer: PeerKnowledge) -> Bool { now.steady - peer.receivedAt > limits.unreachableAfter }
 
     private mutating func reviewInstallation(_ reader: AlertReader, using random: inout SeededRandom) {
         guard let (names, greetings) = installation?.review(configuration: configuration) else { return }
@@ -223,6 +230,7 @@ struct AlertSharing: Sendable {
         }
         let fresh = live.filter { !before.contains($0) }
         guard !fresh.isEmpty else { return }
+        coverage.incompleteAt = now.steady
         for name in fresh {
             if known[name] == nil { evictLostPeerIfFull() }
             known[name, default: PeerKnowledge(at: now.steady)].lostAt = nil

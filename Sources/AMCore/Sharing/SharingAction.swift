@@ -5,9 +5,10 @@ import AMGossip
 enum SharingInput: Sendable {
     /// The other live AMServer nodes that share alerts.
     /// - nodes: sorted by name.
-    /// - makesOffers: whether this node and all of them support offers, which send only the hash of an
+    /// - members: all other live members except shadows, whether they share alerts or not.
+    /// - makesOffers: whether this node and all `nodes` support offers, which send only the hash of an
     ///   alert's new annotations.
-    case peers([Installation.Node], makesOffers: Bool)
+    case peers([Installation.Node], members: [NodeName], makesOffers: Bool)
     /// The current addresses of the configured peers, without this node's address.
     case listed([Endpoint])
     /// A message of another AMServer node.

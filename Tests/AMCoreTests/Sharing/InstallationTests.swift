@@ -55,7 +55,11 @@ import Testing
         #expect(network.sent.map(\.node).sorted() == [0, 1])
         #expect(
             network.warnings(0).contains { $0.hasPrefix("\(successor.name) at 10.0.0.2:9094 belongs to") })
-        #expect(network.warnings(1).contains { $0.hasPrefix("node-0 at 10.0.0.1:9094 belongs to another") })
+        let warning =
+            "node-0 at 10.0.0.1:9094 belongs to another installation: it shares silences, but no alerts; give "
+            + "each cluster its own --cluster.label, or if the node belongs to this cluster, list its "
+            + "advertised address in --cluster.peer"
+        #expect(network.warnings(1).contains(warning))
     }
 
     @Test(arguments: labels)
