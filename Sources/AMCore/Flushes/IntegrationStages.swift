@@ -25,7 +25,7 @@ extension Alertmanager {
             // A failure without a retry, such as a rejected key, is counted already, but is a takeover too.
             if let position = cluster?.position, let previous,
                 let failedAt = tables.groups[flush.group].updateLastSuccess(
-                    from: previous, of: flush.deliveries[i]),
+                    from: previous, of: flush.deliveries[i].integration),
                 hasPeers, !flush.deliveries[i].awaitsRetry
             {
                 localFailures.addTakeover(

@@ -52,15 +52,14 @@ package struct Forecaster: Sendable {
     private let view: AlertmanagerView
     /// An engine with the view's configuration and silences, but without alerts.
     private let emptyEngine: Alertmanager
-    /// The log entries of the requested groups, by the hash of the group key.
-    private let logEntries: [UInt64: [LogEntry]]
+    /// The log entries of the requested groups.
+    package let logEntries: GroupLogEntries
 
     /// - Parameter groups: The groups that will be asked for. Their log entries are found in one pass.
     package init(for groups: some Sequence<GroupIndex>, in view: AlertmanagerView, at now: Timestamp) {
         self.view = view
         emptyEngine = Alertmanager(forecasting: view, at: now)
-        let keys = Set(groups).compactMap { view.groups[$0] }.map(view.key)
-        logEntries = view.logEntries(ofGroups: Set(keys.map { TextHash.of($0) }))
+        logEntries = GroupLogEntries(of: groups, in: view)
     }
 
     package func forecast(of index: GroupIndex) -> Forecast {
@@ -68,7 +67,7 @@ package struct Forecaster: Sendable {
         var engine = emptyEngine
         let copy = engine.load(
             group, watch: index < view.watches.endIndex ? view.watches[index] : nil,
-            entries: logEntries[TextHash.of(view.key(of: group))] ?? [], from: view)
+            entries: logEntries[group], from: view)
         guard let copy else { return Forecast() }
         return engine.runAhead(copy, isFlushing: group.flush != nil)
     }

@@ -59,10 +59,10 @@ extension Group {
 
     /// Records the notification of a log entry if it is newer than the last known one: a peer sent it.
     /// - Returns: The time of this node's failure that it supersedes, or nil if there is none.
-    mutating func updateLastSuccess(from entry: LogEntry, of delivery: Delivery) -> Timestamp? {
-        guard let success = LastNotification.Success(entry, of: delivery.integration) else { return nil }
+    mutating func updateLastSuccess(from entry: LogEntry, of integration: IntegrationRef) -> Timestamp? {
+        guard let success = LastNotification.Success(entry, of: integration) else { return nil }
         var failedAt: Timestamp?
-        change(delivery.id) { last in
+        change(entry.key.integrationID) { last in
             if last.success?.at ?? .zero < success.at { last.success = success }
             if let failure = last.failure, failure.at < success.at {
                 (last.failure, failedAt) = (nil, failure.at)

@@ -31,10 +31,14 @@ package struct GroupExplanation: Sendable {
 
 extension AlertmanagerView {
     /// Explains the state of all groups of the alert in a slot.
-    package func explain(_ slot: AlertSlot, at now: Timestamp) -> [GroupExplanation] {
-        groups(of: slot).compactMap { index in
+    /// - Parameter known: The log entries of at least these groups, if the caller has them already.
+    package func explain(_ slot: AlertSlot, logEntries known: GroupLogEntries? = nil, at now: Timestamp)
+        -> [GroupExplanation]
+    {
+        let log = known ?? GroupLogEntries(of: groups(of: slot), in: self)
+        return groups(of: slot).compactMap { index in
             guard let group = groups[index] else { return nil }
-            var explanation = explain(group, index: index, at: now)
+            var explanation = explain(log.addingPeerNotifications(of: slot, to: group), index: index, at: now)
             explanation.state = zip(group.alerts, group.states).first { $0.0 == slot }?.1 ?? .unprocessed
             return explanation
         }

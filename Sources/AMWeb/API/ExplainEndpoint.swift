@@ -59,7 +59,7 @@ private struct ExplanationList: ResponseWriter {
             out.append(contentsOf: ",\"resolvable\":true".utf8)
         }
         out.append(contentsOf: ",\"groups\":[".utf8)
-        for (i, group) in view.explain(slot, at: now).enumerated() {
+        for (i, group) in view.explain(slot, logEntries: forecaster.logEntries, at: now).enumerated() {
             if i > 0 { out.append(UInt8(ascii: ",")) }
             let forecast = forecasts[group.index] ?? forecaster.forecast(of: group.index)
             if group.alertCount > 1 { forecasts[group.index] = forecast }

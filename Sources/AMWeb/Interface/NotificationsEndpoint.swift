@@ -19,9 +19,10 @@ enum NotificationsEndpoint {
         let peerTimeout = call.options.interface.peerTimeout
         return .read { context in
             let (view, now) = (context.view, context.now.wall)
+            let slot = fingerprint.flatMap { view.slot(of: $0) }
             let indices =
-                if let fingerprint {
-                    view.slot(of: fingerprint).map { Array(view.groups(of: $0)) } ?? []
+                if fingerprint != nil {
+                    slot.map { Array(view.groups(of: $0)) } ?? []
                 } else if let listed {
                     view.groups(ofAlerts: listed)
                 } else {
@@ -31,10 +32,12 @@ enum NotificationsEndpoint {
             let groups = indices.compactMap { index in
                 view.groups[index].map { ($0, index, muting.muting(route: $0.route).until) }
             }
-            let forecaster = Forecaster(for: scope == .omitted ? [] : indices, in: view, at: now)
+            let forecaster = Forecaster(
+                for: scope == .omitted && slot == nil ? [] : indices, in: view, at: now)
             return ObjectList(groups) { group, index, mutedUntil in
                 let wait = view.wait(of: group, peerTimeout: peerTimeout, at: now)
-                let explanation = view.explain(group, index: index, at: now)
+                let shown = slot.map { forecaster.logEntries.addingPeerNotifications(of: $0, to: group) }
+                let explanation = view.explain(shown ?? group, index: index, at: now)
                 let isWanted = scope == .all || scope == .escalating && explanation.escalatingSince != nil
                 var out = ExplainEndpoint.object(
                     explanation, isWanted ? forecaster.forecast(of: index) : Forecast(), for: fingerprint,
