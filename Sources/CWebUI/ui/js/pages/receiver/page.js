@@ -123,8 +123,10 @@ export class ReceiverPage {
     const { first = [], last = [] } = Object.groupBy(added, ({ alerts }) =>
       known.size && alerts[0]?.isUrgent ? "first" : "last",
     );
-    this.#order = [...first.map(({ key }) => key), ...this.#order, ...last.map(({ key }) => key)];
-    return this.#order.flatMap((key) => byKey.get(key) ?? []);
+    const order = [...first.map(({ key }) => key), ...this.#order, ...last.map(({ key }) => key)];
+    // The history can name a new group before its alerts arrive. It gets its lasting place once they have.
+    this.#order = order.filter((key) => !known.size || known.has(key) || byKey.get(key)?.alerts.length);
+    return order.flatMap((key) => byKey.get(key) ?? []);
   }
 }
 
