@@ -25,7 +25,7 @@ function explainStartError(event) {
 }
 
 function explainFailedStart() {
-  if (!document.querySelector("#app[hidden]")) showStartProblem("not-loaded");
+  if (!document.querySelector("#main, #app[hidden]")) showStartProblem("not-loaded");
 }
 
 /** The error of main.js came before this script. Adding the module again repeats the error, but not the request. */
