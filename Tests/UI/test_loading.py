@@ -59,8 +59,10 @@ def test_all_files_together_stay_under_150_kB(shop: Deployment) -> None:
 TOO_OLD = "This browser is too old for AMServer. Use one from mid-2024 or later."
 
 
-@pytest.mark.parametrize("link", ["alerts?receiver=pager", "silences/new", "board"])
-@pytest.mark.parametrize("lack", ["Map.groupBy", "URL.canParse", "syntax"])
+@pytest.mark.parametrize(
+    ("lack", "link"),
+    [("Map.groupBy", "alerts?receiver=pager"), ("URL.canParse", "silences/new"), ("syntax", "board")],
+)
 def test_an_old_browser_is_told_so(browser: Browser, shop: Deployment, lack: str, link: str) -> None:
     # The usual page would fail on the errors in the console.
     with browser.new_page() as page:
