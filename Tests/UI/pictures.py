@@ -20,6 +20,7 @@ MANUAL = {
     ("details", "dark"),
     ("silence-form", "light"),
     ("history", "dark"),
+    ("report", "light"),
 }
 
 
