@@ -10,9 +10,9 @@ package struct SharedSelector {
 
     package init(_ alerts: [LabelSet]) {
         labels = LabelSet(commonTo: alerts)
-        var seen: Set<ByteKey> = []
+        var listed: Set<ByteKey> = []
         let names: [String] = alerts.map { $0["alertname"] ?? "" }.filter {
-            seen.insert(ByteKey($0)).inserted
+            listed.insert(ByteKey($0)).inserted
         }
         let isNeeded: Bool = names.count > 1 && !(labels.labels.isEmpty && names.contains(""))
         namePattern = isNeeded ? names.sorted().map(Regexp.quoteMeta).joined(separator: "|") : nil
