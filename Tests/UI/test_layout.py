@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -59,6 +60,22 @@ def test_all_text_can_be_read_in_a_wide_font(page: Page, kube: KubeDeployment, h
             resize(page, width, height)
             faults += [f"{name} at {width}: {fault}" for fault in page.evaluate("textFaults()")[:3]]
     assert not faults, "\n".join(faults)
+
+
+@pytest.mark.parametrize("zone", ["UTC"])
+def test_a_time_scale_has_room_for_now_at_any_hour(page: Page, kube: KubeDeployment) -> None:
+    page.add_init_script(WIDE_FONT)
+    # Without the server's time, the page goes by the browser's.
+    page.route("**/bootstrap", lambda route: route.fulfill(json=route.fetch().json() | {"now": None}))
+    wednesday = datetime(2037, 9, 30, tzinfo=UTC)
+    for minutes in (175, 250):
+        page.clock.set_fixed_time(wednesday + timedelta(minutes=minutes))
+        visit(page, kube.url, f"alert/{kube.subjects().firing}")
+        page.reload()
+        expect(page.locator(".scale .now")).to_have_count(2)
+        for size in ((320, 568), (1089, 800)):
+            resize(page, *size)
+            assert page.evaluate("textFaults()") == [], (minutes, size)
 
 
 def test_the_page_of_a_link_can_be_read(page: Page) -> None:

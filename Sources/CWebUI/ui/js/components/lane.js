@@ -60,9 +60,11 @@ export function lane(segments, period, marks = [], slots = 96) {
 export function timeScale(period, most) {
   const hasNow = period.from <= now() && now() <= period.to + SECOND;
   const taken = hasNow ? [0, 1, fractionOf(now(), period)] : [0, 1];
+  // At the end of a scale, the whole word "now" stands before its place.
+  const clearance = (/** @type {number} */ place) => (hasNow && place > 0.999 ? 0.85 : 0.6) / most;
   const ticks = calendar
     .ticks(period, most)
-    .filter(({ at }) => taken.every((place) => Math.abs(fractionOf(at, period) - place) > 0.6 / most));
+    .filter(({ at }) => taken.every((place) => Math.abs(fractionOf(at, period) - place) > clearance(place)));
   return h(
     "span.scale",
     { "aria-hidden": true },
