@@ -5,7 +5,7 @@ from contextlib import ExitStack
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Page, Request, Route, expect
 
 from deployment import Deployment
 from samples import alert, silence
@@ -47,13 +47,13 @@ def unsilenced(server: Deployment) -> list[dict[str, str]]:
 
 def history_requests(page: Page) -> list[list[str]]:
     """The filters of the page's requests for the history from now on."""
-    filters = []
-    page.on(
-        "request",
-        lambda sent: (
-            "/history?" in sent.url and filters.append(parse_qs(urlsplit(sent.url).query).get("filter"))
-        ),
-    )
+    filters: list[list[str]] = []
+
+    def record(sent: Request) -> None:
+        if "/history?" in sent.url:
+            filters.append(parse_qs(urlsplit(sent.url).query).get("filter", []))
+
+    page.on("request", record)
     return filters
 
 
@@ -127,8 +127,8 @@ def test_the_history_is_asked_when_typing_pauses(page: Page, cluster: Deployment
 @pytest.mark.parametrize("history", ["fails", "hangs"])
 def test_a_silence_is_saved_without_the_history(page: Page, cluster: Deployment, history: str) -> None:
     fire_and_resolve(cluster, named("PostgresDown", namespace="shop"))
-    held = []
-    page.route("**/history?*status=firing*", held.append)
+    held: list[Route] = []
+    page.route("**/history?*status=firing*", lambda route: held.append(route))
     with page.expect_request("**/history?*"):
         visit(page, cluster.url, FORM)
     shows(page, ".result", "No alerts match now")
