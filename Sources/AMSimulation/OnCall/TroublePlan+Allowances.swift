@@ -4,6 +4,16 @@ internal import AMText
 /// The exceptions that the checks must allow because of a run's troubles, such as late or duplicate
 /// notifications after a crash. All times are in seconds of the run.
 ///
+/// - Most deadlines are not checked from the start of a shutdown, a pause, a partition or a restore until
+///   `recovery` after it.
+/// - A page is due after `group_wait` if its group is new, if it is the group's first update after startup,
+///   or if a reload follows it. Otherwise it is due after `group_interval`.
+/// - A partition, a backup or a mute excuses a missing resolved notification only if it overlaps that
+///   incident.
+/// - A first page is checked against the state at the start of its flush, so it may be sent after its alert
+///   has resolved.
+/// - An attempt that is cancelled at its deadline excuses one duplicate, whichever of the two arrives first.
+///
 /// The checks also accept these cases, whose causes are listed in
 /// docs/reference/on-call-rules.md#late-and-repeated-notifications:
 /// - A killed node that returns under a new name holds two positions until the old name is declared dead.
