@@ -131,6 +131,15 @@ def test_a_click_misses_a_silence_that_has_moved_up(page: Page, empty: Deploymen
     expect(page.locator("dialog[open]")).to_be_visible()
 
 
+def test_a_click_misses_a_silence_that_has_appeared_in_the_details(page: Page, empty: Deployment) -> None:
+    fire(empty, "Disk")
+    visit(page, empty.url, f"alert/{empty.fingerprint(alertname='Disk')}")
+    empty.post_silences([silence("alertname=Disk")])
+    click(page.locator(".suppression"), "Expire")
+    shows(page, ".toast", REJECTED)
+    expect(page.locator("dialog")).to_have_count(0)
+
+
 def test_a_rejected_click_keeps_the_comment(page: Page, empty: Deployment) -> None:
     fire(empty, "Disk", instance="db-1")
     visit(page, empty.url, f"alert/{empty.fingerprint(alertname='Disk')}")

@@ -33,7 +33,7 @@ function noteClick(event) {
 
 /** The buttons of a dialog are left out, because its target does not change when they move. */
 function measureButtons() {
-  const buttons = document.querySelectorAll("main button.button:enabled");
+  const buttons = document.querySelectorAll("main button:is(.button, .link):enabled");
   return new Map(Array.from(buttons, (button) => [button, button.getBoundingClientRect()]));
 }
 
