@@ -55,6 +55,7 @@ for (const [query, field] of Object.entries({
   "filter=a=1,b=~(": "matchers",
   "filter=a=1&duration=soon": "duration",
   "filter=a=1&start=soon": "start",
+  "filter=a=1&end=soon": "end",
   "filter=a=1&start=%2B275760-09-13": "start",
   "filter=a=1&end=2020-01-01T00:00Z": "end",
 })) {

@@ -173,6 +173,7 @@ export class SilenceDraft {
       problems.matchers = "A matcher has no label name.";
     else if (this.matchers.length === 0) problems.matchers = "Add at least one matcher.";
     if (Number.isNaN(from)) problems.start = "Enter a start, or leave it empty for now.";
+    else if (Number.isNaN(this.end)) problems.end = "Enter a complete end, or a duration.";
     else if (Number.isNaN(to)) problems.duration = "Enter a duration such as 2h or 1d 12h.";
     else if (to <= from)
       problems.end = to <= now ? "The end is in the past." : "The end is not after the start.";
