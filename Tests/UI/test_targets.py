@@ -74,6 +74,26 @@ def test_a_click_misses_a_newcomer_and_the_next_hits_it(
     assert len(writes) == 1
 
 
+def test_a_click_misses_a_newcomer_that_the_end_of_a_message_lets_in(page: Page, empty: Deployment) -> None:
+    """The list stands still after a click for as long as the message about that click is shown."""
+    fire(empty, "Old", age=9)
+    visit(page, empty.url)
+    first_button(page, "Acknowledge").click()
+    shows(page, ".toast", "Old: 1 alert acknowledged")
+    fire(empty, "Newcomer")
+    shows(page, ".news", "1 new")
+    pass_time(page, 1000)
+    page.locator(".toast").evaluate("""(toast) => {
+        const real = Date.now;
+        Date.now = () => real() + 10_000;
+        toast.dispatchEvent(new AnimationEvent('animationend'));
+    }""")
+    expect(page.locator(".group").first).to_contain_text("Newcomer")
+    page.mouse.click(*middle(first_button(page, "Acknowledge")))
+    shows(page, ".toast", REJECTED)
+    assert acknowledged(empty) == ["Old"]
+
+
 def test_a_critical_group_comes_first_also_if_the_history_names_it_early(
     page: Page, empty: Deployment
 ) -> None:

@@ -7,7 +7,7 @@ import { calendar, changeSettings } from "../data/preferences.js";
 import { Query } from "../data/query.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
-import { redraw } from "../dom/render.js";
+import { redrawLive } from "../dom/render.js";
 import { withQuery } from "../model/address.js";
 import { comingWakeUps, pageState, pageWarnings } from "../model/manual-page.js";
 import { SECOND } from "../text/duration.js";
@@ -27,7 +27,7 @@ let isPagePollPlanned = false;
 export function pagePollCount() {
   const poll = () => {
     isPagePollPlanned = false;
-    redraw();
+    redrawLive();
   };
   if (!isPagePollPlanned) setTimeout(poll, PAGE_POLL_INTERVAL);
   isPagePollPlanned = true;

@@ -2,7 +2,7 @@
 
 import { isRepeatedClick } from "../dom/aim.js";
 import { h } from "../dom/h.js";
-import { redraw } from "../dom/render.js";
+import { redraw, redrawLive } from "../dom/render.js";
 
 import { textButton } from "./controls.js";
 
@@ -38,7 +38,8 @@ export const toastView = () =>
     toast.undo && textButton("Undo", undoLast),
   );
 
+/** A list that has stood still since the click before the message sorts itself in this redraw. */
 function hideToast() {
   toast = undefined;
-  redraw();
+  redrawLive();
 }
