@@ -155,6 +155,10 @@ def test_the_preview_begins_with_the_most_severe_of_all(page: Page, cluster: Dep
 @pytest.mark.parametrize("zone", ["UTC"])
 def test_a_later_start_is_named(page: Page, cluster: Deployment) -> None:
     visit(page, cluster.url, FORM)
+    type_date(page.locator("#start"), "2020-03-07T02:00")
+    page.get_by_label("Comment").focus()
+    shows(page, ".form", "Starts when you save")
+    assert not page.locator("#start").input_value().startswith("2020")
     type_date(page.locator("#start"), "2037-03-07T02:00")
     click(page, "Silence for 2 h from 2037-03-07 02:00")
     shows(page, ".toast", "Will be silenced from 2037-03-07 02:00 to 04:00")

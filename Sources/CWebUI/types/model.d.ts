@@ -19,8 +19,8 @@ interface MatcherRow extends Matcher {
   enabled: boolean;
   /** Whether `name` is text that the user has typed, which may be a whole matcher. */
   isTyped?: boolean;
-  /** Why that text could not be read when the field was left. */
-  error?: string;
+  /** Whether the field has been left since, so that an error in that text can be shown. */
+  isFinished?: boolean;
 }
 
 /** One part of a filter. An invalid one keeps its source in `value`, and matches nothing. */

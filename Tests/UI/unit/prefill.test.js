@@ -163,6 +163,20 @@ test("a group's silence covers a replacement pod, but not that of a filtered gro
   );
 });
 
+test("a group's button leaves out a hidden alert's name, and still opens with Its group", () => {
+  const { alerts, prefill } = world(
+    kubeRoutes(),
+    ["A", "B", "Hidden"].map((name) => critical(name)),
+  );
+  alerts[2].state = "silenced";
+  const names = (link) =>
+    prefill.choicesOfLink(alerts[0], matchersOf(link)).find(({ id }) => id === "group").matchers[0].value;
+  deepEqual([prefill.groupLink(alerts.slice(0, 2)), prefill.selectionLink([alerts[0]])].map(names), [
+    "A|B",
+    "A|B|Hidden",
+  ]);
+});
+
 test("without its names, a group's silence still keeps to its route", () => {
   const root = route("", [], [route('alertname=~"Kube.*"', ["cluster"])]);
   const { alerts, prefill } = world(root, [{ alertname: "KubeA" }, { alertname: "KubeB" }]);

@@ -68,6 +68,34 @@ test("a silence starts when it is saved, without the matchers that are off", () 
   deepEqual([startsAt, endsAt, matchers.length], [isoTime(NOON), isoTime(NOON + DAY), 1]);
 });
 
+test("a start in the past is shown as now, unless it is kept", () => {
+  const running = makeSilence("a=1");
+  const repeating = draftOf("filter=a=1&start=2026-03-27T02:00Z");
+  repeating.setAnnotation("amserver_repeat", "mon");
+  deepEqual(
+    [
+      draftOf("filter=a=1&start=0027-01-09T02:00Z").effectiveStart(NOON),
+      draftOf("filter=a=1&start=2026-03-28T12:00Z").effectiveStart(NOON),
+      SilenceDraft.fromSilence(running, DEFAULT_SETTINGS).effectiveStart(NOON, running),
+      repeating.effectiveStart(NOON),
+    ],
+    [null, NOON + DAY, running.startsAt, Date.parse("2026-03-27T02:00Z")],
+  );
+});
+
+test("a running occurrence finds the next one also after its comment has changed", () => {
+  const series = { startsAt: isoTime(NOON + DAY), annotations: { amserver_repeat: "sat" } };
+  const next = makeSilence("a=1", series);
+  deepEqual(
+    [
+      makeSilence("a=1", { comment: "Longer today" }),
+      makeSilence("a=1", { comment: "Unrelated", createdBy: "other" }),
+      makeSilence("a=2"),
+    ].map((silence) => silence.isFollowedBy(next)),
+    [true, false, false],
+  );
+});
+
 test("an edit keeps what makes it the same silence", () => {
   const silence = makeSilence("b=1 a!~2", {
     annotations: { amserver_ack: "2026-03-27T11:00:00.123456789Z" },

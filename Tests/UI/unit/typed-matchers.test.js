@@ -13,10 +13,10 @@ const draftOf = (filter) =>
   SilenceDraft.fromLink(new URLSearchParams({ filter, comment: "c", createdBy: "db" }), DEFAULT_SETTINGS);
 
 /** What would be saved before and after the field is left. */
-function typed(name) {
+function typed(name, value = "v") {
   const draft = draftOf("a=1");
   draft.addRow();
-  const row = Object.assign(draft.rows[1], { name, value: "v", isTyped: true });
+  const row = Object.assign(draft.rows[1], { name, value, isTyped: true });
   const saved = () => (draft.problems(NOON).matchers ? "blocked" : writeSelector(draft.matchers));
   const before = saved();
   draft.finishTyping(row);
@@ -41,6 +41,13 @@ for (const [text, selector] of Object.entries({
 })) {
   test(`${text} in a label field saves ${selector}`, () => deepEqual(typed(text), [selector, selector]));
 }
+
+for (const text of ["pod: cart-1", "pod:cart-1", "pod cart-1", '"pod=cart-1"']) {
+  test(`${text} without a value is no label name`, () => deepEqual(typed(text, ""), ["blocked", "blocked"]));
+}
+
+test("a plain name without a value asks for an absent label", () =>
+  deepEqual(typed("k8s.pod-name", "")[1], '{a="1", "k8s.pod-name"=""}'));
 
 test("a label name from a link is not read as a matcher", () => {
   const draft = draftOf('"a=b"="c"');

@@ -103,15 +103,15 @@ export class SilenceDraft {
 
   /**
    * Ends the typing in a row's label field. Matchers replace the row, a plain name stays, and anything else stays
-   * with an error.
+   * as it was typed.
    * @param {MatcherRow} row
    * @returns {boolean} whether the row was replaced
    */
   finishTyping(row) {
     if (!row.isTyped || !this.rows.includes(row)) return false;
     const terms = typedTerms(row);
-    row.error = typingError(row);
-    if (row.error) return false;
+    row.isFinished = true;
+    if (typingError(row)) return false;
     Object.assign(row, { name: row.name.trim(), isTyped: false });
     if (!terms) return false;
     const rows = terms.map(({ name, operator, value }) => ({ name, operator, value, enabled: row.enabled }));
@@ -146,6 +146,17 @@ export class SilenceDraft {
   /** Whether a label field has a matcher that cannot be read. Leaving it out would silence more. */
   get hasUnreadableRow() {
     return this.rows.some((row) => row.enabled && typingError(row));
+  }
+
+  /**
+   * Null if the silence will start when it is saved. The server takes a start in the past for that too, unless the
+   * silence has that start already, or repeats at that time of day.
+   * @param {number} now
+   * @param {Silence} [edited]
+   */
+  effectiveStart(now, edited) {
+    const isKept = this.start === edited?.startsAt || this.annotation("amserver_repeat");
+    return this.start !== null && this.start < now && !isKept ? null : this.start;
   }
 
   /**
@@ -212,9 +223,13 @@ function typedTerms({ name, isTyped }) {
 }
 
 /** @param {MatcherRow} row */
-function typingError(row) {
-  const refused = typedTerms(row)?.find(({ kind }) => kind !== "label");
-  return refused ? whyRefused(refused) : "";
+export function typingError(row) {
+  const terms = typedTerms(row);
+  const refused = terms?.find(({ kind }) => kind !== "label");
+  if (refused) return whyRefused(refused);
+  // `pod: cart-1` is a valid label name too, but with an empty value every alert would match it.
+  const isMistyped = row.isTyped && !terms && !row.value && /[\s:=]/.test(row.name.trim());
+  return isMistyped ? 'write a matcher as name="value"' : "";
 }
 
 /** @param {Term} term one that is no matcher */

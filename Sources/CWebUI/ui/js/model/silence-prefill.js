@@ -1,11 +1,12 @@
 // The links to the silence form that start from alerts, and the form's choices for them.
 
-import { sortMatchers, writeSelector } from "../filter/matcher.js";
+import { labelsTest, sortMatchers, writeSelector } from "../filter/matcher.js";
 import { withQuery } from "./address.js";
 import { unique } from "./collections.js";
 import { leadingGroup, membersOf } from "./groups.js";
 import { coveringMatchers } from "./selectors.js";
 import { matcherBreaches } from "./silence-policy.js";
+import { areSameMatchers } from "./silence-scope.js";
 
 /**
  * @param {{matchers: Matcher[]}} scope one of the choices for the alert
@@ -40,6 +41,22 @@ export class SilencePrefill {
       routes,
       (matchers) => matcherBreaches(policy, matchers, alerts).length === 0,
     );
+  }
+
+  /**
+   * The choices for a form that opens with these matchers. A group's button names only the alerts that were listed,
+   * such as not the silenced ones, and then "Its group" stands for these too.
+   * @param {Alert} alert
+   * @param {Matcher[]} matchers
+   */
+  choicesOfLink(alert, matchers) {
+    const matches = labelsTest(matchers);
+    const listed = this.choices(
+      alert,
+      this.#groupOf(alert).filter(({ labels }) => matches(labels)),
+    );
+    const isOfButton = listed.some((one) => one.id === "group" && areSameMatchers(one.matchers, matchers));
+    return isOfButton ? listed : this.choices(alert);
   }
 
   /**

@@ -141,15 +141,15 @@ export class Silence {
   }
 
   /**
-   * Whether the other is its next occurrence.
+   * Whether the other is its next occurrence. An edit of this one may have changed its comment or its author.
    * @param {Silence} other
    */
-  isFollowedBy(other) {
-    const [own, others] = [this, other].map(({ raw }) =>
-      JSON.stringify([raw.matchers, raw.createdBy, raw.comment]),
-    );
+  isFollowedBy({ raw, startsAt }) {
     return (
-      own === others && other.startsAt > this.startsAt && Boolean(other.raw.annotations?.amserver_repeat)
+      Boolean(raw.annotations?.amserver_repeat) &&
+      startsAt > this.startsAt &&
+      (raw.comment === this.raw.comment || raw.createdBy === this.raw.createdBy) &&
+      JSON.stringify(raw.matchers) === JSON.stringify(this.raw.matchers)
     );
   }
 

@@ -45,15 +45,16 @@ export function timeFields(draft, field) {
     // The field is also empty beside an incomplete start or duration. Passing through it must keep that duration.
     if (end !== null || typeof draft.end === "number") setEnd(end ?? NaN);
   };
-  /** @param {number | null} start */
-  const setStart = (start) => {
-    draft.start = start;
+  /** @param {number | null} time */
+  const setStart = (time) => {
+    draft.start = time;
   };
+  const start = draft.effectiveStart(now(), store.silencesById.get(draft.id ?? ""));
   const remaining = to > from ? writeDuration(Math.ceil((to - from) / MINUTE) * MINUTE) : "";
   return [
     h(
       "div.times",
-      labelled("Start", dateField(draft.start ?? now(), setStart, field("start"))),
+      labelled("Start", dateField(start ?? now(), setStart, field("start"))),
       labelled(
         "Duration",
         h("input.field", {
@@ -66,7 +67,7 @@ export function timeFields(draft, field) {
     ),
     h(
       "p.small.faint",
-      draft.start === null && "Starts when you save. ",
+      start === null && "Starts when you save. ",
       Number.isFinite(to) && `Ends ${calendar.full(to)}.`,
     ),
     store.has("ack") && !draft.annotation("amserver_ack") && scheduleFields(draft),

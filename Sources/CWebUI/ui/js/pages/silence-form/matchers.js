@@ -18,7 +18,7 @@ import { parseFilter } from "../../filter/parse.js";
 import { frequentNames, frequentValues } from "../../filter/suggest.js";
 import { negateTerm, writeTerm } from "../../filter/terms.js";
 import { memoize, toggleAll } from "../../model/collections.js";
-import { whyRefused } from "../../model/silence-draft.js";
+import { typingError, whyRefused } from "../../model/silence-draft.js";
 import { formatNumber, plural } from "../../text/words.js";
 
 const MOST_OFFERED = 200;
@@ -40,6 +40,9 @@ const offeredValues = memoize((/** @type {Alert[]} */ alerts, /** @type {string}
   ),
 );
 
+/** @param {MatcherRow} row */
+const shownError = (row) => (row.isFinished ? typingError(row) : "");
+
 /** The label whose value is being typed. */
 let focusedName = "";
 
@@ -60,10 +63,12 @@ export function matcherFields(draft, field) {
     h(
       "div.stack",
       { ...field("matchers"), role: "group", "aria-label": "Matchers", tabindex: -1 },
-      draft.rows.map(({ error }, index) => [
-        matcherRow(draft, index),
-        error && h("p.bad", { id: `error-${index}`, role: "alert" }, `Cannot be read: ${error}`),
-      ]),
+      draft.rows
+        .map(shownError)
+        .map((error, index) => [
+          matcherRow(draft, index),
+          error && h("p.bad", { id: `error-${index}`, role: "alert" }, `Cannot be read: ${error}`),
+        ]),
     ),
     h(
       "p",
@@ -99,11 +104,11 @@ function matcherRow(draft, index) {
       list: "label-names",
       placeholder: "label",
       "aria-label": `Label ${index + 1}`,
-      "aria-invalid": Boolean(row.error),
-      "aria-describedby": row.error ? `error-${index}` : undefined,
+      "aria-invalid": Boolean(shownError(row)),
+      "aria-describedby": shownError(row) ? `error-${index}` : undefined,
       ...plain,
       value: row.name,
-      oninput: ({ target }) => Object.assign(row, { name: target.value, isTyped: true, error: "" }),
+      oninput: ({ target }) => Object.assign(row, { name: target.value, isTyped: true, isFinished: false }),
       // The field keeps the focus if only the window loses it, such as to copy a value.
       onblur: (/** @type {Event} */ { target }) =>
         document.activeElement !== target && draft.finishTyping(row),
@@ -159,7 +164,7 @@ function onRowKey(event, draft, index) {
   if (event.target !== document.getElementById(`name-${index}`)) return;
   const row = draft.rows[index];
   if (draft.finishTyping(row)) focusNewRow(draft);
-  else if (row.name && !row.error) focusOn(`value-${index}`);
+  else if (row.name && !shownError(row)) focusOn(`value-${index}`);
 }
 
 /** @param {SilenceDraft} draft */

@@ -177,6 +177,7 @@ async function save(draft) {
   const latest = store.latestEndOf({ startsAt: Date.parse(silence.startsAt), matchers: draft.matchers });
   // The longest duration, chosen for a silence that has begun, must not fail on a difference of the clocks.
   if (typeof draft.end === "string") silence.endsAt = isoTime(Math.min(Date.parse(silence.endsAt), latest));
+  const isOccurrence = store.nextOccurrence(store.silencesById.get(draft.id ?? ""));
   const { id, undo } = await saveSilence(silence);
   if (!draft.id) changeSettings({ creator: silence.createdBy });
   await connection.refresh();
@@ -184,5 +185,5 @@ async function save(draft) {
   const done = laterStart(draft)
     ? `Will be silenced from ${calendar.span({ from: Date.parse(silence.startsAt), to: Date.parse(silence.endsAt) })}`
     : `Silenced until ${calendar.moment(silence.endsAt)}`;
-  showToast(done, () => undoChanges([undo]));
+  showToast(isOccurrence ? `${done} (only this occurrence)` : done, () => undoChanges([undo]));
 }

@@ -36,7 +36,7 @@ export class ScopeFields {
         store.alerts
           .filter(({ labels }) => Object.keys(labels).length === rows.length)
           .find(({ labels }) => areSameMatchers(equalMatchers(labels), rows)));
-    this.#scopes = this.#alert ? store.prefill.choices(this.#alert) : [];
+    this.#scopes = this.#alert ? store.prefill.choicesOfLink(this.#alert, matchers) : [];
     if (this.#alert && refused.length === 0) draft.choose(matchers, this.#alert.labels);
     if (matchers.length === 0 || refused.length) this.#detail = "rows";
     else this.#detail = isPhone() && draft.rows.length > FEW_CHIPS ? "summary" : "chips";
