@@ -11,6 +11,7 @@ from collections import Counter
 from scenarios.durability.wear_nodes import Node, Webhook, configuration, running
 from scenarios.support import TIMEOUT, eventually, stamp
 from scenarios.support.mocks.buttons import Json, Slack, Telegram
+from scenarios.support.ports import open_connections
 
 
 class Events(contextlib.ExitStack):
@@ -143,18 +144,27 @@ class Notifications(Events):
     tenth = 100
     statuses = "200"
 
-    def prepare(self) -> None:
-        """The warm-up has a whole burst under way at once, so that no later burst needs more connections."""
-        self.receiver.missing = self.tenth
-
     def happen(self) -> None:
-        names = self.names()
+        self.notify(self.names())
+
+    def notify(self, names: list[str]) -> None:
         labels = [{"service": name, "statuses": self.statuses} for name in names]
         self.post(labels, is_firing=True)
         self.receiver.expect(names, "firing", len(self.statuses.split()))
         self.post(labels, is_firing=False)
         if self.statuses.endswith("200"):
             self.receiver.expect(names, "resolved")
+
+    def levels(self) -> Counter[str]:
+        """Measures without the surplus connections of the last burst, whose number depends on timing.
+
+        The node shuts them down after two seconds, and libcurl closes their descriptors at the next request.
+        """
+        ports = [self.receiver.server_port]
+        eventually("eight connections remain", lambda: open_connections(ports) <= 8)
+        self.notify(self.names()[:1])
+        self.settle()
+        return super().levels()
 
 
 class Retries(Notifications):
@@ -170,7 +180,7 @@ class Refusals(Notifications):
     statuses = "400"
 
     def settle(self) -> None:
-        """Each flush retries. Attempts that overlap with the next burst would open more connections."""
+        """Each flush retries. Attempts that overlap with the next burst would add to its CPU time."""
         eventually("no groups", self.has_no_groups, interval=0.25)
 
 

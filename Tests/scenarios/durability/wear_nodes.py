@@ -42,8 +42,6 @@ class Webhook(Receiver):
         self.changed = threading.Condition()
         # By the label `service`, and `firing` or `resolved`.
         self.attempts: Counter[tuple[str, str]] = Counter()
-        # No request gets a response until this many more have arrived.
-        self.missing = 0
         super().__init__(keep_alive=True, record=False)
 
     def respond(self, request: Request) -> Response:
@@ -52,9 +50,6 @@ class Webhook(Receiver):
         statuses = labels.get("statuses", "200").split() if message["status"] == "firing" else ["200"]
         key = labels.get("service", ""), message["status"]
         with self.changed:
-            if self.missing > 0:
-                self.missing -= 1
-                assert self.changed.wait_for(lambda: self.missing == 0, TIMEOUT), "the burst is incomplete"
             status = statuses[min(self.attempts[key], len(statuses) - 1)]
             self.attempts[key] += 1
             self.changed.notify_all()
