@@ -62,11 +62,13 @@ def relay(
     address: tuple[str, int] = ("127.0.0.1", 0),
     is_silent: bool = False,
     accept_interval: float = 0,
+    is_http_proxy: bool = False,
 ) -> Iterator[int]:
     """Passes connections on to a port, but for the first `lost` ones. With a context it is an HTTPS proxy.
 
     Once `forget` is set, each older connection is reset when the client next uses it, as by a firewall.
     With `is_silent`, it stalls instead. `accept_interval` makes it a small server, whose backlog can fill.
+    With `is_http_proxy`, it is a proxy without TLS of its own.
     """
     to_lose, closing, forget = threading.Semaphore(lost), threading.Event(), forget or threading.Event()
 
@@ -81,7 +83,7 @@ def relay(
                 socket.create_connection(("127.0.0.1", port)) as far,
                 proxy.wrap_socket(self.request, server_side=True) if proxy else self.request as near,
             ):
-                if proxy and near.recv(65536).startswith(b"CONNECT "):
+                if (proxy or is_http_proxy) and near.recv(65536).startswith(b"CONNECT "):
                     near.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
                 while data := (source := first_readable(near, far)).recv(65536):
                     if source is near and is_old and forget.is_set():
