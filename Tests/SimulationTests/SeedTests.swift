@@ -20,6 +20,12 @@ import Testing
         #expect(notifications > Int(count) * 10)
     }
 
+    /// In this run an attempt hangs for 232 s, the clock goes back, and a silence is created before the retry.
+    @Test(.long) func `a retry is not judged by a silence that is newer than its flush`() {
+        var world = World(seed: 571, hours: 4)
+        #expect(world.run().faults == [])
+    }
+
     @Test(.long) func `equal seeds give equal runs`() {
         var differences: [UInt64] = []
         for seed: UInt64 in 1...6 {

@@ -34,10 +34,8 @@ extension Checkers {
         if machine < clockLeads.count { clockLeads[machine] = max(clockLeads[machine], error) }
         if error > .milliseconds(100) { furthestWrongTime = max(furthestWrongTime, wall) }
         machines[machine].clockError = error
-        let before = exchange(&machines[machine].timeInUse, with: inUse)
-        if inUse < before {
-            machines[machine].setBack = (max(before, machines[machine].latestFlushTime(at: second)), second)
-        }
+        machines[machine].timeInUse = inUse
+        if machines[machine].turnSeconds[inUse] == nil { machines[machine].turnSeconds[inUse] = second }
     }
 
     /// Checks what a node writes to its disk. By its own clock, it may drop an alert once that is resolved,
@@ -120,8 +118,7 @@ extension Checkers {
 
     private mutating func changed(_ silence: Silence, _ machine: Int, _ second: Double) {
         if machines[machine].learned[silence.id]?.version != silence.updatedAt {
-            let learnedAt = machines[machine].latestFlushTime(at: second)
-            machines[machine].learned[silence.id] = (silence.updatedAt, learnedAt)
+            machines[machine].learned[silence.id] = (silence.updatedAt, machines[machine].timeInUse, second)
         }
         guard let known = machines[machine].silences[silence.id] else { return }
         if silence.updatedAt < known.updatedAt {
@@ -159,14 +156,5 @@ extension Checkers {
         where endsAt > wall && !alerts.contains(fingerprint) {
             fault("an alert is gone after the restart at \(second): \(fingerprint)")
         }
-    }
-}
-
-extension Checkers.MachineRecord {
-    /// Returns the latest timestamp that a running flush can have. A flush that began before the clock went
-    /// back may still be waiting for the nodes ahead of it.
-    fileprivate func latestFlushTime(at second: Double) -> Timestamp {
-        guard let setBack, second - setBack.at < 120 else { return timeInUse }
-        return max(timeInUse, setBack.from)
     }
 }

@@ -8,11 +8,15 @@ extension Checkers {
         _ notification: Notification, from machine: Int, at second: Double, silences: [Silence],
         _ view: AlertmanagerView
     ) {
+        // A flush may wait for minutes, for other nodes or for a hanging attempt. If the clock goes back
+        // meanwhile, a later silence has an earlier timestamp, so the order of events must agree too.
+        let flushSecond: Double = machines[machine].turnSeconds[notification.flushedAt] ?? second
         for alert in notification.alerts where !alert.isResolved {
             for silence in silences
             where silence.startsAt <= notification.flushedAt && notification.flushedAt < silence.endsAt
                 && silence.updatedAt < notification.flushedAt
                 && (machines[machine].learned[silence.id]?.at ?? silence.updatedAt) < notification.flushedAt
+                && (machines[machine].learned[silence.id]?.second ?? 0) <= flushSecond
             {
                 let covers = silence.matcherSets.contains { set in
                     set.allSatisfy { one in

@@ -61,8 +61,9 @@ package struct Checkers: Sendable {
         /// The last version of each silence that was confirmed to a client. Later ones may not be on disk
         /// yet.
         var confirmedVersions: [String: Timestamp] = [:]
-        /// The current version of each silence, and when the node got it, by its own clock.
-        var learned: [String: (version: Timestamp, at: Timestamp)] = [:]
+        /// The current version of each silence, and when the node got it: by its own clock, and in seconds of
+        /// the run.
+        var learned: [String: (version: Timestamp, at: Timestamp, second: Double)] = [:]
         var alerts: [Fingerprint: Timestamp] = [:]
         /// The alerts in the journal, by slot.
         var rows: [AlertSlot: (fingerprint: Fingerprint, endsAt: Timestamp)] = [:]
@@ -78,8 +79,8 @@ package struct Checkers: Sendable {
         /// The time that its node used in that turn. A node may adopt the time of the cluster's majority
         /// instead of its own clock.
         var timeInUse = Timestamp.zero
-        /// The value of `timeInUse` before it last went back, and the second of the run at which it did.
-        var setBack: (from: Timestamp, at: Double)?
+        /// For each value of `timeInUse`, the second of the run at which a turn first used it.
+        var turnSeconds: [Timestamp: Double] = [:]
     }
 
     /// The failed checks, in the order of discovery.
