@@ -112,7 +112,8 @@ def check_failover(run, cluster):
 def files(run):
     """A single node switches between the programs with the same folder: silences stay, and no notification is repeated."""
     kinds = run.mix
-    with Cluster(run.programs, kinds[0], peers=False) as cluster:
+    attempts = 'alertmanager_notification_latency_seconds_count{integration="webhook"}'
+    with Cluster(run.programs, kinds[0], peers=False, sink=Sink({"http": [{"responses": [{"delay": 0.3}]}]})) as cluster:
         cluster.start()
         node, sink = cluster.nodes[0], cluster.sink
         kept = node.add_silence(equal("alertname", "Silenced"), "stored in a file: \u201cquotes\u201d, ümläut")
@@ -127,6 +128,8 @@ def files(run):
         before = node.silences()
         for index, kind in enumerate(kinds[1:], 1):
             step = "from %s to %s" % (kinds[index - 1], kind)
+            # Both programs cancel a request that has no response yet, and send it again after the start.
+            run.check(until(lambda: node.metrics()[attempts] >= 1, 10), "%s: the old program has its response" % step)
             code = stop_in_order(node)
             run.check(code == 0, "%s: the old program stops with status 0" % step, "status %s" % code)
             names = sorted(os.listdir(os.path.join(node.folder, "data")))
