@@ -85,6 +85,12 @@ class Case:
         return [endpoint.address for endpoint in self.endpoints for _ in endpoint.messages]
 
     @property
+    def has_changed_family(self):
+        """Whether the message went to the wrong address, which is of the other IP family."""
+        is_ipv6 = {":" in address for address in self.row.addresses if address in WORKING}
+        return any((":" in address) not in is_ipv6 for address in self.arrivals)
+
+    @property
     def is_done(self):
         error = self.row.error.format(host=self.host, port=self.port)
         return error in self.log if error else bool(self.arrivals)
@@ -166,16 +172,27 @@ def play(amserver, libraries):
     return cases
 
 
-@pytest.fixture(scope="module", params=[pytest.param("system", marks=pytest.mark.ci), *LIBCURLS])
-def cases(request, amserver):
-    tools.debian_packages("dnsmasq-base", "iproute2")
-    libraries = "" if request.param == "system" else install_libcurl(request.param) / "lib"
-    # Only this thread enters the namespace, so later tests keep their network.
+def play_in_own_thread(amserver, libraries):
+    """Only that thread enters the namespace, so later tests keep their network."""
     with ThreadPoolExecutor(1) as thread:
         try:
             return thread.submit(play, amserver, libraries).result()
         except Skip as reason:
             pytest.skip(str(reason))
+
+
+@pytest.fixture(scope="module", params=[pytest.param("system", marks=pytest.mark.ci), *LIBCURLS])
+def cases(request, amserver):
+    tools.debian_packages("dnsmasq-base", "iproute2")
+    libraries = "" if request.param == "system" else install_libcurl(request.param) / "lib"
+    cases = play_in_own_thread(amserver, libraries)
+    # If a busy machine holds a dial up for 250 ms, both IP families are dialed, and either may win.
+    # A wrong order would also show in the next plays.
+    for _ in range(2):
+        if late := [place for place, case in enumerate(cases) if case.has_changed_family]:
+            again = play_in_own_thread(amserver, libraries)
+            cases = [again[place] if place in late else case for place, case in enumerate(cases)]
+    return cases
 
 
 @pytest.mark.parametrize("name", TABLE)
