@@ -86,9 +86,9 @@ class Case:
 
     @property
     def has_changed_family(self):
-        """Whether the message went to the wrong address, which is of the other IP family."""
+        """Whether the message arrived once, but at the wrong address of the other IP family."""
         is_ipv6 = {":" in address for address in self.row.addresses if address in WORKING}
-        return any((":" in address) not in is_ipv6 for address in self.arrivals)
+        return len(self.arrivals) == 1 and (":" in self.arrivals[0]) not in is_ipv6
 
     @property
     def is_done(self):
