@@ -42,6 +42,9 @@ package protocol IntegrationSection: Sendable, Hashable {
     static var defaultPause: GoDuration { get }
     /// The default pause, for kinds where it depends on the entry's settings.
     var defaultPause: GoDuration { get }
+    /// How long an attempt may run, however short `group_interval` is. It is for services that are often slow
+    /// and cannot recognize a repeated message. The default is zero.
+    static var minAttemptTime: GoDuration { get }
     /// Identifies the recipient, such as a chat's webhook URL. Entries of one kind with the same destination
     /// share one minimum interval (`pause`). Nil if the pause is not shared. If the destination is read from a
     /// file, the file's path identifies it. The value may be secret.
@@ -82,6 +85,7 @@ extension IntegrationSection {
     package static var opensIncidents: Bool { false }
     package static var isOwn: Bool { false }
     package static var isTimeoutOwn: Bool { true }
+    package static var minAttemptTime: GoDuration { .zero }
     package var defaultPause: GoDuration { Self.defaultPause }
     package var queuePriority: Int { 0 }
     package var sender: String? { nil }

@@ -163,7 +163,7 @@ package struct Limits: Sendable {
     package var handoverNotice: GoDuration = .hours(1)
     /// The maximum number of undelivered notices of changed shifts. Above it, the oldest are dropped.
     package var changeNotices = 1_000
-    /// The timeout of one attempt to send a handover notice.
+    /// The timeout of one attempt to send a handover notice, unless its `minAttemptTime` is longer.
     package var handoverAttempt: GoDuration = .minutes(1)
     /// The retry delay after a service has rejected a handover notice. A group would try again at its next
     /// flush, but a notice has no flushes.

@@ -42,6 +42,7 @@ extension SharedKeys: IntegrationSection {
     static var rings: Bool { Base.rings }
     static var defaultTemplates: String { Base.defaultTemplates }
     static var defaultPause: GoDuration { Base.defaultPause }
+    static var minAttemptTime: GoDuration { Base.minAttemptTime }
     var server: String { base.server }
     var defaultPause: GoDuration { base.defaultPause }
     var destination: String? { base.destination }
@@ -122,6 +123,7 @@ extension SharedKeys: ReceiverEntry {
         reference.after = after
         reference.ackDuration = ackDuration
         reference.timeout = timeout
+        reference.minAttemptTime = Self.minAttemptTime
         reference.pause = pause ?? defaultPause
         guard reference.pause > .zero else { return reference }
         func hash(_ text: String) -> UInt64 {

@@ -37,10 +37,10 @@ extension Alertmanager {
         return .pass
     }
 
-    /// Removes the resolved alerts from the group of a flush that is over. An alert stays while an
-    /// integration has yet to report it, which is when:
+    /// Removes the resolved alerts from the group of a flush that is over or is replaced. An alert stays while
+    /// an integration has yet to report it, which is when:
     /// - the flush has failed, or has postponed the resolution until senders have repeated their alerts;
-    /// - the notification waits in a queue;
+    /// - the notification waits in a queue, or its delivery continues in the next flush;
     /// - on-call keeps the alert for `notify_resolved_when_muted`, or for a receiver that gets a single
     ///   message when all its alerts are resolved.
     mutating func releaseResolvedAlerts(after flush: Flush) {
@@ -50,6 +50,7 @@ extension Alertmanager {
             reported = resolved
             onCall.keepOpenAlerts(of: &reported, after: flush, tables)
             queues.keepUnreported(of: &reported, after: flush, tables)
+            flush.keepAlertsOfUnfinishedDeliveries(of: &reported, tables)
         }
         amendLog(after: .flushEnded(flush))
         let abandoned = resolvedAlerts.abandoned(among: resolved.subtracting(reported), tables, at: now.wall)

@@ -11,22 +11,29 @@ extension Alertmanager {
                 if flush.deliveries[i].awaitsRetry { retryDropped(flush.deliveries[i], of: flush.group) }
                 flush.deliveries[i].state = .done
             case .leaveInQueue: flush.deliveries[i].state = .queued
-            case .wait(let until):
-                flush.deliveries[i].state = .waiting
-                if let until { timers.add(flush.retryTimer(of: i), at: until) }
+            case .wait(let until): delay(&flush, i, until: until)
             case .send(var notification):
                 notification.trace = tracer.attemptBegan(notification, flush, i, at: now.wall)
                 let begun = beginAttempt(
                     of: &flush.deliveries[i], sending: notification, for: .flush(flush.number, i))
+                flush.deliveries[i].protectedUntil = flush.protectionEnd(of: i)
                 if flush.isRequestedByQueue(i) { flush.queueCall = .fulfilled(begun) } else { send(begun) }
             }
             return
         }
     }
 
+    /// - Parameter until: When its stages run again, or nil if an event resumes it.
+    private mutating func delay(_ flush: inout Flush, _ i: Int, until: SteadyTime?) {
+        flush.deliveries[i].state = .waiting
+        flush.deliveries[i].waitsUntil = until
+        if let until { timers.add(flush.retryTimer(of: i), at: until) }
+    }
+
     /// Begins another attempt that is due.
     mutating func retry(_ number: UInt64, _ i: Int, attempt: Int) {
         guard !isStopping, tables.flushes[number]?.awaits(attempt, of: i, at: now.steady) == true,
+            tables.flushes[number]?.deliveries[i].waitsUntil ?? now.steady <= now.steady,
             var flush = tables.flushes.removeValue(forKey: number)
         else { return }
         if flush.deliveries[i].isConfigured {
@@ -62,50 +69,14 @@ extension Alertmanager {
             }
             tables.groups[flush.group].markMissed(of: flush, i)
             markFailing(flush, i, text)
-            if mayRetry {
+            if mayRetry, !flush.deliveries[i].hasPassedDeadline {
                 scheduleRetry(&flush, i, text, reason, atLeast: Backoff.asked(in: outcome, options.limits))
             } else {
-                let attempts = flush.deliveries[i].attempts
-                let cause = "notify retry canceled due to unrecoverable error after \(attempts) attempts"
-                fail(&flush, i, "\(cause): \(text)", reason)
+                fail(&flush, i, flush.deliveries[i].finalFailure(text, mayRetry: mayRetry), reason)
             }
         }
-        if flush.deliveries[i].isOutdated { catchUp(&flush, i) }
+        if flush.deliveries[i].isOutdated { catchUp(&flush, i, after: outcome) }
         settle(flush)
-    }
-
-    /// Fails a delivery at the deadline of its flush.
-    mutating func giveUp(_ flush: inout Flush, _ i: Int) {
-        let wasInFlight = cancelAttempt(&flush, i, .contextDeadlineExceeded)
-        guard wasInFlight || flush.deliveries[i].attempts > 0 else {
-            // No attempt was made, because this node was still waiting for the nodes with a lower position.
-            flush.deliveries[i].state = .failed(DeliveryOutcome.deadlineExceeded)
-            return
-        }
-        tables.groups[flush.group].markMissed(of: flush, i)
-        // Report the last failure before the deadline, not the deadline itself.
-        let (attempts, last) = (flush.deliveries[i].attempts, flush.deliveries[i].lastFailure)
-        let why = last.isEmpty ? DeliveryOutcome.deadlineExceeded : last
-        let reason = flush.deliveries[i].lastReason
-        // The deadline can cut off a retry after milliseconds, which must not turn a rate limit into a failure.
-        if last.isEmpty || wasInFlight && reason != .rateLimited { markFailing(flush, i, why) }
-        fail(&flush, i, "notify retry canceled after \(attempts) attempts: \(why)", reason)
-    }
-
-    /// Fails the attempts that have passed their original deadline. A flush that replaces another one takes
-    /// over its attempts, but they keep the old deadline. Otherwise a reload every few minutes would keep a
-    /// hung request alive forever, and block the next notification.
-    mutating func failOverdueAttempts(ofFlush number: UInt64) {
-        for (i, delivery) in (tables.flushes[number]?.deliveries ?? []).enumerated() {
-            guard case .delivering(let id) = delivery.state, let deadline = delivery.formerDeadline,
-                deadline <= now.steady
-            else { continue }
-            cancelAttempt(id)
-            let result = DeliveryOutcome.Result.failed(
-                text: DeliveryOutcome.deadlineExceeded, retry: true, reason: .contextDeadlineExceeded)
-            let seconds = (now.steady - delivery.startedAt.steady).inSeconds
-            settleAttempt(DeliveryOutcome(id: id, result: result, seconds: seconds), ofFlush: number, i)
-        }
     }
 
     /// Cancels the attempt in flight, which counts as failed. Returns whether there was one.
@@ -120,7 +91,7 @@ extension Alertmanager {
         return true
     }
 
-    private mutating func markFailing(_ flush: Flush, _ i: Int, _ text: String) {
+    mutating func markFailing(_ flush: Flush, _ i: Int, _ text: String) {
         tables.groups[flush.group].setLastFailure(of: flush.deliveries[i].id, text, at: now.wall)
         if flush.deliveries[i].lastFault != .tooFast {
             sendToOnCall(.attemptFailed(flush.deliveries[i], group: flush.group))
@@ -152,10 +123,10 @@ extension Alertmanager {
             of: &delivery, as: flush.itemID(of: i, tables), firing: flush.hashes(i, resolved: false),
             from: now.steady, atLeast: wait)
         flush.deliveries[i] = delivery
-        if let retryAt { timers.add(flush.retryTimer(of: i), at: retryAt) }
+        if let retryAt { delay(&flush, i, until: retryAt) }
     }
 
-    private mutating func fail(_ flush: inout Flush, _ i: Int, _ text: String, _ reason: FailureReason) {
+    mutating func fail(_ flush: inout Flush, _ i: Int, _ text: String, _ reason: FailureReason) {
         flush.deliveries[i].fail(text)
         counters[flush.deliveries[i].id].failed[reason, default: 0] += 1
         tracer.deliveryEnded(flush, i, at: now.wall)
@@ -163,20 +134,29 @@ extension Alertmanager {
 
     /// Call when an attempt has ended, if its flush was replaced during the attempt. The delivery switches to
     /// the alerts of the new flush. If its integration is still configured, it starts over after a success.
-    /// It also does after a final failure, unless a queue has started the new flush.
-    private mutating func catchUp(_ flush: inout Flush, _ i: Int) {
+    /// It also does after a final failure, unless the attempt was in time and a queue has started the new flush.
+    private mutating func catchUp(_ flush: inout Flush, _ i: Int, after outcome: DeliveryOutcome) {
         flush.deliveries[i].forgetAlerts()
         let old = flush.deliveries[i]
-        guard old.isConfigured else { return }
-        if case .failed(let text) = old.state, flush.queuedIntegration == nil {
-            // Start over although the receiver has rejected the old message. The cause may be a template that
+        guard old.isConfigured, !flush.isExpired else { return }
+        var new = Delivery(
+            receiver: old.receiver, role: old.role, integration: old.integration, startedAt: now)
+        new.isCatchUp = true
+        if case .failed(let text) = old.state, flush.queuedIntegration == nil || old.hasPassedDeadline {
+            // Start over even if the receiver has rejected the old message. The cause may be a template that
             // a reload has corrected, and the new flush has not made an attempt yet.
             log(flush.failing(text))
+            if now.steady < old.protectedUntil ?? now.steady {
+                new.earlierAttempts = old.earlierAttempts + old.attempts
+            }
         } else if old.state != .done {
             return
         }
-        flush.deliveries[i] = Delivery(
-            receiver: old.receiver, role: old.role, integration: old.integration, startedAt: now)
+        flush.deliveries[i] = new
+        // A queue applies the service's `Retry-After` itself.
+        let asked = queues.index(of: new.id) == nil ? Backoff.asked(in: outcome, options.limits) : .zero
+        guard asked <= .zero else { return delay(&flush, i, until: now.steady + asked) }
+        flush.updateAlerts(of: i, tables, at: now.wall)
         advance(&flush, i)
     }
 
@@ -195,23 +175,29 @@ extension Alertmanager {
         let expiresAt = LogMerge.expiry(
             writtenAt: now.wall, retention: options.retention, repeatInterval: flush.repeatInterval)
         var entry = LogEntry(
-            key: key, timestamp: notifiedAt(flush.deliveries[i], after: replaced),
+            key: key, timestamp: notifiedAt(flush, i, after: replaced),
             firing: [], resolved: [],
             receiverValues: keep ?? flush.deliveries[i].receiverValues, expiresAt: expiresAt)
         flush.deliveries[i].nextEntry.apply(
             to: &entry, replacing: replaced, watched: onCall.watches.groups(withKey: key.groupKey), tables)
         onCall.complete(&entry, of: flush, i, replacing: replaced, tables, at: now.wall)
+        if flush.deliveries[i].isOutdated { flush.postdatedEntries[key] = entry.timestamp }
         tracer.entryWritten(entry, flush, i, at: now.wall)
         if write(entry) { addRecentNotification(entry, flush, replaced: replaced) }
     }
 
     /// Returns the timestamp for the log entry of a successful delivery.
-    private func notifiedAt(_ delivery: borrowing Delivery, after replaced: LogEntry?) -> Timestamp {
+    private func notifiedAt(_ flush: borrowing Flush, _ i: Int, after replaced: LogEntry?) -> Timestamp {
+        let delivery = flush.deliveries[i]
         // If the node was suspended during the attempt, use the attempt's start, because notifications that
-        // peers sent meanwhile are newer. Do the same if the flush was replaced during the attempt.
-        let (startedAt, isOutdated) = (delivery.start(by: now), delivery.isOutdated)
+        // peers sent meanwhile are newer.
         let wasPaused = stoodStill(since: delivery.startedAt.steady)
-        let sentAt = wasPaused || isOutdated ? startedAt : now.wall
+        // Do the same if the flush of a watched group was replaced, so that an on-call event during the attempt
+        // is still notified. Other groups use the end, or an email that takes longer than `repeat_interval`
+        // would be repeated at once.
+        // Scene: `the repeat interval counts from a late success`
+        let mayHaveMissedEvent = delivery.isOutdated && flush.plan.marks != nil
+        let sentAt = wasPaused || mayHaveMissedEvent ? delivery.start(by: now) : now.wall
         // If the clock was set back, the entry must still replace the previous one. Otherwise the
         // notification would be repeated.
         let previous = wasPaused ? delivery.comparedWith : replaced?.timestamp ?? .zero

@@ -34,15 +34,22 @@ extension Alertmanager {
         guard !tables.groups[group].alerts.isEmpty || tables.flush(of: group)?.predatesReload == true else {
             return nil
         }
+        let running = tables.groups[group].flush.flatMap { tables.flushes.removeValue(forKey: $0) }
+        if let running, !running.isExpired {
+            // If a flush passes on an attempt that it has taken over itself, no flush of the group may ever end.
+            // Scene: `resolved alerts leave the group although an email is always in flight`
+            if running.deliveries.contains(where: \.isOutdated) {
+                releaseResolvedAlerts(after: running)
+            } else {
+                amendLog(after: .flushEnded(running))
+            }
+        }
         var flush = Flush(nextFlush, of: group, tables, at: now, positionWait: positionWait, options.limits)
         nextFlush += 1
         if queuedIntegration != nil {
             (flush.queuedIntegration, flush.queueCall) = (queuedIntegration, .open)
         }
-        if let running = tables.groups[group].flush.flatMap({ tables.flushes.removeValue(forKey: $0) }) {
-            amendLog(after: .flushEnded(running))
-            flush.takeOver(running)
-        }
+        if let running { flush.takeOver(running) }
         tables.groups[group].flush = flush.number
         tables.groups[group].keyHash = TextHash.of(flush.groupKey)
         if options.logLevel <= .debug { log(flush.beginning(tables)) }
@@ -80,27 +87,6 @@ extension Alertmanager {
         tables.groups[flush.group].setStates(of: flush, unmuted: active)
     }
 
-    /// Ends a flush at its deadline and cancels the attempts in flight.
-    mutating func deadlinePassed(_ number: UInt64) {
-        // The timer may be from a flush that was replaced. The new flush has the same number and a later
-        // deadline, so it continues. Only the attempts that it took over can be overdue.
-        guard tables.flushes[number].map({ $0.deadline <= now.steady || $0.isOver }) == true,
-            var flush = tables.flushes.removeValue(forKey: number)
-        else { return failOverdueAttempts(ofFlush: number) }
-        if missedDeadlineInStandstill(flush), !flush.isDelivering {
-            // The process was suspended past the deadline, and the alerts may have changed, so start again.
-            amendLog(after: .flushEnded(flush))
-            tables.groups[flush.group].flush = nil
-            tables.groups[flush.group].isOverdue = false
-            return beginFlush(flush.group)
-        }
-        if flush.awaitsCluster {
-            (flush.awaitsCluster, flush.waitFailure) = (false, DeliveryOutcome.deadlineExceeded)
-        }
-        for i in flush.deliveries.indices where !flush.deliveries[i].isOver { giveUp(&flush, i) }
-        settle(flush)
-    }
-
     /// Call after working on a flush that was taken out of `tables.flushes`. Ends the flush if all its
     /// deliveries are over. Otherwise puts it back, and writes the group's state to the journal.
     mutating func settle(_ flush: Flush) {
@@ -112,15 +98,23 @@ extension Alertmanager {
         }
     }
 
+    /// Logs the failures of a flush, and removes what its group no longer needs. Call when all deliveries are
+    /// over, or at the deadline.
+    mutating func conclude(_ flush: Flush) {
+        let group = flush.group
+        if let failure = flush.failure { log(flush.failing(failure)) }
+        guard !flush.isExpired else { return }
+        tables.groups[group].hasFailed = flush.failure != nil
+        tracer.flushEnded(of: group, hasFailed: tables.groups[group].hasFailed, at: now.wall)
+        for id in queues.idleIntegrations(after: flush, tables) { withdraw(id, of: group) }
+        releaseResolvedAlerts(after: flush)
+    }
+
     /// Ends a flush, and drops its group if no alert is left.
     private mutating func endFlush(_ flush: Flush) {
         let group = flush.group
         tables.groups[group].flush = nil
-        tables.groups[group].hasFailed = flush.failure != nil
-        tracer.flushEnded(of: group, hasFailed: tables.groups[group].hasFailed, at: now.wall)
-        for id in queues.idleIntegrations(after: flush, tables) { withdraw(id, of: group) }
-        if let failure = flush.failure { log(flush.failing(failure)) }
-        releaseResolvedAlerts(after: flush)
+        conclude(flush)
         if tables.groups[group].alerts.isEmpty {
             dropGroup(group)
             return

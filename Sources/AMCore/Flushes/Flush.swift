@@ -29,6 +29,8 @@ struct Flush: Sendable {
     var groupLabels: LabelSet
     var startedAt: Now
     var deadline: SteadyTime
+    /// The time from which its deadline and those of its attempts count: its start, plus `positionWait`.
+    private let timeoutStart: SteadyTime
     /// How long this node waits for the nodes before it, by its position when the flush began.
     let positionWait: GoDuration
     var repeatInterval: GoDuration
@@ -39,10 +41,11 @@ struct Flush: Sendable {
     var snapshot: [FlushAlert]
     /// Positions in the snapshot of the alerts that no stage removed.
     var remaining: [Int]
-    /// Whether the resolved alerts stay in the group, because a delivery has postponed reporting them until
-    /// senders have repeated their alerts.
+    /// Whether the resolved alerts stay in the group, because a delivery has left them to a later flush, for
+    /// example until senders have repeated their alerts.
     var keepsResolvedAlerts = false
-    /// The timestamps of log entries that are older than the flush, although a wrong clock has dated them later.
+    /// The timestamps of log entries whose content is older than the flush, although a wrong clock or a slow
+    /// attempt has dated them later.
     var postdatedEntries: [LogKey: Timestamp] = [:]
     var plan = FlushPlan.ordinary
     /// The integration whose queue started this flush, or nil if the flush is for all integrations.
@@ -58,6 +61,8 @@ struct Flush: Sendable {
     var waitFailure: String?
     /// Whether its deliveries began under an earlier configuration.
     var predatesReload = false
+    /// Whether its deadline has passed, and it only holds attempts for the next flush to take over.
+    var isExpired: Bool = false
 
     init(
         _ number: UInt64, of index: GroupIndex, _ tables: borrowing Tables, at now: Now,
@@ -70,7 +75,8 @@ struct Flush: Sendable {
         groupKey = GroupKey.text(routeKey: entry.key, labels: groupLabels)
         startedAt = now
         self.positionWait = positionWait
-        deadline = now.steady + (max(entry.route.groupInterval, limits.minFlushTimeout) + positionWait)
+        timeoutStart = now.steady + positionWait
+        deadline = timeoutStart + max(entry.route.groupInterval, limits.minFlushTimeout)
         (repeatInterval, routeLabels) = (entry.route.repeatInterval, entry.route.labels)
         muteTimeIntervals = entry.route.muteTimeIntervals
         activeTimeIntervals = entry.route.activeTimeIntervals
@@ -174,6 +180,12 @@ struct Flush: Sendable {
         return gone
     }
 
+    /// Until when an attempt that this flush begins survives deadlines, or nil if it survives none.
+    func protectionEnd(of i: Int) -> SteadyTime? {
+        let minimum = deliveries[i].integration.minAttemptTime
+        return minimum > .zero ? timeoutStart + minimum : nil
+    }
+
     /// The timer that runs the stages of a delivery again.
     func retryTimer(of i: Int) -> TimerQueue.Item {
         .retry(flush: number, delivery: i, attempt: deliveries[i].attempts)
@@ -186,7 +198,7 @@ struct Flush: Sendable {
     }
 
     /// Whether the group's next flush replaces it, instead of waiting until it is over.
-    var isReplaceable: Bool { queuedIntegration != nil || predatesReload }
+    var isReplaceable: Bool { queuedIntegration != nil || predatesReload || isExpired }
     var isDelivering: Bool { deliveries.contains(where: \.isDelivering) }
     /// Whether no delivery has anything left to do.
     var isOver: Bool { !awaitsCluster && deliveries.allSatisfy(\.isOver) }
@@ -215,9 +227,8 @@ struct Flush: Sendable {
                     running.alerts(of: i), selected: running.positions(of: i), deadline: running.deadline)
             } else {
                 deliveries[i].forgetAlerts()
-                if running.predatesReload, queuedIntegration == nil, deliveries[i].awaitsRetry {
-                    deliveries[i].state = .done
-                }
+                let restarts = running.predatesReload && queuedIntegration == nil && deliveries[i].awaitsRetry
+                if restarts || running.isExpired { deliveries[i].state = .done }
             }
         }
     }

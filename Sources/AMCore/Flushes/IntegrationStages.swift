@@ -87,8 +87,9 @@ extension Alertmanager {
             receiverLabels: delivery.receiver.labels, integration: delivery.integration,
             groupKey: flush.groupKey, groupLabels: flush.groupLabels, routeLabels: flush.routeLabels,
             alerts: lists.alerts,
-            reason: delivery.reason, flushedAt: flush.startedAt.wall, deadline: flush.deadline,
-            attempt: delivery.attempts + 1, repeatInterval: flush.repeatInterval,
+            reason: delivery.reason, flushedAt: flush.startedAt.wall,
+            deadline: max(flush.deadline, flush.protectionEnd(of: i) ?? flush.deadline),
+            attempt: delivery.earlierAttempts + delivery.attempts + 1, repeatInterval: flush.repeatInterval,
             receiverValues: delivery.receiverValues)
         notification.firstFlushedAt = delivery.firstFlushedAt
         notification.flushAlerts = lists.flushAlerts

@@ -48,7 +48,8 @@ extension Alertmanager {
             receiverLabels: delivery.receiver.labels, integration: delivery.integration,
             groupKey: notice.groupKey, groupLabels: notice.groupLabels, routeLabels: LabelSet(),
             alerts: [notice.summarizedAlert(of: schedule, tables, at: now.wall)],
-            reason: .handover, flushedAt: now.wall, deadline: now.steady + options.limits.handoverAttempt,
+            reason: .handover, flushedAt: now.wall,
+            deadline: now.steady + owed.attemptTimeout(options.limits),
             attempt: delivery.attempts + 1, repeatInterval: options.limits.handoverNotice, receiverValues: [])
         notification.firstFlushedAt = notice.since
         let begun = beginAttempt(of: &owed.delivery, sending: notification, for: .handover)
@@ -87,6 +88,10 @@ extension Alertmanager {
 }
 
 extension OwedNotice {
+    func attemptTimeout(_ limits: Limits) -> GoDuration {
+        max(limits.handoverAttempt, delivery.integration.minAttemptTime)
+    }
+
     fileprivate func logLine(_ level: LogLevel, _ message: String, failure: String) -> LogLine {
         let fields = delivery.id.logFields(groupKey: notice.groupKey) + [LogField("err", failure)]
         return LogLine(level, message, component: "dispatcher", fields)

@@ -85,8 +85,9 @@ struct Handovers: Sendable {
         if let deadline = changes.nextDeadline { times.append(deadline) }
         for i in owed.indices where owed[i].delivery.state != .queued {
             if case .delivering(let id) = owed[i].delivery.state {
-                let deadline = owed[i].delivery.startedAt.steady + limits.handoverAttempt
-                if deadline <= now.steady { actions.append(.cancel(timeout(of: id))) }
+                let limit = owed[i].attemptTimeout(limits)
+                let deadline = owed[i].delivery.startedAt.steady + limit
+                if deadline <= now.steady { actions.append(.cancel(timeout(of: id, after: limit))) }
                 times.append(deadline)
                 continue
             }
@@ -158,9 +159,9 @@ struct Handovers: Sendable {
         return rest.filter { $0.delivery.state == .queued }.map { .withdraw($0.id) } + endings
     }
 
-    private func timeout(of id: DeliveryID) -> DeliveryOutcome {
+    private func timeout(of id: DeliveryID, after limit: GoDuration) -> DeliveryOutcome {
         let result = DeliveryOutcome.Result.failed(
             text: DeliveryOutcome.deadlineExceeded, retry: true, reason: .contextDeadlineExceeded)
-        return DeliveryOutcome(id: id, result: result, seconds: limits.handoverAttempt.inSeconds)
+        return DeliveryOutcome(id: id, result: result, seconds: limit.inSeconds)
     }
 }

@@ -75,6 +75,18 @@ struct Delivery: Sendable {
     var currentSnapshot: [Flush.FlushAlert]?
     /// The deadline of the flush that began the attempt in flight, if another flush has replaced it.
     private(set) var formerDeadline: SteadyTime?
+    /// No deadline ends the attempt in flight before this time. Nil if its integration has no `minAttemptTime`.
+    var protectedUntil: SteadyTime?
+    /// Whether the latest attempt has a `protectedUntil`, and was still in flight at a deadline.
+    var hasPassedDeadline: Bool = false
+    /// Whether it has started over in the middle of its flush, after an attempt that the flush took over.
+    var isCatchUp: Bool = false
+    /// How many attempts in a row had failed when it started over. Integrations see the total, because an
+    /// email waits longer for the greeting after each failure.
+    var earlierAttempts: Int = 0
+    /// When its timer is due. A flush keeps the number of the one that it replaces, so the timer of an earlier
+    /// delivery may fire sooner.
+    var waitsUntil: SteadyTime?
     /// Why it notifies.
     private(set) var reason = NotifyReason.unknown
     /// The indices of the alerts in its message, or nil for all that remain in the flush.
@@ -147,6 +159,7 @@ struct Delivery: Sendable {
 
     mutating func begin(_ id: DeliveryID, at now: Now) {
         (state, startedAt, wasInBacklog) = (.delivering(id), now, false)
+        (hasPassedDeadline, waitsUntil) = (false, nil)
     }
 
     /// Returns when the current attempt began, according to the wall clock of `now`.
@@ -184,6 +197,11 @@ struct Delivery: Sendable {
 
     mutating func awaitRetry(after failure: String, _ reason: FailureReason) {
         (state, lastFailure, lastReason) = (.waiting, failure, reason)
+    }
+
+    /// The error message if its retries end with this failure.
+    func finalFailure(_ text: String, mayRetry: Bool) -> String {
+        "notify retry canceled \(mayRetry ? "" : "due to unrecoverable error ")after \(attempts) attempts: \(text)"
     }
 
     mutating func fail(_ text: String) { state = .failed("\(id.name): \(text)") }

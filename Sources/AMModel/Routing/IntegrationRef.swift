@@ -28,6 +28,9 @@ package struct IntegrationRef: Sendable, Hashable {
     package var ackDuration: GoDuration?
     /// The timeout of one attempt. Zero if there is none, or if the integration applies it itself.
     package var timeout = GoDuration.zero
+    /// How long after the start of its flush a running attempt may continue, even if the flush's deadline
+    /// comes earlier. Zero if that deadline ends it.
+    package var minAttemptTime: GoDuration = .zero
     /// The minimum time between the starts of two attempts, over all groups. Zero means no minimum.
     package var pause = GoDuration.zero
     /// A hash of the destination. Integrations of one kind that have a pause and the same hash share the

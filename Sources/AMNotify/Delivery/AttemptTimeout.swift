@@ -1,20 +1,20 @@
 internal import AMModel
 internal import AMText
 
-/// Implements the `timeout` setting, which ends an attempt and all its requests before the flush's deadline.
+/// Implements the `timeout` setting, which ends an attempt and all its requests before the engine's deadline.
 ///
-/// It has no clock of its own, and uses the time that remains until the flush's deadline. For example, if 60
+/// It has no clock of its own, and uses the time that remains until the engine's deadline. For example, if 60
 /// seconds remain at the start, a timeout of 10 seconds expires when 50 seconds remain.
 struct AttemptTimeout: Sendable {
     private let text: String
-    /// Returns the milliseconds that remain until the flush's deadline.
+    /// Returns the milliseconds that remain until the engine's deadline.
     private let millisecondsUntilDeadline: @Sendable () -> Int
     private let millisecondsLeftAtTimeout: Int
 
     /// How many milliseconds too early a wait may end, because clocks and timers round.
     private static let rounding = 5
 
-    /// Starts the timeout. Returns nil if the integration has none or the flush's deadline comes first.
+    /// Starts the timeout. Returns nil if the integration has none or the engine's deadline comes first.
     init?(of notification: Notification, over context: IntegrationContext) {
         let limit = notification.integration.timeout
         guard limit > .zero else { return nil }

@@ -61,6 +61,8 @@ struct SharingNetwork {
     /// Empty unless `keepsMessages`.
     private(set) var messages: [SentMessage] = []
     var keepsMessages = false
+    /// How long an attempt of a node takes.
+    var responseMilliseconds: (Int, AMCore.Notification) -> Int64 = { _, _ in 10 }
     /// The nodes that the configured peers of a node stand for; by default all.
     var peerLists: [Int: [Int]] = [:]
     /// How many of 1000 streams with user messages fail.
@@ -272,7 +274,7 @@ struct SharingNetwork {
         case .deliver(let notification):
             sent.append(SentNotification(seconds: seconds, node: node, notification: notification))
             let outcome = DeliveryOutcome(id: notification.id, result: .delivered(keep: nil), seconds: 0.01)
-            later(node, 10, .inputs([.delivered(outcome)]))
+            later(node, responseMilliseconds(node, notification), .inputs([.delivered(outcome)]))
         case .log(let line): nodes[node].logs.append(line)
         case .reply, .cancel, .export, .hasLeft: break
         }

@@ -157,6 +157,8 @@ extension EmailSection: IntegrationSection {
 
     package static let rings = false
     package static let defaultPause = GoDuration.zero
+    /// In a storm, an email can wait for minutes at a busy relay, and each repeat would lengthen that wait.
+    package static let minAttemptTime: GoDuration = .minutes(5)
     package var destination: String? { nil }
     package var server: String { smtp.smarthost?.host.lowercased() ?? "" }
 

@@ -111,6 +111,7 @@ extension TelegramSection: IntegrationSection {
 
     package static let rings = true
     package static let defaultPause = GoDuration.zero
+    package static let minAttemptTime: GoDuration = .minutes(1)
     package var destination: String? { nil }
     package var server: String { "" }
 

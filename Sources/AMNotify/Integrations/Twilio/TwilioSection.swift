@@ -136,6 +136,7 @@ extension TwilioSection: IntegrationSection {
     static let rings = true
     /// Zero, because the pause protects the recipient and is no limit of the service.
     static let defaultPause = GoDuration.zero
+    static let minAttemptTime: GoDuration = .minutes(1)
     /// A call rings for a minute, and listening to it takes more time. SMS are spaced out only so that an
     /// alert storm produces few of them.
     var defaultPause: GoDuration { isCall ? .minutes(2) : .seconds(15) }
