@@ -8,6 +8,8 @@ package protocol MailConnection: Sendable {
     func send(_ bytes: [UInt8]) async throws(TransportFailure)
     /// Starts TLS and returns after the handshake.
     func startTLS() async throws(TransportFailure)
+    /// Replaces the session's timeout by one that counts from now.
+    func setTimeout(milliseconds: Int)
     /// Closes the connection. May be called more than once.
     func close()
 }

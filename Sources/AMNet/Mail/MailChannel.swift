@@ -55,6 +55,12 @@ final class MailChannel: MailConnection {
         try await wait { handler, channel in handler.secured(on: channel.eventLoop) }
     }
 
+    func setTimeout(milliseconds: Int) {
+        end.channel.eventLoop.execute { [end] in
+            end.reader.value.setDeadline(.now() + .milliseconds(Int64(milliseconds)), of: end.channel)
+        }
+    }
+
     func close() { end.channel.close(promise: nil) }
 
     /// Runs `act` on the connection's event loop and waits for its result. Cancelling the task closes the

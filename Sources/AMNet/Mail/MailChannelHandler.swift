@@ -28,11 +28,16 @@ final class MailChannelHandler: ChannelInboundHandler {
         self.greetingLimit = greetingLimit
     }
 
-    func handlerAdded(context: ChannelHandlerContext) {
-        let bound = NIOLoopBound((handler: self, context: context), eventLoop: context.eventLoop)
-        timer = context.eventLoop.scheduleTask(deadline: deadline) {
-            let (handler, context) = bound.value
-            handler.fail(TransportFailure(.timeout, "context deadline exceeded"), context)
+    func handlerAdded(context: ChannelHandlerContext) { setDeadline(deadline, of: context.channel) }
+
+    /// Sets when the session fails and the connection is closed.
+    func setDeadline(_ deadline: NIODeadline, of channel: any Channel) {
+        guard failure == nil else { return }
+        timer?.cancel()
+        let handler = NIOLoopBound(self, eventLoop: channel.eventLoop)
+        timer = channel.eventLoop.scheduleTask(deadline: deadline) {
+            handler.value.end(with: TransportFailure(.timeout, "context deadline exceeded"))
+            channel.close(promise: nil)
         }
     }
 

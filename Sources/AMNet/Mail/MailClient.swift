@@ -18,10 +18,11 @@ package final class MailClient: Sendable {
     ///   - environment: SSL_CERT_FILE and SSL_CERT_DIR name the CAs to trust.
     ///   - connections: The maximum number of open connections. A quarter of it is the soft limit per server.
     ///   - hungAfter: The age after which a connection counts as hanging, and may be closed for a newer
-    ///     email.
+    ///     email. It is longer than for HTTP: a busy relay still delivers the closed connection's email, and
+    ///     the retry makes its queue longer.
     package init(
         environment: [String: String] = [:], connections: Int = 256,
-        hungAfter: GoDuration = ClientLimits().hungAfter, files: SecretFiles = SecretFiles(),
+        hungAfter: GoDuration = .minutes(1), files: SecretFiles = SecretFiles(),
         names: NameResolver = NameResolver()
     ) {
         streamDialer = StreamDialer(environment: environment, files: files, names: names)

@@ -59,6 +59,7 @@ final class DryRunMailServer: MailConnection {
 
     func startTLS() async throws(TransportFailure) { state.withLock { $0.isEncrypted = true } }
 
+    func setTimeout(milliseconds: Int) {}
     func close() {}
 }
 

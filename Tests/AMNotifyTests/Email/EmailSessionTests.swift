@@ -60,13 +60,13 @@ import Testing
         #expect(rig.seen.lines.contains("AUTH PLAIN") == follows)
     }
 
-    @Test func `a missing greeting is reported early, with the key for TLS`() async throws {
+    @Test func `a missing greeting is reported with the key for TLS`() async throws {
         let rig = try MailRig()
         rig.change { $0.greets = false }
         for number in 1...3 {
             #expect(await rig.attempt { $0.attempt = number }.hasSuffix("set force_implicit_tls: true"))
         }
-        #expect(rig.seen.servers.map(\.greetingMilliseconds) == [10_000, 20_000, 40_000])
+        #expect(rig.seen.servers.map(\.greetingMilliseconds) == [60_000, 120_000, 240_000])
     }
 
     @Test func `a subject and a list of mailboxes from several lines are one line`() async throws {

@@ -85,6 +85,7 @@ import Testing
         private let replies = Mutex([MailReply(code: 421, lines: ["bye"]), MailReply(code: 220, lines: [""])])
 
         var isEncrypted: Bool { false }
+        func setTimeout(milliseconds: Int) {}
         func close() {}
         func startTLS() async throws(TransportFailure) { throw TransportFailure(.connection, "broken pipe") }
         func send(_ bytes: [UInt8]) async throws(TransportFailure) {

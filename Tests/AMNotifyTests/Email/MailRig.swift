@@ -102,6 +102,7 @@ final class MailRig: Sendable {
 
         var isEncrypted: Bool { session.withLock { $0.isEncrypted } }
         func startTLS() async throws(TransportFailure) { session.withLock { $0.isEncrypted = true } }
+        func setTimeout(milliseconds: Int) {}
         func close() {}
 
         func reply() async throws(TransportFailure) -> MailReply {

@@ -108,6 +108,7 @@ final class LoopbackMailConnection: MailConnection {
 
     var isEncrypted: Bool { state.withLock { $0.isEncrypted } }
 
+    func setTimeout(milliseconds: Int) {}
     func close() {}
 
     func reply() async throws(TransportFailure) -> MailReply {

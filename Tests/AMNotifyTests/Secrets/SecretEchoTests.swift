@@ -200,6 +200,7 @@ import Testing
         }
 
         func startTLS() async throws(TransportFailure) {}
+        func setTimeout(milliseconds: Int) {}
         func close() {}
     }
 }

@@ -34,7 +34,7 @@ package struct Email: Integration {
     let indirectTokens: Indirect<OAuth2Options>?
 
     /// How long the first attempt waits for the server's greeting, in milliseconds.
-    private static let firstGreetingWait = 10_000
+    private static let firstGreetingWait = 60_000
 
     package func deliver(
         _ notification: Notification, over context: IntegrationContext
@@ -132,14 +132,10 @@ package struct Email: Integration {
         var server = MailServer(
             host: host, port: port, isImplicitTLS: isImplicitTLS, tls: tls, timeoutMilliseconds: left)
         server.owner = IntegrationID(notification).name
-        // A server that expects implicit TLS never greets a plain connection. The first attempt waits only
-        // briefly, so that this mistake is reported quickly. Other servers delay their greeting on purpose,
-        // so each retry waits longer.
+        // A server that expects implicit TLS never greets a plain connection, so limit the wait, and report
+        // that mistake. Other servers are busy or delay their greeting on purpose, so each retry waits longer.
         if !isImplicitTLS {
-            server.greetingMilliseconds =
-                notification.attempt == 1
-                ? min(Self.firstGreetingWait, left * 3 / 4)
-                : Self.firstGreetingWait << min(notification.attempt - 1, 8)
+            server.greetingMilliseconds = Self.firstGreetingWait << min(notification.attempt - 1, 8)
         }
         return server
     }

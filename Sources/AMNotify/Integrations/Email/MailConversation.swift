@@ -52,6 +52,8 @@ struct MailConversation {
 
     /// The maximum size of a command with its line ending, in bytes. Source: RFC 5321 §4.5.3.1.4.
     private static let maxCommandBytes = 512
+    /// How long to wait for the reply to QUIT, which cannot change the outcome of the session.
+    private static let quitMilliseconds: Int = 1_000
 
     /// - Parameter connection: A new connection, on which nothing was read yet.
     init(_ connection: any MailConnection, _ settings: EmailTransport) {
@@ -194,13 +196,14 @@ struct MailConversation {
         try expect(reply, 250, "delivery failure")
     }
 
-    /// Ends the session. Returns the error message, or nil on success.
+    /// Ends the session. Returns the error message, or nil if it succeeded or the server is only slow.
     private mutating func quit() async -> String? {
+        connection.setTimeout(milliseconds: Self.quitMilliseconds)
         do throws(Failure) {
             let reply = try await command("QUIT", "")
             return reply.code == 221 ? nil : Self.shown(reply)
         } catch {
-            return error.text
+            return error.isTimeout ? nil : error.text
         }
     }
 }
