@@ -3,7 +3,7 @@ import AMSimulation
 /// The runs that a command line asks for.
 struct Request {
     private enum Kind {
-        case hours(Double)
+        case hours(Double, hasSlowReceivers: Bool)
         /// - Parameter feature: The only feature of the runs, or nil if the seed decides.
         case onCall(feature: Switch?)
     }
@@ -49,8 +49,8 @@ struct Request {
 
     func simulate(_ seed: UInt64) -> (report: Report, trace: [String]) {
         switch kind {
-        case .hours(let hours):
-            var world = World(seed: seed, hours: hours, nodes: nodes)
+        case .hours(let hours, let hasSlowReceivers):
+            var world = World(seed: seed, hours: hours, nodes: nodes, hasSlowReceivers: hasSlowReceivers)
             world.isTraced = isTraced
             return (world.run(), world.trace)
         case .onCall(let feature):
@@ -62,7 +62,8 @@ struct Request {
 
     private static func kind(_ argument: String) -> Kind? {
         if argument == "on-call" { return .onCall(feature: nil) }
+        if argument == "slow" { return .hours(1, hasSlowReceivers: true) }
         return Switch.features.first { $0.rawValue == argument }.map(Kind.onCall)
-            ?? Double(argument).map(Kind.hours)
+            ?? Double(argument).map { .hours($0, hasSlowReceivers: false) }
     }
 }

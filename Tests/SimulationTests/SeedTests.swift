@@ -20,6 +20,14 @@ import Testing
         #expect(notifications > Int(count) * 10)
     }
 
+    @Test(.long, arguments: 0..<10 as Range<UInt64>)
+    func `attempts may outlast several flushes`(batch: UInt64) {
+        for seed in batch * 30 + 1...batch * 30 + 30 {
+            var world = World(seed: seed, hours: 1, hasSlowReceivers: true)
+            #expect(world.run().faults == [], "seed \(seed)")
+        }
+    }
+
     /// In this run an attempt hangs for 232 s, the clock goes back, and a silence is created before the retry.
     @Test(.long) func `a retry is not judged by a silence that is newer than its flush`() {
         var world = World(seed: 571, hours: 4)

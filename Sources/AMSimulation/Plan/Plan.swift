@@ -36,6 +36,23 @@ package struct Plan: Sendable {
         if seed % 5 == 3 { cluster.withoutOffers = 1 }
     }
 
+    /// Gives all routes a `group_interval` of ten seconds, and lets responses take up to 45 seconds until the
+    /// faults end. The first integration of each receiver may wait for them, and the others may not.
+    mutating func slowDownReceivers() {
+        faultPlan.slowestResponse = 45
+        workload.settings = workload.settings.map { original in
+            var settings = original
+            settings.route.groupInterval = .seconds(10)
+            for i in settings.route.children.indices {
+                settings.route.children[i].groupInterval = .seconds(10)
+            }
+            for i in settings.receivers.indices {
+                settings.receivers[i].integrations[0].minAttemptTime = .minutes(1)
+            }
+            return settings
+        }
+    }
+
     /// A plan without random faults, for a scene. `faultsEndAt` is infinite, so that the run never undoes the
     /// faults that the scene injects.
     package init(seconds: Double, cluster: ClusterPlan, workload: Workload, seed: UInt64 = 1) {
