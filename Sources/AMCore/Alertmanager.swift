@@ -43,6 +43,7 @@ package struct Alertmanager: Sendable {
     var nextFlush: UInt64 = 1
     var nameLimit: AlertnameLimit
     var alertLimit: AlertLimit
+    var invalidAlerts: InvalidAlertLog = InvalidAlertLog()
     var probe = LabelProbe()
     var lateWrites = LateWrites()
     /// The state of the cluster, or nil if the node runs alone.

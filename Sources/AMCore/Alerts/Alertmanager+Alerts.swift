@@ -23,6 +23,7 @@ extension Alertmanager {
         counters.receivedResolved += UInt64(batch.resolved)
         counters.invalid += UInt64(batch.errors.count)
         for line in batch.log { log(line) }
+        if let line = invalidAlerts.line(about: batch.errors, at: now.steady) { log(line) }
         let reply = Effect.reply(request, .alerts(rejections: batch.errors))
         // Reply at once if all new and resolved alerts are on disk. Mere repeats do not wait for the disk.
         guard pending.hasUnwrittenAlertChanges else { return out.effects.append(reply) }
@@ -37,6 +38,7 @@ extension Alertmanager {
             guard alertLimit.admits(batch.body(of: posted), at: now.steady) else { return }
         }
         guard isAdmitted(posted, batch) else { return }
+        if options.logLevel <= .debug { logArrival(of: posted, batch) }
         counters.dispatched += 1
         counters.inhibitorFed += 1
         if let slot = tables.alerts.find(posted.fingerprint) {
@@ -46,6 +48,13 @@ extension Alertmanager {
             let body = batch.body(of: posted)
             receive(posted, sharesBytes && !alertLimit.isReached ? body : body.detached)
         }
+    }
+
+    private mutating func logArrival(of posted: PostedAlert, _ batch: AlertBatch) {
+        let name = batch.body(of: posted).withAlertname { String(decoding: $0, as: UTF8.self) }
+        let alert = AlertText.identifying(
+            name, posted.fingerprint, isResolved: posted.times.isResolved(at: now.wall))
+        log(LogLine(.debug, "Received alert", component: "dispatcher", [LogField("alert", alert)]))
     }
 
     private mutating func isAdmitted(_ posted: PostedAlert, _ batch: AlertBatch) -> Bool {

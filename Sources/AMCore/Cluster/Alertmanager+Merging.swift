@@ -110,6 +110,10 @@ extension Alertmanager {
                 if silence.isBroken { counters.silenceCompileErrors += 1 }
                 out.changes.append(.silence(silence))
                 events?.silenceMerged(silence, isNew: changedAt == nil)
+                if options.logLevel <= .debug, cluster != nil, !data.isEmpty {
+                    let fields = [LogField("silence", silence.id)]
+                    log(LogLine(.debug, "Gossiping new silence", component: "silences", fields))
+                }
                 sendToOnCall(.silenceChanged(silence))
                 if silence.isOverride { changesOverrides = true }
             }

@@ -72,6 +72,9 @@ extension Alertmanager {
                 let result = stage.run(&self, &flush)
                 if let reason = stage.suppresses {
                     tracer.stageEnded(reason, flush, before: before, tables, at: now.wall)
+                    if options.logLevel <= .debug, flush.remaining.count < before.count {
+                        log(flush.suppressing(reason, before: before, tables))
+                    }
                 }
                 if case .wait = result {
                     flush.awaitsCluster = true

@@ -9,6 +9,26 @@ extension Flush {
         return LogLine(.debug, "flushing", component: "dispatcher", fields)
     }
 
+    /// - Parameter before: The positions of the alerts that entered the stage which has removed some of them.
+    func suppressing(_ reason: Counters.Suppression, before: [Int], _ tables: Tables) -> LogLine {
+        var fields = [LogField("alerts", .int(before.count))]
+        let message: String
+        switch reason {
+        case .muteTimeInterval: message = "Notifications not sent, route is within mute time"
+        case .activeTimeInterval: message = "Notifications not sent, route is not within active time"
+        case .silence, .inhibition:
+            message = "Notifications will not be sent for muted alerts"
+            let muted = Set(before).subtracting(remaining).sorted().map { position in
+                let alert = tables.alerts[snapshot[position].slot]
+                return AlertText.identifying(
+                    tables.labels.texts.value(of: "alertname", in: alert.labels), alert.fingerprint,
+                    isResolved: snapshot[position].isResolved)
+            }
+            fields = [LogField("alerts", .list(muted)), LogField("reason", reason.rawValue)]
+        }
+        return LogLine(.debug, message, component: "dispatcher", fields)
+    }
+
     func retrying(_ i: Int, after failure: String) -> LogLine {
         let fields = deliveryFields(i) + [LogField("err", failure)]
         return LogLine(.warn, "Notify attempt failed, will retry later", component: "dispatcher", fields)

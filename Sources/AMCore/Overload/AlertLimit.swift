@@ -183,7 +183,7 @@ struct AlertLimit: Sendable {
 
 extension AlertBody {
     /// Calls `use` with the value of the label `alertname`, which is empty if there is none.
-    fileprivate func withAlertname<Value>(_ use: (UnsafeRawBufferPointer) -> Value) -> Value {
+    func withAlertname<Value>(_ use: (UnsafeRawBufferPointer) -> Value) -> Value {
         bytes.withUnsafeBytes { raw in
             var cursor = BodyCursor(raw)
             for _ in 0..<(cursor.varint() ?? 0) {
