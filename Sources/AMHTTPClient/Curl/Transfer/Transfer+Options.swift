@@ -10,8 +10,9 @@ enum CurlLibrary {
     static var insistsOnBundle: Bool { am_curl_version() >= 0x08_11_00 }
 
     /// Whether HTTP/2 can stall behind an HTTPS proxy. Older versions overlook a response that is already in
-    /// the TLS buffer of the proxy connection. Source: https://github.com/curl/curl/issues/6936.
-    static var stallsBehindHTTPSProxy: Bool { am_curl_version() < 0x07_58_00 }
+    /// the TLS buffer of the proxy connection; 7.88 does so only with simultaneous requests.
+    /// Source: https://github.com/curl/curl/issues/6936.
+    static var stallsBehindHTTPSProxy: Bool { am_curl_version() < 0x08_05_00 }
 
     /// Whether a request that offers HTTP/2 may be given a busy HTTP/1.1 connection, where it could read
     /// another request's response. Versions before 8.5 record multiplexing for each host instead of each

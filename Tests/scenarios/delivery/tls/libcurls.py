@@ -2,6 +2,7 @@
 
 import functools
 import os
+import re
 from pathlib import Path
 
 import pytest
@@ -21,3 +22,10 @@ if os.environ.get("LIBCURLS") == "all":
 def install_libcurl(version: str) -> Path:
     """Returns the directory that has its `lib` and `include`."""
     return tools.conda_programs(f"libcurl-{version}", f"libcurl={version}").resolve().parent
+
+
+def loaded_version(pid: int) -> tuple[int, int]:
+    """The major and minor version of the libcurl that a process has loaded."""
+    library = re.findall(r"/.*/libcurl[^/\n]*$", Path(f"/proc/{pid}/maps").read_text(), re.M)[0]
+    major, minor = re.findall(rb"libcurl[/ ](\d+)\.(\d+)", Path(library).read_bytes())[0]
+    return int(major), int(minor)

@@ -63,12 +63,14 @@ def relay(
     is_silent: bool = False,
     accept_interval: float = 0,
     is_http_proxy: bool = False,
+    batch_interval: float = 0,
 ) -> Iterator[int]:
     """Passes connections on to a port, but for the first `lost` ones. With a context it is an HTTPS proxy.
 
     Once `forget` is set, each older connection is reset when the client next uses it, as by a firewall.
     With `is_silent`, it stalls instead. `accept_interval` makes it a small server, whose backlog can fill.
-    With `is_http_proxy`, it is a proxy without TLS of its own.
+    With `is_http_proxy`, it is a proxy without TLS of its own. With `batch_interval`, it collects the
+    server's bytes for that long, and passes several of its TLS records on in one, as a busy Squid does.
     """
     to_lose, closing, forget = threading.Semaphore(lost), threading.Event(), forget or threading.Event()
 
@@ -85,7 +87,11 @@ def relay(
             ):
                 if (proxy or is_http_proxy) and near.recv(65536).startswith(b"CONNECT "):
                     near.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
-                while data := (source := first_readable(near, far)).recv(65536):
+                while source := first_readable(near, far):
+                    if source is far and batch_interval:
+                        closing.wait(batch_interval)
+                    if not (data := source.recv(65536)):
+                        break
                     if source is near and is_old and forget.is_set():
                         if is_silent:
                             closing.wait()

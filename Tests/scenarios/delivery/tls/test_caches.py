@@ -48,12 +48,7 @@ def test_a_storm_leaves_at_most_eight_connections(site, command, exit_stack, ena
     """Over HTTP/2, each request that a GOAWAY refuses is retried on a connection of its own."""
     port = site.rotating_port
     settings = {"enable_http2": enable_http2}
-    # The system's libcurl is 7.88, which overlooks some HTTP/2 responses of a storm behind an HTTPS proxy.
-    # docs/reference/compatibility.md lists that difference.
-    if is_proxied and enable_http2 and "libcurl-" not in " ".join(command):
-        proxy = exit_stack.enter_context(relay(port, is_http_proxy=True))
-        settings["proxy_url"] = f"http://127.0.0.1:{proxy}"
-    elif is_proxied:
+    if is_proxied:
         proxy = exit_stack.enter_context(relay(port, proxy=proxy_context(site, "receiver")))
         settings["proxy_url"] = f"https://127.0.0.1:{proxy}"
     site.serve(command, {"pager": {"url": f"https://127.0.0.1:{port}/", "http_config": settings}})

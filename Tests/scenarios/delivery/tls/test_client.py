@@ -1,9 +1,8 @@
 """Notifications over HTTPS, with the system's libcurl and with other versions of it."""
 
-import re
-
 import pytest
 
+from scenarios.delivery.tls.libcurls import loaded_version
 from scenarios.delivery.tls.site import PROTOCOLS
 from scenarios.delivery.tls.steps import expect_failure, notify, proxy_context, relay, webhook
 from scenarios.support import eventually
@@ -48,16 +47,30 @@ def test_a_proxy_and_the_server_behind_it_are_both_verified(site, command):
 
 
 def test_no_response_is_overlooked_behind_an_https_proxy(site, command):
-    """With HTTP/2, libcurl before 7.88 stalls on some new connections. Each login needs its own."""
-    with relay(site.receiver_ports["HTTP/2"], proxy=proxy_context(site, "receiver")) as port:
-        names = [f"team-{number}" for number in range(40)]
-        url = site.url("HTTP/2")
+    """With HTTP/2, libcurl 7.88 stalls on simultaneous responses, and older ones on some new connections.
+
+    Each login needs its own connection.
+    """
+    names = [f"team-{number}" for number in range(40)]
+    url, context = site.url("HTTP/2"), proxy_context(site, "receiver")
+
+    def await_responses():
+        # Another request would end a stall, and so would nginx's idle timeout of 75 seconds.
+        sent = site.webhook.messages
+        eventually("all responses are read", lambda: site.attempts().succeeded == len(sent), timeout=60)
+
+    with relay(site.receiver_ports["HTTP/2"], proxy=context, batch_interval=0.02) as port:
         site.serve(command, {name: webhook(url, f"https://{name}:secret@127.0.0.1:{port}") for name in names})
-        protocols = {notify(site, name)[0].protocol for name in names}
-        eventually("all responses are read", lambda: site.attempts().succeeded == len(names))
+        for name in names:
+            notify(site, name)
+        await_responses()
+        for first in range(1, 201, 10):
+            notify(site, names[0], groups=10, first=first)
+            await_responses()
     assert site.attempts().failed == 0
-    is_old = re.search(r"libcurl-7\.(76|81)", " ".join(command))
-    assert protocols == {"HTTP/1.1" if is_old else "HTTP/2"}
+    assert len(site.webhook.messages) == len(names) + 200, "a page has arrived twice"
+    is_old = loaded_version(site.processes["server"].pid) < (8, 5)
+    assert {message.protocol for message in site.webhook.messages} == {"HTTP/1.1" if is_old else "HTTP/2"}
 
 
 def test_a_name_that_hangs_delays_only_its_own_receiver(site, command):
@@ -83,12 +96,15 @@ def test_handshakes_that_hang_give_way(site, command):
         assert "handshake timeout" not in site.log("server")
 
 
-def test_a_handshake_that_hangs_behind_a_proxy_fails_no_other_request(site, command):
+@pytest.mark.parametrize("scheme", ["http", "https"])
+def test_a_handshake_that_hangs_behind_a_proxy_fails_no_other_request(site, command, scheme):
+    """Before 8.5, libcurl gets to use HTTP/2 only behind the proxy without TLS."""
+    context = proxy_context(site, "receiver") if scheme == "https" else None
     with (
         relay(site.receiver_ports["HTTP/2"], lost=1) as port,
-        relay(port, proxy=proxy_context(site, "receiver")) as proxy,
+        relay(port, proxy=context, is_http_proxy=not context) as proxy,
     ):
-        site.serve(command, {"pager": webhook(site.url("HTTP/2"), f"https://127.0.0.1:{proxy}")})
+        site.serve(command, {"pager": webhook(site.url("HTTP/2"), f"{scheme}://127.0.0.1:{proxy}")})
         site.fire("pager", groups=30)
         eventually("the others are sent", lambda: site.attempts().succeeded >= 29)
         assert site.attempts().failed <= 1
