@@ -27,6 +27,9 @@ struct ServerTLSContext {
         var tls = TLSConfiguration.makeServerConfiguration(
             certificateChain: chain.map { .certificate($0) }, privateKey: .privateKey(key))
         tls.acceptAllKindsOfKey()
+        // RFC 9155 forbids SHA-1 signatures in a TLS 1.2 handshake. Older versions do not use these lists.
+        tls.verifySignatureAlgorithms?.removeAll { $0 == .rsaPkcs1Sha1 }
+        tls.signingSignatureAlgorithms = tls.verifySignatureAlgorithms
         tls.applicationProtocols = settings.offersHTTP2 ? ["h2", "http/1.1"] : ["http/1.1"]
         tls.shutdownTimeout = .milliseconds(500)
         tls.minimumTLSVersion = try Self.version(settings.minVersion, otherwise: .tlsv12)

@@ -97,6 +97,22 @@ def test_listed_suites_replace_the_default(machine, amserver, listed, accepted, 
     assert handshake(web, version=ssl.TLSVersion.TLSv1_3)[1] == protocol
 
 
+def completes_tls12(machine, port, *options):
+    client = ("openssl", "s_client", "-tls1_2", "-cipher", "ALL:@SECLEVEL=0")
+    return machine.attempt(*client, "-connect", f"127.0.0.1:{port}", *options).returncode == 0
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("key", KEYS)
+@pytest.mark.parametrize("signer", ["-sigalgs", "-client_sigalgs"], ids=["server", "client"])
+def test_no_tls12_handshake_is_signed_with_sha1(machine, amserver, key, signer):
+    digests = ["SHA1", "SHA256", "SHA384", "SHA512"]
+    options = ("-cert", "node.crt", "-key", "node.key", signer)
+    for port in start(machine, amserver, key, client_auth_type="RequireAnyClientCert"):
+        accepted = [one for one in digests if completes_tls12(machine, port, *options, f"{key}+{one}")]
+        assert accepted == digests[1:]
+
+
 @pytest.mark.ci
 def test_rsa_key_exchange_cannot_be_listed(machine, amserver):
     suite = "TLS_RSA_WITH_AES_128_GCM_SHA256"
