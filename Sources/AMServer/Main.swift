@@ -177,6 +177,10 @@ enum Program {
                 }
             }
         } catch {
+            if error.isShutdown {
+                sink.write(Server.exitLine)
+                return 0
+            }
             sink.write(LogLine(.error, "alertmanager exited with error", [LogField("err", error.text)]))
             return 1
         }

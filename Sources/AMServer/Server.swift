@@ -15,25 +15,29 @@ final class Server: Sendable {
     private let reloader: Reloader
     private let handler: RequestHandler
     private let web: HTTPServer
+    private let lock: RetainedLock
     /// The addresses on which it listens, as Go prints them.
     let addresses: [String]
 
     /// How long shutdown waits for requests in progress.
     private static let drainMilliseconds = 5_000
+    static var exitLine: LogLine { LogLine(.info, "Received shutdown signal, exiting gracefully...") }
 
     /// Starts everything.
     /// - Throws: `StartFailure` with Alertmanager's error message. Nothing that matters is left running then.
     init(_ given: ServerOptions, features: FeatureFlags, sink: LogSink, zones: ZoneDatabase)
         throws(StartFailure)
     {
-        let started = SystemClock.now()
         let log: @Sendable (LogLine) -> Void = { sink.write($0) }
 
         // First validate the user's settings. If there are several errors, the first in this order is
         // reported.
         let options = try given.resolvingShadow()
         try options.checkIntervals()
-        let journal = try SQLiteJournal.start(options)
+        let lock = RetainedLock()
+        let journal = try SQLiteJournal.start(options, leavingLockTo: lock, log: log)
+        // The wait for the lock must not shorten the delays that count from the start.
+        let started = SystemClock.now()
         let inbox = Inbox()
         let cluster = try ClusterSetup.open(
             options.cluster, inbox, at: started.wall, environment: ProcessEnvironment.trust, log: log)
@@ -68,12 +72,12 @@ final class Server: Sendable {
         listener.refused = { handler.recordRejection(of: $0, with: $1) }
         web = HTTPServer(configuration: listener, handler: { handler.handle($0, $1) })
         (self.services, self.engine, self.reloader, self.handler) = (services, engine, reloader, handler)
-        self.ackChannels = ackChannels
+        (self.ackChannels, self.lock) = (ackChannels, lock)
         services.prepare()
         do throws(HTTPServerError) {
             addresses = try web.start()
         } catch {
-            Self.stop(engine, services)
+            Self.stop(engine, services, lock)
             throw StartFailure(listening: error, options)
         }
         for line in accessControl.startLines(addresses: addresses) { log(line) }
@@ -91,14 +95,16 @@ final class Server: Sendable {
         ackChannels?.stop()
         web.stop(deadlineMilliseconds: Self.drainMilliseconds)
         handler.stop()
-        Self.stop(engine, services)
-        services.log(LogLine(.info, "Received shutdown signal, exiting gracefully..."))
+        Self.stop(engine, services, lock)
+        services.log(Self.exitLine)
     }
 
     /// Stops the engine before the network, which it needs to leave the cluster and to send its last events.
-    private static func stop(_ engine: RunningEngine, _ services: Services) {
+    private static func stop(_ engine: RunningEngine, _ services: Services, _ lock: RetainedLock) {
         engine.stop()
         services.clients?.stop()
         engine.cluster?.stop()
+        // Unlock last, because a server that waits for the lock then needs the ports and all files.
+        lock.release()
     }
 }

@@ -42,6 +42,8 @@ package struct JournalOptions: Sendable {
     /// The name of the file layer that takes no locks: for a file that cannot be written, and for a volume
     /// without locks.
     package var readingLayer: String? = "unix-none"
+    /// Gets the directory's lock when the journal closes. If nil, closing unlocks the directory.
+    package var retainedLock: RetainedLock?
     var calls = SystemCalls()
 
     package init() {}

@@ -6,7 +6,7 @@ extension SQLiteJournal {
     /// Like `start`, if the volume completes a write within `JournalOptions.deadline`. Otherwise the
     /// directory is not touched, and the journal is treated as not yet readable.
     package static func startUnlessHanging(
-        directory: String, options: JournalOptions, at now: Timestamp
+        directory: String, options: JournalOptions, at now: Timestamp, retriesLock: (JournalFailure) -> Bool
     ) throws(JournalFailure) -> SQLiteJournal {
         let hasReturned = ConditionLock(false)
         SystemThread.detached(name: "VolumeCheck", isBrief: true) {
@@ -14,7 +14,7 @@ extension SQLiteJournal {
             hasReturned.change { $0 = true }
         }
         if hasReturned.wait(until: SystemClock.steady() + options.deadline, { $0 ? () : nil }) != nil {
-            return try start(directory: directory, options: options, at: now)
+            return try start(directory: directory, options: options, at: now, retriesLock: retriesLock)
         }
         let storage = StorageDirectory(directory, calls: options.calls)
         let journal = try withoutFile(storage, options, OpeningClock(now))

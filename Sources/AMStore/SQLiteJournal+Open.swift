@@ -11,13 +11,16 @@ extension SQLiteJournal {
     ///
     /// A missing directory or file is created. A file that is damaged or no journal is set aside under another
     /// name, at once or by `load`, which restores what can still be read. `takeNotices` reports it.
+    /// - Parameter retriesLock: Called whenever another process holds the lock. Returns whether to try again.
     /// - Throws: `JournalFailure` if another process uses the directory, or a newer version wrote the file.
     package static func start(
-        directory: String, options: JournalOptions = JournalOptions(), at now: Timestamp
+        directory: String, options: JournalOptions = JournalOptions(), at now: Timestamp,
+        retriesLock: (JournalFailure) -> Bool = { _ in false }
     ) throws(JournalFailure) -> SQLiteJournal {
         let storage = StorageDirectory(directory, calls: options.calls)
         let clock = OpeningClock(now)
         do throws(OpeningFailure) {
+            try storage.take(retriesLock: retriesLock)
             return try openInPlace(storage, options, clock)
         } catch {
             if case .refused(let failure) = error { throw failure }
@@ -57,7 +60,6 @@ extension SQLiteJournal {
     private static func openInPlace(
         _ storage: StorageDirectory, _ options: JournalOptions, _ clock: OpeningClock
     ) throws(OpeningFailure) -> SQLiteJournal {
-        try storage.take()
         let earlier = try finishReplacement(storage, at: clock.now)
         // Testing a mode needs a new file, which fails on a full volume. Assume `.shared` in that case,
         // because the journal may still have free space in its own files.

@@ -178,7 +178,7 @@ package final class SQLiteJournal {
         }
         salvage = nil
         forgetStarts()
-        storage.release()
+        storage.release(to: options.retainedLock)
     }
 
     /// Runs the body as a transaction. Any error rolls it back and marks the file as unusable. Linux reports

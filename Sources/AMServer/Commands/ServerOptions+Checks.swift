@@ -4,6 +4,8 @@ import AMText
 /// An error that prevents the server from starting.
 struct StartFailure: Error {
     var text: String
+    /// Whether a shutdown signal has ended the startup, which is no error.
+    var isShutdown: Bool = false
     init(_ text: String) { self.text = text }
 }
 

@@ -36,12 +36,22 @@ extension ServerOptions {
 
 extension SQLiteJournal {
     /// Opens the journal that the flags name, even if it cannot be written now.
-    static func start(_ options: ServerOptions) throws(StartFailure) -> sending SQLiteJournal {
+    /// If another process has locked the directory, this waits for it (`LockWait`).
+    static func start(
+        _ options: ServerOptions, leavingLockTo lock: RetainedLock? = nil,
+        log: @escaping @Sendable (LogLine) -> Void = { _ in }
+    ) throws(StartFailure) -> sending SQLiteJournal {
+        var journal = options.journal
+        journal.retainedLock = lock
+        var wait = LockWait(log: log)
         do throws(JournalFailure) {
             return try SQLiteJournal.startUnlessHanging(
-                directory: options.storagePath, options: options.journal, at: SystemClock.now().wall)
+                directory: options.storagePath, options: journal, at: SystemClock.now().wall,
+                retriesLock: { wait.pause(after: $0) })
         } catch {
-            throw StartFailure("unable to create data directory: \(error.text)")
+            var failure = StartFailure("unable to create data directory: \(error.text)")
+            failure.isShutdown = wait.wasInterrupted
+            throw failure
         }
     }
 }

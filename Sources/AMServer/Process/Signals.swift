@@ -32,4 +32,12 @@ enum Signals {
         while sigwait(&set, &number) != 0 {}
         return number
     }
+
+    /// Returns whether SIGTERM or SIGINT arrives in this time. A SIGHUP stays pending.
+    static func waitForShutdown(milliseconds: Int) -> Bool {
+        var set = set()
+        sigdelset(&set, SIGHUP)
+        var timeout = timespec(tv_sec: milliseconds / 1_000, tv_nsec: milliseconds % 1_000 * 1_000_000)
+        return sigtimedwait(&set, nil, &timeout) > 0
+    }
 }

@@ -13,6 +13,8 @@ final class StorageDirectory {
     private(set) var lockFailure: JournalFailure?
     private var lock: CInt = -1
     private var lockFile: FileMark?
+    /// Whether the last attempt to lock has failed because another process holds the lock.
+    private var isContended: Bool = false
 
     static let lockName = "amserver.lock"
 
@@ -26,20 +28,28 @@ final class StorageDirectory {
 
     deinit { release() }
 
-    /// Unlocks the directory.
-    func release() {
-        if lock >= 0 { close(lock) }
+    /// Unlocks the directory, or leaves that to `successor`.
+    func release(to successor: RetainedLock? = nil) {
+        if lock >= 0 {
+            if let successor { successor.adopt(lock) } else { close(lock) }
+        }
         lock = -1
         lockFile = nil
     }
 
     /// Creates the directory if it is missing, and locks it if this value has not locked it yet.
+    /// - Parameter retriesLock: Called whenever another process holds the lock. Returns whether to try again.
     /// - Throws: The error as Go's `os.MkdirAll` or `os.OpenFile` words it, or an error that names the
     ///   process that holds the lock.
-    func take() throws(OpeningFailure) {
+    func take(retriesLock: (JournalFailure) -> Bool = { _ in false }) throws(OpeningFailure) {
         if isLocked { return }
-        try create(path)
-        try takeLock()
+        while true {
+            try create(path)
+            isContended = false
+            do throws(OpeningFailure) { return try takeLock() } catch {
+                guard isContended, retriesLock(error.asJournalFailure(self)) else { throw error }
+            }
+        }
     }
 
     /// Makes a small write with fsync, only to test whether the volume responds. Errors are ignored, because
@@ -146,6 +156,7 @@ final class StorageDirectory {
         guard reason == EWOULDBLOCK else {
             throw .failed(JournalFailure(call: "flock \(name)", reason))
         }
+        isContended = true
         let process = holder.map { " (\($0))" } ?? ""
         throw .refused(JournalFailure(text: "\(path) is in use by another process\(process)"))
     }

@@ -33,7 +33,8 @@ def test_the_recovery_keeps_silences_and_history(machine, amserver, amtool):
 
     refused = machine.attempt(*server(new))
     assert refused.returncode == 1
-    assert f"in use by another process (pid {holder.pid} on host {socket.gethostname()})" in refused.stderr
+    cause = f"data is in use by another process (pid {holder.pid} on host {socket.gethostname()})"
+    assert refused.stderr.endswith(f'exited with error" err="unable to create data directory: {cause}"\n')
 
     machine.run("sh", "-ec", "cd data\n" + block("troubleshooting", "A dead host holds the lock"))
     machine.start("new", new, *server(new))
