@@ -1924,6 +1924,11 @@ components:
             reason:
               type: string
               description: Outside on-call, it is missing if a peer sent it or the server has restarted since.
+            listsAlert:
+              type: boolean
+              description: >-
+                Whether the notification log lists the alert as firing, even if the alert has a later `startsAt` by now.
+                False if it has fired again and may be owed a new page. Only in explanations and with `fingerprint`.
         repeatAt:
           $ref: "#/components/schemas/Time"
           description: When it is repeated if nothing changes. Not in explanations.

@@ -14,6 +14,9 @@ public struct APIExplanation: Sendable, Hashable {
             public var firing: Int
             /// How many resolved alerts it contained.
             public var resolved: Int
+            /// Whether the notification log lists the alert's current incident as firing, even if the alert has
+            /// a later `startsAt` by now. Nil if the server is older than 0.12.0.
+            public var listsAlert: Bool?
         }
 
         /// A failed attempt.
@@ -138,7 +141,8 @@ extension APIExplanation.Integration {
             let told = try members.object("told")
             self.told = Told(
                 at: try told.time("at"), reason: try told.text("reason"), firing: try told.count("firing"),
-                resolved: try told.count("resolved"))
+                resolved: try told.count("resolved"),
+                listsAlert: told.has("listsAlert") ? try told.bool("listsAlert", absent: false) : nil)
         }
         if members.has("failed") {
             let failed = try members.object("failed")
@@ -161,6 +165,7 @@ extension APIExplanation.Integration {
             object.integer("firing", told.firing)
             object.integer("resolved", told.resolved)
             object.textIfAny("reason", told.reason)
+            if let listsAlert = told.listsAlert { object.bool("listsAlert", listsAlert) }
             out.object("told", object)
         }
         if let failed {

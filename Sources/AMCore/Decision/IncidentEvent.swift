@@ -86,24 +86,12 @@ extension Flush {
         var ends: [UInt64: IncidentEnd] = [:]
         for position in remaining where !tables.alerts[snapshot[position].slot].silences.isEmpty {
             let alert = snapshot[position]
-            // Skip an alert whose `startsAt` is in the future. That comes from a wrong clock, and would look
-            // newer than every log entry.
-            // Scene: `a startsAt in the future is no new incident when a silence runs out`
-            guard alert.mayPage, alert.times.startsAt <= now else { continue }
-            // Find when its last silence ended. Skip acknowledgements, which have their own rule, and
-            // silences that were expired before they began, which have muted nothing.
-            // Scene: `a silence that was expired before it began makes no new incident`
-            let silences = tables.alerts[alert.slot].silences.lazy.map { tables.silences.slots[taken: $0] }
-            let ended = silences.filter { $0.purpose == .mute && $0.startsAt < $0.endsAt && $0.endsAt <= now }
-            guard let mutedUntil = ended.map(\.endsAt).max() else { continue }
-            // Amend only an entry from before the alert began. Otherwise the alert has merely outlasted the
-            // silence.
-            // Scene: `a later start without an end is no new incident`
-            // The entry must also be from before the silence ended, or the silence has nothing to do with
-            // this start.
-            // Scene: `a silence from before the last page makes no new incident`
-            let knownAt = min(mutedUntil, alert.times.startsAt) - GoDuration(nanoseconds: 1)
-            ends[alert.hash] = IncidentEnd(knownAt: knownAt, pagesEveryIntegration: true)
+            guard alert.mayPage,
+                let end = IncidentEnd(
+                    hiddenBy: tables.alerts[alert.slot].silences, among: tables.silences.slots,
+                    before: alert.times.startsAt, at: now)
+            else { continue }
+            ends[alert.hash] = end
         }
         return ends
     }
@@ -145,6 +133,34 @@ extension Flush {
             ends[alert.hash] = end
         }
         return ends
+    }
+}
+
+extension IncidentEnd {
+    /// The end of an alert's previous incident, which one of its silences may have hidden, or nil if none can
+    /// have.
+    init?(
+        hiddenBy numbers: ContiguousArray<SilenceNumber>, among slots: Chunked<SilenceNumber, Silence?>,
+        before startsAt: Timestamp, at now: Timestamp
+    ) {
+        // Skip an alert whose `startsAt` is in the future. That comes from a wrong clock, and would look
+        // newer than every log entry.
+        // Scene: `a startsAt in the future is no new incident when a silence runs out`
+        guard startsAt <= now else { return nil }
+        // Find when its last silence ended. Skip acknowledgements, which have their own rule, and
+        // silences that were expired before they began, which have muted nothing.
+        // Scene: `a silence that was expired before it began makes no new incident`
+        let silences = numbers.lazy.map { slots[taken: $0] }
+        let ended = silences.filter { $0.purpose == .mute && $0.startsAt < $0.endsAt && $0.endsAt <= now }
+        guard let mutedUntil = ended.map(\.endsAt).max() else { return nil }
+        // Amend only an entry from before the alert began. Otherwise the alert has merely outlasted the
+        // silence.
+        // Scene: `a later start without an end is no new incident`
+        // The entry must also be from before the silence ended, or the silence has nothing to do with
+        // this start.
+        // Scene: `a silence from before the last page makes no new incident`
+        let knownAt = min(mutedUntil, startsAt) - GoDuration(nanoseconds: 1)
+        self.init(knownAt: knownAt, pagesEveryIntegration: true)
     }
 }
 

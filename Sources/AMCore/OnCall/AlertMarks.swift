@@ -40,6 +40,13 @@ struct AlertMarks: Sendable {
         }
     }
 
+    /// The marks of an alert in a view, without those of `notify_when_unmuted`.
+    init(of alert: Alert, among silences: Chunked<SilenceNumber, Silence?>, at now: Timestamp) {
+        for number in alert.silences {
+            add(silences[taken: number], alert.fingerprint, alert.times, notifiesUnmuted: false, at: now)
+        }
+    }
+
     /// Whether an escalation request is the last thing that ended an acknowledgement of the alert. False once
     /// a later acknowledgement or mute has ended, which pages as usual.
     var isEscalated: Bool { muteEndedAt < escalatedAt }

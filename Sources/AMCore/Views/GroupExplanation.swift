@@ -27,6 +27,9 @@ package struct GroupExplanation: Sendable {
     package var escalatedTo: [String]
     /// The group's queued notifications. Each of their integrations is in `lastNotifications`.
     package var waiting: [WaitingNotification]
+    /// The integrations whose log entry lists the alert's current incident as firing, or nil if the caller
+    /// asked about a group and not an alert.
+    package var listingAlert: [IntegrationID]?
 }
 
 extension AlertmanagerView {
@@ -38,10 +41,22 @@ extension AlertmanagerView {
         let log = known ?? GroupLogEntries(of: groups(of: slot), in: self)
         return groups(of: slot).compactMap { index in
             guard let group = groups[index] else { return nil }
-            var explanation = explain(log.addingPeerNotifications(of: slot, to: group), index: index, at: now)
+            var explanation = explain(group, index: index, about: slot, log, at: now)
             explanation.state = zip(group.alerts, group.states).first { $0.0 == slot }?.1 ?? .unprocessed
             return explanation
         }
+    }
+
+    /// Explains the state of a group, with what the notification log says about one of its alerts, if given.
+    package func explain(
+        _ group: Group, index: GroupIndex, about slot: AlertSlot?, _ log: GroupLogEntries, at now: Timestamp
+    ) -> GroupExplanation {
+        guard let slot, let alert = alerts[slot] else { return explain(group, index: index, at: now) }
+        let listing = log.listing(alert, in: group)
+        var explanation = explain(log.addingPeerNotifications(listing, to: group), index: index, at: now)
+        let current = listing.filter { isAboutCurrentIncident($0, of: alert, in: group, at: now) }
+        explanation.listingAlert = current.map(\.key.integrationID)
+        return explanation
     }
 
     /// Explains the state of a group.

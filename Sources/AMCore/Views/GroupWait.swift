@@ -21,10 +21,7 @@ extension AlertmanagerView {
     /// - Parameter peerTimeout: How long this node waits for each node before it.
     package func wait(of group: Group, peerTimeout: GoDuration, at now: Timestamp) -> GroupWait {
         let route = routes.entries[group.route].route
-        if group.flush != nil {
-            // A flush sets the group's timer to `group_interval` when it begins, so its start follows from
-            // that timer.
-            let begun = group.dueWall - route.groupInterval
+        if let begun = flushStart(of: group) {
             if let cluster, !cluster.isReady { return .clusterSettling }
             if let cluster, now < begun + peerTimeout * Int64(cluster.position) { return .clusterPosition }
             return group.lastNotifications.contains { $0.failure != nil } ? .retry : .sending
@@ -35,5 +32,11 @@ extension AlertmanagerView {
         var statuses = StatusReader(self, at: now)
         if !group.alerts.contains(where: { statuses.status(of: $0).isActive }) { return .suppressed }
         return group.wasFlushed ? .groupInterval : .groupWait
+    }
+
+    /// When the group's running flush began, or nil if there is none. A flush sets the group's timer to
+    /// `group_interval` when it begins, so its start follows from that timer.
+    func flushStart(of group: Group) -> Timestamp? {
+        group.flush == nil ? nil : group.dueWall - routes.entries[group.route].route.groupInterval
     }
 }

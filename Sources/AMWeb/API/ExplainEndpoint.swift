@@ -111,6 +111,7 @@ extension ExplainEndpoint {
             sent.integer("firing", Int64(success.firing))
             sent.integer("resolved", Int64(success.resolved))
             if let reason = success.reason { sent.text("reason", reason.rawValue) }
+            if let listing = group.listingAlert { sent.bool("listsAlert", listing.contains(id)) }
             out.object("told", sent)
             out.time("repeatAt", repeatAt)
         }

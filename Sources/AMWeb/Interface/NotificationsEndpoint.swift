@@ -36,8 +36,8 @@ enum NotificationsEndpoint {
                 for: scope == .omitted && slot == nil ? [] : indices, in: view, at: now)
             return ObjectList(groups) { group, index, mutedUntil in
                 let wait = view.wait(of: group, peerTimeout: peerTimeout, at: now)
-                let shown = slot.map { forecaster.logEntries.addingPeerNotifications(of: $0, to: group) }
-                let explanation = view.explain(shown ?? group, index: index, at: now)
+                let explanation = view.explain(
+                    group, index: index, about: slot, forecaster.logEntries, at: now)
                 let isWanted = scope == .all || scope == .escalating && explanation.escalatingSince != nil
                 var out = ExplainEndpoint.object(
                     explanation, isWanted ? forecaster.forecast(of: index) : Forecast(), for: fingerprint,

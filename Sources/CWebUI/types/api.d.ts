@@ -93,7 +93,7 @@ interface ApiIntegration {
   name: string;
   index: number;
   receiver?: string;
-  told?: { at: string; reason?: string };
+  told?: { at: string; reason?: string; listsAlert?: boolean };
   failed?: { at: string; since?: string; error: string };
   repeatAt?: string;
   /** Only while a notification waits for the `pause` of the integration. */

@@ -127,16 +127,20 @@ extension OutputFormats {
         for message: APIExplanation.Integration.Told, of integration: APIExplanation.Integration,
         in group: APIExplanation.Group, about alert: APIAlert
     ) -> String {
-        // The alert has not been sent if it began after the message. But ignore a `startsAt` that is after
-        // `updatedAt`. If a sender posts only `endsAt`, the server copies it to `startsAt`, so the alert is
-        // sent long before it seems to begin.
-        if message.at.moment < alert.startsAt.moment && alert.startsAt.moment <= alert.updatedAt.moment {
+        // Ignore a `startsAt` that is after `updatedAt`. If a sender posts only `endsAt`, the server copies it
+        // to `startsAt`, so the alert is sent long before it seems to begin.
+        let beganLater =
+            message.at.moment < alert.startsAt.moment && alert.startsAt.moment <= alert.updatedAt.moment
+        // A restarted sender gives a later start to an alert that has been sent. Only the server knows that.
+        let isListed = message.listsAlert == true
+        if beganLater, !isListed {
             return "this alert has not been sent; last message of the group"
         }
         // Say "notified" only if the last message surely had the alert. It may have been silenced at that
         // time, or be new in a message that still waits or has failed.
         let isUpToDate = group.dueAt != nil && integration.failed == nil && integration.place == nil
-        return group.state == "active" && isUpToDate ? "notified" : "last message of the group"
+        let wasIncluded = isListed && alert.status.state == "active" || !beganLater && group.state == "active"
+        return wasIncluded && isUpToDate ? "notified" : "last message of the group"
     }
 
     /// Puts an untrusted string on one line, with control characters made visible.

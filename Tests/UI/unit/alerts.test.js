@@ -14,6 +14,7 @@ import {
   condenseEvents,
   describeRest,
   explainGroup,
+  pastEvents,
   plannedNotifications,
 } from "../../../Sources/CWebUI/ui/js/model/explain.js";
 import { describeChanges, groupAlerts } from "../../../Sources/CWebUI/ui/js/model/groups.js";
@@ -206,6 +207,40 @@ test("a notification from before the alert started or arrived does not count for
     "pager is yet to be notified: the cluster is settling.",
     "pager is yet to be notified: the cluster is settling.",
   ]);
+});
+
+test("a notification that lists the alert counts, whatever the alert's start and its state in the group", () => {
+  const [alert, calendar] = [makeAlert({}), new Calendar("UTC", false, () => NOON)];
+  const waits = "pager is yet to be notified: the cluster is settling.";
+  const [before, after] = [10, 12].map((hour) => `pager was last notified at ${hour}:00.`);
+  const owed = { name: "email", index: 0, told: { at: isoTime(NOON - 2 * HOUR), listsAlert: false } };
+  const [start, page] = ["Started firing", "pager notified"];
+  const cases = [
+    { hours: 2, state: "active", listsAlert: true, expected: [before, page, start] },
+    { hours: 2, state: "unprocessed", listsAlert: true, expected: [before, page, start] },
+    { hours: 2, state: "active", listsAlert: false, expected: [waits, start] },
+    { hours: 2, state: "active", listsAlert: true, others: [owed], expected: [waits, start] },
+    { hours: 2, state: "active", expected: [waits, start] },
+    { hours: 0, state: "active", listsAlert: true, expected: [after, start, page] },
+    { hours: 0, state: "unprocessed", listsAlert: false, expected: [waits, start] },
+  ];
+  for (const { hours, state, listsAlert, others = [], expected } of cases) {
+    const group = {
+      key: "",
+      route: 0,
+      state,
+      receiver: "pager",
+      labels: {},
+      mutedBy: [],
+      waiting: "cluster_settling",
+      integrations: [
+        { name: "sns", index: 0, told: { at: isoTime(NOON - hours * HOUR), listsAlert } },
+        ...others,
+      ],
+    };
+    const events = pastEvents(alert, { groups: [group], records: [], rules: [] }, NOON);
+    deepEqual([...explainGroup(alert, group, calendar), ...events.map(({ title }) => title)], expected);
+  }
 });
 
 test("each member and step answers only for its own integrations", () => {

@@ -23,6 +23,7 @@ def test_a_node_that_waits_for_its_position_explains_the_page_of_its_peer(start_
         groups = one["groups"] + second.get(target) + second.get(target + "&forecast=none")
         is_paged = one["alert"]["labels"] == paged["labels"]
         assert ["told" in group["integrations"][0] for group in groups] == [is_paged] * 3
+        assert not is_paged or all(group["integrations"][0]["told"]["listsAlert"] for group in groups)
 
 
 @pytest.mark.weekly

@@ -79,7 +79,7 @@ export function explainGroup(alert, group, calendar, open = 0, routes = []) {
     const waits = place && describePlace(place, calendar);
     if (missed && Date.parse(missed.at) >= alert.startsAt && !waits)
       return `${name} did not answer the call at ${calendar.moment(missed.at)}.`;
-    if (wasIncluded(alert, group, toldAt))
+    if (isListed(integrations) || wasIncluded(alert, group, toldAt))
       return `${name} was last notified at ${calendar.moment(toldAt)}.${waits ? ` A message ${waits}.` : ""}`;
     if (waits) return `${name} is yet to be notified: the message ${waits}.`;
     return `${name} is yet to be notified: ${WAITING[group.waiting] ?? WAITING.group_interval}.`;
@@ -132,6 +132,25 @@ export function describeRest(open, groups, calendar) {
 const wasIncluded = (alert, { state = "active" }, toldAt) => state === "active" && toldAt >= alert.startsAt;
 
 /**
+ * Whether the server's notification log has the alert as sent, perhaps before its start, which a restarted sender
+ * renews. The integrations must agree, because a recurrence may be owed to only some of them.
+ * @param {ApiGroup["integrations"]} integrations
+ */
+const isListed = (integrations) =>
+  integrations.some(({ told }) => told) && integrations.every(({ told }) => !told || told.listsAlert);
+
+/**
+ * The notifications of an incident that has got a later start since.
+ * @param {Alert} alert
+ * @param {ApiGroup} group
+ */
+function earlierPages(alert, group) {
+  const { integrations } = recipientsOf(group).own;
+  if (!isListed(integrations)) return [];
+  return lastAttempts({ ...group, integrations }).filter(({ at }) => at < alert.startsAt);
+}
+
+/**
  * @param {Alert} alert
  * @param {AlertFacts} facts
  * @param {number} now
@@ -168,8 +187,11 @@ export function pastEvents(alert, { groups, records }, now) {
       { at: silence.endFor(alert.id), title: `${capitalize(silence.noun)} ended` },
     ]),
   ];
+  const earlier = groups.flatMap((group) => earlierPages(alert, group));
+  const note = earlier.length && alert.startsAt <= now ? "continues the notified incident" : undefined;
   return [
-    { at: alert.startsAt, title: "Started firing", tone: alert.severity.level },
+    ...earlier,
+    { at: alert.startsAt, title: "Started firing", note, tone: alert.severity.level },
     ...condenseEvents(events.filter(({ at }) => at >= alert.startsAt)),
     ...alert.silences.map((silence) => beginning(silence)),
   ];
