@@ -20,7 +20,7 @@ import Testing
     }
 
     @Test func `a table that is too wide for the terminal wraps its longest cells`() async {
-        let summary = "a summary that is rather long, with averyveryverylongwordinit\\nand two lines"
+        let summary = "a summary that is rather long, with averyverylongword\\nand two lines"
         let machine = FakeMachine(
             environment: ["NO_COLOR": "1"], terminals: [1], width: 62, server: Self.alerts(summary))
         let run = await machine.run("alert")
@@ -29,8 +29,7 @@ import Testing
                 Alertname  Starts At                Summary             State
                 foo        2001-01-02 00:00:00 UTC  a summary that is   active
                                                     rather long, with
-                                                    averyveryverylongw
-                                                    ordinit
+                                                    averyverylongword
                                                     and two lines
 
                 """)
@@ -58,6 +57,36 @@ import Testing
                                                                                                 moved
 
                 """)
+    }
+
+    @Test(arguments: [
+        "the pod checkout-frontend-6b51d431df-5d7f1\\nis not ready", "ディスク が いっぱい です ので 確認 して ください",
+        "the disk 🔥 of the database is full", "디스크 of the database is nearly full",
+    ])
+    func `a table with a long word or wide characters is printed as in a pipe`(summary: String) async {
+        let server: FakeMachine.Server = Self.alerts(summary)
+        let machine = FakeMachine(environment: ["NO_COLOR": "1"], terminals: [1], width: 62, server: server)
+        let piped: String = await FakeMachine(server: server).run("alert").out
+        #expect(await machine.run("alert").out == piped.replacing(/\ +\n/, with: "\n"))
+    }
+
+    @Test func `no width cuts a word, and a wrapped table fits`() {
+        let texts: [String] = [
+            " checkout-frontend-6b51d431df  is down ", "größer – “диск” … 5 €\n   indented-long-word",
+        ]
+        let table = FittedTable(rows: [OutputFormats.header("A", "B"), texts.map { FittedTable.Cell($0) }])
+        let paint = TerminalStyle(.never, isTerminal: true, environment: [:])
+        func words(_ text: String) -> [Substring] { text.split(whereSeparator: \.isWhitespace).sorted() }
+        for width in 1...70 {
+            #expect(
+                words(FittedTable.wrapped([texts[0]], width: width).joined(separator: " ")) == words(texts[0])
+            )
+            let text: String? = table.text(width: width, paint)
+            #expect((text != nil) == (width >= 48))
+            guard let text else { continue }
+            #expect(words(text) == words("A B " + texts.joined()))
+            #expect(text.split(separator: "\n").allSatisfy { $0.count <= width })
+        }
     }
 
     @Test func `control characters are made visible`() async {

@@ -18,10 +18,10 @@ extension OutputFormats {
                 .init(date(record.time, zone)), event, .init(subject), .init(all.joined(separator: ", ")),
             ]
         }
-        if let width, width < Self.minHistoryTableWidth {
-            return rows.map { stacked($0, width: width) }.joined()
-        }
-        return table([Self.header("Time", "Event", "Subject", "Details")] + rows)
+        let all = [Self.header("Time", "Event", "Subject", "Details")] + rows
+        guard let width else { return table(all) }
+        if width >= Self.minHistoryTableWidth, let text = fittedTable(all, width: width) { return text }
+        return rows.map { stacked($0, width: width) }.joined()
     }
 
     /// The minimum terminal width for a table. Below it, the columns would leave too little space for labels.

@@ -1,6 +1,6 @@
 import AMText
 
-/// A table for terminals: long cells are wrapped, so that no row is wider than the terminal.
+/// A table for terminals: long cells are wrapped at spaces, so that no name or ID is cut.
 struct FittedTable {
     struct Cell {
         var text: String
@@ -19,16 +19,31 @@ struct FittedTable {
     /// The header comes first.
     let rows: [[Cell]]
     /// Columns that are hard to read when wrapped, such as dates: these are narrowed last.
-    let rigid: Set<Int>
-    /// Columns that are never wrapped, because users copy their contents.
-    let whole: Set<Int>
+    var rigid: Set<Int> = []
 
-    func text(width: Int, _ paint: TerminalStyle) -> String {
+    /// The table within a width, or nil if it does not fit or its width cannot be measured.
+    func text(width: Int, _ paint: TerminalStyle) -> String? {
+        if rows.joined().contains(where: { $0.text.unicodeScalars.contains(where: Self.mayBeWide) }) {
+            return nil
+        }
+        let lines = linesOfCells
+        return widths(lines, width).map { text(lines, $0, paint) }
+    }
+
+    /// The table with each column as wide as its longest line.
+    func unwrapped(_ paint: TerminalStyle) -> String {
+        let lines = linesOfCells
+        return text(lines, Self.maxima(lines) { $0.unicodeScalars.count }, paint)
+    }
+
+    private var linesOfCells: [[[String]]] {
         // Keep line breaks out of the first column, because a second line there would look like a new row.
-        let lines = rows.map { row in
+        rows.map { row in
             row.enumerated().map { $0 == 0 ? [VisibleText.line($1.text)] : Self.plain($1.text) }
         }
-        let widths = widths(lines, width)
+    }
+
+    private func text(_ lines: [[[String]]], _ widths: [Int], _ paint: TerminalStyle) -> String {
         var out = ""
         for (row, cells) in lines.enumerated() {
             let wrapped = cells.enumerated().map { Self.wrapped($1, width: widths[$0]) }
@@ -52,24 +67,39 @@ struct FittedTable {
     }
 
     /// The natural widths of the columns; if they do not fit, the widest ones are narrowed to the same width.
-    private func widths(_ lines: [[[String]]], _ width: Int) -> [Int] {
-        let count = lines.first?.count ?? 0
-        let natural = (0..<count).map { column in
-            lines.flatMap { $0[column] }.map(\.unicodeScalars.count).max() ?? 0
+    /// - Returns: Nil if the longest words of the columns do not fit side by side.
+    private func widths(_ lines: [[[String]]], _ width: Int) -> [Int]? {
+        var widths: [Int] = Self.maxima(lines) { $0.unicodeScalars.count }
+        let minima: [Int] = Self.maxima(lines) { line in
+            line.unicodeScalars.split(separator: " ").reduce(Self.minColumnWidth) { max($0, $1.count) }
         }
-        var widths = natural
+        var excess: Int = widths.reduce(0, +) + Self.padding * max(0, widths.count - 1) - width
         // The rigid columns are narrowed only if the others are not enough.
-        let breakable = (0..<count).filter { !whole.contains($0) }
-        for columns in [breakable.filter { !rigid.contains($0) }, breakable] {
-            var excess = widths.reduce(0, +) + Self.padding * max(0, count - 1) - width
-            while excess > 0, let widest = columns.max(by: { widths[$0] < widths[$1] }),
-                widths[widest] > Self.minColumnWidth
-            {
+        for columns in [widths.indices.filter { !rigid.contains($0) }, Array(widths.indices)] {
+            while excess > 0 {
+                let narrowable: [Int] = columns.filter { widths[$0] > minima[$0] }
+                guard let widest = narrowable.max(by: { widths[$0] < widths[$1] }) else { break }
                 widths[widest] -= 1
                 excess -= 1
             }
         }
-        return widths
+        return excess > 0 ? nil : widths
+    }
+
+    /// For each column, the largest measure of a line in it.
+    private static func maxima(_ lines: [[[String]]], of measure: (String) -> Int) -> [Int] {
+        (lines.first ?? []).indices.map { column in lines.flatMap { $0[column] }.map(measure).max() ?? 0 }
+    }
+
+    /// Whether a terminal may give the character two cells: East Asian scripts, full-width forms and emoji.
+    private static func mayBeWide(_ scalar: Unicode.Scalar) -> Bool {
+        switch scalar.value {
+        case ..<0x1100: false
+        case ...0x11FF, 0x2329...0x232A, 0x2E80...0xA4CF, 0xA960...0xA97F, 0xAC00...0xD7FF, 0xF900...0xFAFF,
+            0xFE0F...0xFE6F, 0xFF00...0xFFE6, 0x16FE0...:
+            true
+        default: scalar.properties.isEmojiPresentation
+        }
     }
 
     /// Splits a string into lines, with control characters made visible.
@@ -87,16 +117,15 @@ struct FittedTable {
         return lines
     }
 
-    /// Wraps lines to a width, at spaces where possible.
+    /// Wraps lines to a width, only at spaces. A longer word gets a line of its own.
     static func wrapped(_ lines: [String], width: Int) -> [String] {
         lines.flatMap { line -> [String] in
             var rest = line.unicodeScalars[...]
             var out: [String] = []
-            while rest.count > width {
-                let head = rest.prefix(width + 1)
-                let blank = head.lastIndex(of: " ").flatMap { $0 > rest.startIndex ? $0 : nil }
-                let end = blank ?? rest.index(rest.startIndex, offsetBy: max(1, width))
-                out.append(String(rest[..<end]))
+            while !rest.dropFirst(width).isEmpty,
+                let end = rest.prefix(width + 1).lastIndex(of: " ") ?? rest.firstIndex(of: " ")
+            {
+                if end > rest.startIndex { out.append(String(rest[..<end])) }
                 rest = rest[end...].drop { $0 == " " }
             }
             return rest.isEmpty && !out.isEmpty ? out : out + [String(rest)]

@@ -27,11 +27,17 @@ struct OutputFormats {
             // Programs that read lines get exactly one for each row.
             return Table.rows(rows.map { row in row.map { VisibleText.line($0.text) } })
         }
-        func columns(_ headers: Set<String>) -> Set<Int> {
-            Set((rows.first ?? []).indices.filter { headers.contains(rows[0][$0].text) })
-        }
-        return FittedTable(rows: rows, rigid: columns(Self.rigid), whole: columns(["ID"]))
-            .text(width: width ?? .max / 2, paint)
+        guard let width else { return FittedTable(rows: rows).unwrapped(paint) }
+        if let text = fittedTable(rows, width: width) { return text }
+        // The terminal will wrap these rows, so the indentation of a cell's second line would fill whole lines.
+        let flat = rows.map { row in row.map { FittedTable.Cell(VisibleText.line($0.text), $0.style) } }
+        return FittedTable(rows: flat).unwrapped(paint)
+    }
+
+    /// A table that is wrapped to a width, or nil if that is impossible.
+    func fittedTable(_ rows: [[FittedTable.Cell]], width: Int) -> String? {
+        let rigid: [Int] = (rows.first ?? []).indices.filter { Self.rigid.contains(rows[0][$0].text) }
+        return FittedTable(rows: rows, rigid: Set(rigid)).text(width: width, paint)
     }
 
     private static let rigid: Set = [
