@@ -20,6 +20,7 @@ extension ToolCommand {
 // `amtool alert resolve`.
 extension Tool {
     func resolveAlerts() async throws(ToolError) {
+        try rejectEmptyMatchers()
         var query = AlertQuery()
         query.filters = try filters()
         guard !query.filters.isEmpty else { throw ToolError("give matchers for the alerts to resolve") }

@@ -19,6 +19,7 @@ extension ToolCommand {
 // `amtool alert escalate`.
 extension Tool {
     func escalateAlerts() async throws(ToolError) {
+        try rejectEmptyMatchers()
         let filters = try filters()
         if filters.isEmpty { throw ToolError("no matchers specified") }
         let client = try await client()

@@ -68,6 +68,26 @@ extension Tool {
         return found
     }
 
+    /// Throws if every matcher is a bare `name=`. That is what an unset shell variable leaves, and it selects all
+    /// alerts without the label. Arguments that cannot be parsed are left to `filters()`.
+    func rejectEmptyMatchers() throws(ToolError) {
+        let parser = MatcherParser(dialect: features.dialect)
+        var all: [Matcher] = []
+        for text in options.arguments {
+            let parsed: Result<[Matcher], MatcherError> =
+                Self.isList(text)
+                ? parser.parseList(text, origin: .amtool).result
+                : parser.parseOne(text, origin: .amtool).result.map { [$0] }
+            let hasEmptyQuotes: Bool = zip(text, text.dropFirst()).contains { $0 == "\"" && $1 == "\"" }
+            guard !hasEmptyQuotes, case .success(let matchers) = parsed else { return }
+            all += matchers
+        }
+        guard let first = all.first, all.allSatisfy({ $0.op == .equal && $0.value.isEmpty }) else { return }
+        throw ToolError(
+            "\(first.name)= has no value; is a variable empty? "
+                + "To select all alerts without this label, write '\(first.description)'")
+    }
+
     private static func alertname(_ text: String) throws(ToolError) -> Matcher {
         do throws(RegexpError) {
             return try Matcher(name: "alertname", op: .equal, value: text)
