@@ -6,15 +6,27 @@ import AMText
 enum Program {
     /// Runs a command to completion, and returns the exit code.
     static func run(_ arguments: [String], in environment: ToolEnvironment) async -> Int32 {
+        let code: Int32 = await runCommand(arguments, in: environment)
+        guard let failure = environment.outputFailure() else { return code }
+        environment.errors(Array(failure.shown.utf8))
+        return max(code, failure.code)
+    }
+
+    private static func runCommand(_ arguments: [String], in environment: ToolEnvironment) async -> Int32 {
         do throws(ToolError) {
             let settings = try SettingsFile.load(environment)
             let program: ToolCommand = .program
             let flags: FlagSet<ToolOptions> = FlagSet(
                 program.syntax, version: ProgramVersion.text(of: "amtool"), initial: ToolOptions())
             let outcome: FlagSet<ToolOptions>.Outcome
+            var omitted: Set<String> = []
             do throws(FlagError) {
                 outcome = try flags.parse(
-                    arguments, width: environment.width(), fallback: { settings.values[$0] },
+                    arguments, width: environment.width(),
+                    fallback: { name in
+                        omitted.insert(name)
+                        return settings.values[name]
+                    },
                     readFile: { argumentFile($0, environment) })
             } catch {
                 // Alertmanager writes a blank line after errors of the command line, except those of `help`.
@@ -29,7 +41,15 @@ enum Program {
                 }
                 if options.url.isEmpty { options.url = settings.url ?? "" }
                 if options.url.isEmpty { options.url = environment.environment["ALERTMANAGER_URL"] ?? "" }
-                try await Tool(options, environment).run(program.action(at: command[...]))
+                options.omittedFlags = omitted
+                let tool: Tool = try Tool(options, environment)
+                // Alertmanager's sample settings have a receiver, which there filters only `alert query`.
+                if omitted.contains("receiver"), !options.receiver.isEmpty, command != ["alert", "query"] {
+                    tool.note(
+                        "Note: the settings file limits this to the receiver \(Quote.quote(options.receiver))."
+                    )
+                }
+                try await tool.run(program.action(at: command[...]))
             }
             return 0
         } catch {

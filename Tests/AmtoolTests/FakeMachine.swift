@@ -27,6 +27,7 @@ final class FakeMachine: Sendable {
     /// The headers of every response.
     private let headers: HTTPFields
     private let terminals: Set<Int32>
+    private let isShellJob: Bool
     private let width: Int
     private let zones: ZoneDatabase
     private let output = Mutex<[Int: [UInt8]]>([:])
@@ -36,7 +37,8 @@ final class FakeMachine: Sendable {
 
     init(
         files: [String: String] = [:], environment: [String: String] = ["HOME": "/home"],
-        terminals: Set<Int32> = [], width: Int = 80, zones: ZoneDatabase = ZoneDatabase { _ in nil },
+        terminals: Set<Int32> = [], isShellJob: Bool = true, width: Int = 80,
+        zones: ZoneDatabase = ZoneDatabase { _ in nil },
         headers: HTTPFields = HTTPFields(), server: @escaping Server = { _, _, _ in (200, "[]") }
     ) {
         self.files = files.mapValues { Array($0.utf8) }
@@ -44,6 +46,7 @@ final class FakeMachine: Sendable {
         self.server = server
         self.headers = headers
         self.terminals = terminals
+        self.isShellJob = isShellJob
         self.width = width
         self.zones = zones
     }
@@ -55,6 +58,7 @@ final class FakeMachine: Sendable {
         server = { _, _, _ in (200, "[]") }
         headers = HTTPFields()
         terminals = []
+        isShellJob = true
         width = 80
         zones = ZoneDatabase { _ in nil }
     }
@@ -114,8 +118,9 @@ final class FakeMachine: Sendable {
             inputStatus: { _ in (files["/dev/stdin"] != nil, false) },
             zones: { [zones] in zones },
             userName: { "user" }, now: { Self.now }, steady: { 5 },
-            isTerminal: { [terminals] in terminals.contains($0) }, width: { [width] in width },
-            out: { [self] in put($0, on: 1) }, errors: { [self] in put($0, on: 2) },
+            isTerminal: { [terminals] in terminals.contains($0) }, isShellJob: { [isShellJob] in isShellJob },
+            width: { [width] in width },
+            out: { [self] in put($0, on: 1) }, outputFailure: { nil }, errors: { [self] in put($0, on: 2) },
             makeTransport: { [self] in
                 { [self] request in
                     let body = String(decoding: request.body, as: UTF8.self)
@@ -129,6 +134,6 @@ final class FakeMachine: Sendable {
                     return .success(
                         IncomingResponse(status: status, headers: headers, body: Array(text.utf8)))
                 }
-            })
+            }, runWithin: { _, work in await work() })
     }
 }

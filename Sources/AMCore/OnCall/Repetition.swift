@@ -73,7 +73,7 @@ package struct Repetition {
     }
 
     /// The id of the occurrence after a silence. Every node computes the same.
-    static func id(after id: String) -> String {
+    package static func id(after id: String) -> String {
         UUIDText.make(high: TextHash.of("next " + id), low: TextHash.of("after " + id))
     }
 

@@ -45,12 +45,6 @@ extension Tool {
         let asked = query
         let alerts = try await ask { () async throws(ClientError) in try await client.alerts(asked) }
         write(originalFormats.text(alerts), isPainted: true)
-        if alerts.isEmpty, system.isTerminal(1), let word = options.arguments.first,
-            ["list", "ls", "show"].contains(word)
-        {
-            warn(
-                "Warning: \(word) was taken for the name of an alert. `amtool alert` shows all active alerts."
-            )
-        }
+        if alerts.isEmpty { noteEmptyResult() }
     }
 }

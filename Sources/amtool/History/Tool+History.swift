@@ -85,7 +85,9 @@ extension Tool {
                 return true
             }
             summary.finish()
-            return write(formats.text(summary, limit: flags.limit), isPainted: true)
+            write(formats.text(summary, limit: flags.limit), isPainted: true)
+            if summary.alerts.isEmpty, summary.acknowledgements.isEmpty { noteEmptyResult() }
+            return
         }
         // Request one more than the limit, to detect whether there are more.
         query.limit = min(flags.limit, query.limit) + 1
@@ -95,6 +97,7 @@ extension Tool {
             return records.count <= flags.limit
         }
         write(formats.text(Array(records.prefix(flags.limit)), in: zone), isPainted: true)
+        if records.isEmpty { noteEmptyResult() }
         if records.count > flags.limit { warn("There are earlier records; --limit=0 shows all.") }
     }
 

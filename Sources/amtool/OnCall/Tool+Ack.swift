@@ -35,9 +35,13 @@ extension Tool {
             let running = try await silences(expired: false).filter {
                 $0.isAcknowledgement && $0.state == "active"
             }
-            return write(
+            write(
                 options.isQuiet ? running.map { $0.id + "\n" }.joined() : try formats.text(running),
                 isPainted: true)
+            if !options.omittedFlags.isSuperset(of: ["duration", "comment", "author"]) {
+                note("Note: nothing was acknowledged, because no matcher was given.")
+            }
+            return
         }
         let now = APITime(system.now())
         var silence = PostableSilence(
@@ -49,18 +53,24 @@ extension Tool {
         try await requireOnCall(client)
         let rejection: ClientError
         do throws(ClientError) {
-            return try await post(silence, to: client)
+            let id: String = try await post(silence, to: client)
+            return await noteWrites([WrittenSilence(id: id, content: silence)], client)
         } catch {
             rejection = error
         }
         guard rejection.kind == .refused(status: 403) else { throw ToolError(posting: rejection) }
+        var written: [WrittenSilence] = []
         for pins in try await scopeLabelsOfOwnAlerts(matching: matchers, client, rejection: rejection) {
             silence.matchers =
                 matchers.map(APIMatcher.init) + pins.labels.map { APIMatcher(name: $0.name, value: $0.value) }
-            do throws(ClientError) { try await post(silence, to: client) } catch {
+            do throws(ClientError) {
+                written.append(WrittenSilence(id: try await post(silence, to: client), content: silence))
+            } catch {
+                await noteWrites(written, client)
                 throw ToolError(posting: error)
             }
         }
+        await noteWrites(written, client)
     }
 
     /// Some users may acknowledge only alerts with certain labels, such as `team`. Returns the values that

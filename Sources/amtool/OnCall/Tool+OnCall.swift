@@ -21,10 +21,13 @@ extension Tool {
         }
     }
 
-    func post(_ silence: PostableSilence, to client: AlertmanagerClient) async throws(ClientError) {
+    /// Posts a silence, and prints and returns its ID.
+    @discardableResult
+    func post(_ silence: PostableSilence, to client: AlertmanagerClient) async throws(ClientError) -> String {
         let (id, warning) = try await client.postWithWarning(silence)
         if let warning { warn("Warning: " + warning) }
         write(id + "\n")
+        return id
     }
 
     /// Throws unless the server has the on-call API. Alertmanager would accept the annotations and create an

@@ -30,6 +30,12 @@ extension Tool {
     /// Whether a first argument is the name of an alert rather than a matcher.
     private static func isPlain(_ text: String) -> Bool { !text.contains { "=!~{}".contains($0) } }
 
+    /// Explains an empty result if the first argument is a name, which may be a guessed command such as `list`.
+    func noteEmptyResult() {
+        guard let word = options.arguments.first, Self.isPlain(word) else { return }
+        note("Note: nothing matches. \(Quote.quote(word)) was read as the name of an alert.")
+    }
+
     /// The matchers of the command line. A first argument without an operator is the name of an alert.
     func matchers() throws(ToolError) -> [Matcher] {
         var found: [Matcher] = []

@@ -30,6 +30,7 @@ extension ToolCommand {
                         "Return on these days at the same times, in UTC unless a time zone follows: "
                         + "daily, mon-fri, 'tue,thu Europe/Berlin'."
                 ),
+                .toggle("quiet", \.isQuiet, help: "Print the ID without a summary.").short("q"),
             ],
             arguments: [matchers],
             action: Tool.addSilence)
@@ -67,6 +68,7 @@ extension Tool {
                     + "To use a time zone, name it: --repeat='\(options.repetition) Europe/Berlin'.")
         }
         write(id + "\n")
+        await noteWrites([WrittenSilence(id: id, content: silence)], client)
     }
 
     /// Whether `--repeat` falls back to UTC although local time differs from it. London's does only in summer,

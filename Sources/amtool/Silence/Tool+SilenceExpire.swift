@@ -15,11 +15,20 @@ extension Tool {
     func expireSilences() async throws(ToolError) {
         if options.arguments.isEmpty { throw ToolError("no silence IDs specified") }
         let client = try await client()
-        try await forEach(options.arguments, "expire") { (id) throws(ToolError) in
-            let warning = try await ask { () async throws(ClientError) in
-                try await client.expireWithWarning(id)
+        var expired: [String] = []
+        var failure: ToolError?
+        do throws(ToolError) {
+            try await forEach(options.arguments, "expire") { (id) throws(ToolError) in
+                let warning = try await ask { () async throws(ClientError) in
+                    try await client.expireWithWarning(id)
+                }
+                if let warning { warn("Warning: silence id='\(id)': \(warning)") }
+                expired.append(id)
             }
-            if let warning { warn("Warning: silence id='\(id)': \(warning)") }
+        } catch {
+            failure = error
         }
+        await noteSeries(ofExpired: expired, client)
+        if let failure { throw failure }
     }
 }

@@ -20,6 +20,8 @@ extension Tool {
         let all = try await silences(expired: false)
         var filter = SilenceFilter(ToolOptions(), now: system.now())
         filter.showsOverrides = true
-        write(OutputFormats.list(filter.chosen(of: all).map(\.json)))
+        let chosen: [APISilence] = filter.chosen(of: all)
+        write(OutputFormats.list(chosen.map(\.json)))
+        if chosen.isEmpty { noteEmptyResult() }
     }
 }

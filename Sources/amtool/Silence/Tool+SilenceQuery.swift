@@ -37,6 +37,7 @@ extension Tool {
         } else {
             write(try originalFormats.text(shown), isPainted: true)
         }
+        if shown.isEmpty { noteEmptyResult() }
         warnOfIgnoredOverrides(among: shown)
     }
 }

@@ -44,10 +44,12 @@ extension Tool {
         if ids.isEmpty { throw ToolError("no silence IDs specified") }
         let client = try await client()
         var changed: [APISilence] = []
+        var written: [WrittenSilence] = []
         var failure: ToolError?
         do throws(ToolError) {
             try await forEach(ids, verb) { (id) throws(ToolError) in
                 var silence = try await ask { () async throws(ClientError) in try await client.silence(id) }
+                let previous: APISilence = silence
                 try change(&silence.content)
                 let content = silence.content
                 let posted = try await ask { () async throws(ClientError) in
@@ -58,6 +60,7 @@ extension Tool {
                     warn("Warning: silence id='\(silence.id)': \(text)")
                 }
                 changed.append(silence)
+                written.append(WrittenSilence(id: posted.id, content: content, previous: previous))
             }
         } catch {
             failure = error
@@ -69,6 +72,7 @@ extension Tool {
                 write(try formats.text(changed), isPainted: true)
             }
         }
+        await noteWrites(written, client)
         if let failure { throw failure }
     }
 

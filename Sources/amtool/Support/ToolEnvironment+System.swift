@@ -10,6 +10,7 @@ extension ToolEnvironment {
     /// The environment of this process.
     static func system() -> ToolEnvironment {
         let environment = variables()
+        let output = StandardOutput()
         return ToolEnvironment(
             environment: environment, files: .system(limit: ConfigLimits.documentBytes),
             readWhole: { path in
@@ -30,8 +31,10 @@ extension ToolEnvironment {
             inputStatus: { SystemFile.standardInputStatus(besides: $0) },
             zones: { ZoneFiles.database() }, userName: userName, now: { SystemClock.wall() },
             steady: { SystemClock.uptime() },
-            isTerminal: { isatty($0) == 1 }, width: { columns(environment) },
-            out: { Descriptor.write($0, on: 1) }, errors: { Descriptor.write($0, on: 2) },
+            isTerminal: { isatty($0) == 1 }, isShellJob: { getpgrp() != getsid(0) },
+            width: { columns(environment) },
+            out: { output.write($0) }, outputFailure: { output.failure },
+            errors: { Descriptor.write($0, on: 2) },
             makeTransport: {
                 let client = HTTPClient(environment: environment)
                 return { request in
@@ -41,7 +44,7 @@ extension ToolEnvironment {
                         return .failure(error)
                     }
                 }
-            })
+            }, runWithin: { await Main.run(within: $0, $1) })
     }
 
     /// The maximum size of a file or of standard input, in bytes.

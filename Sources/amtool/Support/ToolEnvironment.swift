@@ -24,12 +24,18 @@ struct ToolEnvironment: Sendable {
     var steady: @Sendable () -> UInt64
     /// Whether standard output (1) or standard error (2) is a terminal.
     var isTerminal: @Sendable (Int32) -> Bool
+    /// Whether the process is outside the process group of its session's leader, as under an interactive shell.
+    var isShellJob: @Sendable () -> Bool
     /// The width of the terminal, in columns.
     var width: @Sendable () -> Int
     var out: @Sendable ([UInt8]) -> Void
+    /// Why `out` could not write everything, or nil if it could.
+    var outputFailure: @Sendable () -> ToolError?
     var errors: @Sendable ([UInt8]) -> Void
     /// Creates the transport for requests; called once for each client.
     var makeTransport: @Sendable () -> AlertmanagerClient.Carry
+    /// Runs work, and returns when it has ended or the time has passed. The work may then still be running.
+    var runWithin: @Sendable (GoDuration, @escaping @Sendable () async -> Void) async -> Void
 
     /// The text of a file, converted to UTF-8 with line feeds.
     func text(of path: String) throws(ToolError) -> [UInt8] {
