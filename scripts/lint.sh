@@ -1,7 +1,7 @@
 #!/bin/bash
 # Lints Swift, Python, the packaging code and the shell scripts, for `make lint` and `make test`.
 # The web interface and the workflows have their own linters. $1: the name of the suite of JUnit files.
-# The last line is "N passed, N failed". The exit status is 0 only if nothing failed.
+# Without it, the last line is "N passed, N failed". The exit status is 0 only if nothing failed.
 # shellcheck disable=SC2317,SC2329 # `check` calls the functions.
 set -u -o pipefail
 cd "$(dirname "$0")/.." || exit
@@ -37,4 +37,5 @@ else
     skip "lint of shell scripts" "ShellCheck is not installed (Debian package: shellcheck)"
 fi
 junit skipped "${results:?}"
-finish
+# A caller that names the suite counts these results in its own last line.
+if [ $# = 0 ]; then finish; else finish >/dev/null; fi

@@ -1,6 +1,7 @@
 """`make test` must report each failure of each run. These tests run its scripts in a copy, with mocks."""
 
 import os
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -29,10 +30,11 @@ esac
 
 
 def make_test(folder: Path, plan: str, *variables: str) -> subprocess.CompletedProcess[str]:
-    for name in ("scripts", "Tests/AMNetTests", ".build-debug/debug"):
+    for name in ("scripts", "Tests/AMNetTests", "Tests/Manual", ".build-debug/debug"):
         (folder / name).mkdir(parents=True)
     for name in (
         "Makefile",
+        "scripts/lint.sh",
         "scripts/test.sh",
         "scripts/test-steps.sh",
         "scripts/steps.sh",
@@ -41,12 +43,19 @@ def make_test(folder: Path, plan: str, *variables: str) -> subprocess.CompletedP
         shutil.copy(ROOT / name, folder / name)
     for name, text in (
         ("scripts/setup.sh", ""),
+        ("scripts/docs.sh", ""),
+        ("scripts/install-packages.sh", ""),
+        ("scripts/lint-python.sh", ""),
+        ("scripts/swift-format.sh", 'exit "${LINT_STATUS:-0}"'),
+        ("shellcheck", ""),
+        ("Tests/Manual/links.py", ""),
+        (".build-debug/debug/amsim", 'echo "<testcase/>" >"${4#junit=}"'),
         ("scripts/swift.sh", "echo built >>builds"),
         (".build-debug/debug/AMServerPackageTests.xctest", TEST_PROGRAM),
     ):
         (folder / name).write_text(f"#!/bin/bash\n{text}\n", encoding="utf-8")
         (folder / name).chmod(0o755)
-    environment = {"PATH": os.environ["PATH"], "PLAN": plan}
+    environment = {"PATH": f"{folder}:{os.environ['PATH']}", "PLAN": plan}
     return subprocess.run(
         ["make", "test", *variables], cwd=folder, env=environment, capture_output=True, text=True
     )
@@ -82,3 +91,10 @@ def test_an_invalid_count_is_rejected_before_the_build(tmp_path: Path, value: st
     assert result.returncode != 0
     assert f"REPEAT must be a number from 1 to 9999, not {value}" in result.stderr
     assert not (tmp_path / "builds").exists()
+
+
+@pytest.mark.parametrize("status, count", [(0, "8 passed, 0 failed"), (1, "7 passed, 1 failed")])
+def test_only_the_last_line_has_a_count(tmp_path: Path, status: int, count: str) -> None:
+    result = make_test(tmp_path, "pass", f"LINT_STATUS={status}")
+    assert re.findall(r"\d+ passed, \d+ failed", result.stdout) == result.stdout.splitlines()[-1:] == [count]
+    assert (result.returncode == 0) == (status == 0)
