@@ -1,7 +1,7 @@
 # Commands for development. All targets that build install missing Debian packages first. `make help` prints this list.
 #
 #   make run                      release build, started on :9093 with examples/alertmanager.yml
-#   make dev                      the same with the debug build, which compiles a change in seconds
+#   make dev                      the same with the debug build, which compiles a change in seconds; also builds amtool
 #   make demo                     a Prometheus, a server and a receiver that are already connected
 #   make build                    debug build of everything
 #   make programs                 release build of amserver and amtool, in .build-release/release
@@ -90,7 +90,8 @@ sim: setup
 	@.build-release/release/amsim $(SEED) $(HOURS) $(COUNT)
 
 run:
-	@[ -x $(SERVER) ] || echo "The first build can take half an hour on two cores."
+	@[ -x $(SERVER) ] || echo "The first build can take half an hour on two cores." \
+	    "Its last steps take most of that time, so the counter stays near 99 %."
 	@$(MAKE) --no-print-directory $(SERVER)
 	@mkdir -p data
 	@$(WELCOME)
@@ -98,6 +99,7 @@ run:
 
 dev: setup
 	scripts/swift.sh debug build --product amserver
+	scripts/swift.sh debug build --product amtool
 	@mkdir -p data
 	@$(WELCOME)
 	.build-debug/debug/amserver $(EXAMPLE_FLAGS)
