@@ -1,39 +1,67 @@
 """Networks for scenes: a loopback that loses packets, and networks that can be separated."""
 
 import ctypes
+import functools
 import os
+import re
+import shutil
 import subprocess
 
 CLONE_NEWNET = 0x40000000
 # Classic BPF: a random word below 5 % of its range is dropped (2, TC_ACT_SHOT), the rest goes on (TC_ACT_UNSPEC).
 DROPS_FIVE_PERCENT = "4,32 0 0 4294963256,53 0 1 214748364,6 0 0 4294967295,6 0 0 2"
+# The smallest use of each feature of the kernel that a scene may need.
+PROBES = {
+    "network namespaces": "ip link set lo up",
+    "bridges": "ip link add type bridge",
+    "veth links": "ip link add type veth",
+    "packet filters": "tc qdisc add dev lo clsact && tc filter add dev lo ingress bpf da bytecode '1,6 0 0 0'",
+}
+# How a probe reports a missing privilege or kernel module.
+LACKING = "Operation not (permitted|supported)|Unknown device type|qdisc (kind is unknown|not found)|classifier not found"
 
 
 class Skip(Exception):
     """Why a scene cannot run on this machine."""
 
 
-def own_network():
-    """Moves this thread, and all processes that it starts from now on, to a new network namespace."""
+@functools.cache
+def lack_of(feature: str) -> str | None:
+    """Why this machine lacks a feature, or None if it has it. A probe that fails for any other reason is an error."""
+    if missing := [name for name in ("unshare", "nsenter", "ip", "tc") if not shutil.which(name)]:
+        return "not installed: " + ", ".join(missing)
+    try:
+        command(["env", "LC_ALL=C", "unshare", "--net", "sh", "-c", PROBES[feature]])
+    except RuntimeError as error:
+        if found := re.search(LACKING, str(error)):
+            return found[0]
+        raise
+    return None
+
+
+def own_network(*features: str) -> None:
+    """Moves this thread, and all processes that it starts from now on, to a new network namespace.
+
+    Only this function skips a scene: if the machine lacks namespaces, or one of the given features of `PROBES`.
+    """
+    for feature in ("network namespaces", *features):
+        if reason := lack_of(feature):
+            raise Skip(f"needs {feature}: {reason}")
     libc = ctypes.CDLL(None, use_errno=True)
     if libc.unshare(CLONE_NEWNET) != 0:
-        raise Skip("network namespaces are not allowed here: " + os.strerror(ctypes.get_errno()))
+        raise OSError(ctypes.get_errno(), "unshare: " + os.strerror(ctypes.get_errno()))
     command("ip link set lo up")
 
 
 def command(text):
-    try:
-        done = subprocess.run(text.split() if isinstance(text, str) else text, capture_output=True, text=True,
-                              check=False)
-    except FileNotFoundError as error:
-        raise Skip("a program is missing: %s" % error.filename) from error
+    done = subprocess.run(text.split() if isinstance(text, str) else text, capture_output=True, text=True, check=False)
     if done.returncode != 0:
-        raise Skip("%s: %s" % (text, done.stderr.strip()))
+        raise RuntimeError("%s: %s" % (text, done.stderr.strip()))
 
 
 def lose_packets():
     """Creates a network whose loopback loses 5 % of the packets."""
-    own_network()
+    own_network("packet filters")
     command("tc qdisc add dev lo clsact")
     command("tc filter add dev lo ingress bpf da bytecode".split() + [DROPS_FIVE_PERCENT])
 
@@ -51,7 +79,7 @@ class SeparateNetworks:
     hub = "10.78.0.254"
 
     def __init__(self, count):
-        own_network()
+        own_network("bridges", "veth links")
         self.holders = []
         try:
             for number, bridge in ((77, "gossip"), (78, "web")):
@@ -60,7 +88,7 @@ class SeparateNetworks:
                 command("ip link set %s up" % bridge)
             for index in range(count):
                 self.make(index)
-        except Skip:
+        except Exception:
             self.__exit__(None, None, None)
             raise
 

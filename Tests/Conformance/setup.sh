@@ -69,6 +69,6 @@ fetch_original() {
         [ "$(id -u)" = 0 ] || as_root=(sudo)
         "${as_root[@]}" ln -sfn "$original$link" $link
     fi
-    # Debian unstable keeps no older version. A new one is named here and fails the weekly job; a tag skips the comparisons.
+    # Debian unstable keeps no older version. A new one is named here and fails the weekly job; a tag skips the exact comparisons.
     "$root/Tests/Conformance/original_version.sh" "$original/usr/bin/prometheus-alertmanager" >&2 || true
 }

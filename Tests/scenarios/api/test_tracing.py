@@ -13,5 +13,6 @@ def test_traces_reach_each_kind_of_collector(amserver):
 
 
 @pytest.mark.weekly
+@pytest.mark.usefixtures("exact_comparison")
 def test_spans_and_attributes_have_the_names_of_alertmanager(amserver, alertmanager):
     run_script("tracing.py", amserver, alertmanager)

@@ -8,6 +8,7 @@ pytestmark = [pytest.mark.weekly, pytest.mark.prints_results]
 
 
 @pytest.mark.part("api")
+@pytest.mark.usefixtures("exact_comparison")
 def test_api_responses_match_the_captures(amserver, alertmanager):
     run_script("replay_api.py", amserver, alertmanager)
 
@@ -15,5 +16,6 @@ def test_api_responses_match_the_captures(amserver, alertmanager):
 # It also compares the pauses between retries.
 @pytest.mark.exclusive
 @pytest.mark.part("notify")
+@pytest.mark.usefixtures("exact_comparison")
 def test_webhook_notifications_match_the_captures(amserver, alertmanager):
     run_script("replay_notify.py", amserver, alertmanager)

@@ -34,6 +34,7 @@ def pytest_generate_tests(metafunc):
     metafunc.parametrize("seeds", ranges)
 
 
+@pytest.mark.usefixtures("exact_comparison")
 def test_stories_differ_only_as_intended(seeds, amserver, alertmanager, pytestconfig, tmp_path, exit_stack):
     assert seeds, "--count must be at least 1"
 

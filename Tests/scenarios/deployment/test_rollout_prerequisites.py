@@ -63,6 +63,7 @@ def test_a_node_that_waits_for_dns_is_healthy_and_takes_posts(site, pod):
         start.result()
 
 
+@pytest.mark.usefixtures("exact_comparison")
 def test_the_help_marks_the_flags_that_alertmanager_lacks(shared_machine, amserver, alertmanager):
     def flags(program):
         done = shared_machine.attempt(program, "--help")

@@ -33,16 +33,27 @@ def amtool() -> str:
     return without_capabilities(built_program("amtool"))
 
 
+def version_change(alertmanager: str | Path) -> str | None:
+    """A message if the comparisons were written for another version."""
+    command = [CONFORMANCE / "original_version.sh", alertmanager]
+    check = subprocess.run(command, capture_output=True, text=True)
+    return check.stderr if check.returncode != 0 else None
+
+
 @pytest.fixture(scope="session")
 def alertmanager() -> str:
     path = os.environ.get("ORIGINAL") or tools.original_programs() / "prometheus-alertmanager"
-    # Debian unstable keeps no older version. A new one fails the weekly job, but must not block a release.
-    check = subprocess.run([CONFORMANCE / "original_version.sh", path], capture_output=True, text=True)
-    if check.returncode != 0:
-        if os.environ.get("GITHUB_REF_TYPE") == "tag":
-            pytest.skip(check.stderr)
-        warnings.warn(check.stderr, stacklevel=1)
+    if change := version_change(path):
+        warnings.warn(change, stacklevel=1)
     return os.path.abspath(path)
+
+
+@pytest.fixture(scope="session")
+def exact_comparison(alertmanager: str) -> None:
+    """For a test that any change of Alertmanager can fail, unlike a mixed cluster or a rollback."""
+    # Debian unstable keeps no older version. A new one fails the weekly job, but must not block a release.
+    if os.environ.get("GITHUB_REF_TYPE") == "tag" and (change := version_change(alertmanager)):
+        pytest.skip(change)
 
 
 @pytest.fixture(scope="session")

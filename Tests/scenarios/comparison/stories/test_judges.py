@@ -44,7 +44,7 @@ def failures(player: StoryPlayer, received: list[Notification] | None = None) ->
 
 
 @pytest.fixture(scope="module")
-def players(amserver, alertmanager, tmp_path_factory):
+def players(amserver, alertmanager, exact_comparison, tmp_path_factory):
     """Plays the story with the correct timers and with each of the wrong ones, in one batch."""
     timers = {"correct": {}} | {name: wrong for name, (wrong, _) in WRONG_TIMERS.items()}
     stories = [story(seed, wrong) for seed, wrong in enumerate(timers.values())]

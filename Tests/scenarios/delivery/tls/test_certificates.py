@@ -184,5 +184,6 @@ def test_amserver_accepts_only_sound_certificates(machine, amserver, row):
     assert working_uses(machine, amserver, row) == expected
 
 
+@pytest.mark.usefixtures("exact_comparison")
 def test_alertmanager_accepts_the_same(machine, alertmanager, row):
     assert working_uses(machine, alertmanager, row) == row.expected()
