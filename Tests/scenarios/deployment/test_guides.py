@@ -36,6 +36,22 @@ def test_the_manual_shows_the_files_of_the_examples():
     subprocess.run([sys.executable, ROOT / "scripts/include_examples.py", "--check"], check=True)
 
 
+def test_the_readme_validates_survives_a_kill_and_calls_the_api(reader):
+    section = (ROOT / "README.md").read_text().split("\n## Use it\n")[1].split("\n## ")[0]
+    validate, cluster, api = re.findall(r"```sh\n(.*?)```", section, re.DOTALL)
+    for name in re.findall(r"examples/\S+", validate):
+        reader.machine.write(name, (ROOT / name).read_text())
+    reader.type(validate)
+    reader.replacements |= {
+        ":9093": f":{reader.port}",
+        ":9094": f":{free_port()}",
+        "examples/": "",
+    }
+    reader.machine.environment["USER"] = "engineer"
+    printed = reader.type("""trap 'kill "${nodes[@]}"' ERR; set -E\n""" + cluster + api + "wait")
+    assert re.search("DiskFull .* suppressed", printed) and '"comment":"cleanup"' in printed
+
+
 def test_getting_started_leads_to_a_notification_and_an_acknowledged_page(reader):
     shown, machine, port = partial(block, "getting-started"), reader.machine, free_port()
     reader.replacements |= {
@@ -149,6 +165,7 @@ def test_on_call_sets_up_a_rotation_that_texts_and_calls(reader, twilio):
     reader.awaits("amtool alert explain DiskFull", "acknowledged by engineer-2")
     assert "replacing the disk" in reader.type(block("on-call", "Acknowledge"))
     reader.type("amtool heartbeat backup")
+    assert reader.type("amtool config routes test alertname=Watchdog") == "nobody\n"
     assert "engineer-1" in reader.type(block("on-call", "See your shifts"))
     assert "Notifies engineer-2 (text message)" in reader.type(block("on-call", "Page a team"))
 
