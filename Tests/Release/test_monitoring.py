@@ -222,6 +222,13 @@ class Monitoring(Case):
         self.check_with_promtool([{"interval": "1m", "input_series": inputs, "promql_expr_test": drawn}])
 
     def test_a_running_server_has_the_series_of_every_rule_and_panel(self) -> None:
+        self.check_series_of_a_running_server()
+
+    def test_it_also_has_them_with_native_histograms(self) -> None:
+        self.check_series_of_a_running_server("--enable-feature=native-histograms")
+        self.assertEqual(query("alertmanager_http_request_duration_seconds_bucket"), "")
+
+    def check_series_of_a_running_server(self, *prometheus_flags: str) -> None:
         work, webhook = self.folder(), self.webhook()
         (work / "ca.pem").write_text(webhook.authority)
         (work / "alertmanager.yml").write_text(webhook.configuration)
@@ -235,7 +242,7 @@ class Monitoring(Case):
         # The counter of dropped alerts appears with the first one.
         API().text("/api/v2/alerts", [{"labels": {"alertname": "DiskFull", "disk": "second"}}])
         flags = [f"--config.file={work}/prometheus.yml", f"--storage.tsdb.path={work}/series"]
-        self.start(PROMTOOL.with_name("prometheus"), *flags).wait_for("ready to receive")
+        self.start(PROMTOOL.with_name("prometheus"), *flags, *prometheus_flags).wait_for("ready to receive")
 
         # The names that come from Alertmanager have to stay as they are, whatever promtool thinks of them.
         own = [
