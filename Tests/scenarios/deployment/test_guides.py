@@ -46,6 +46,8 @@ def test_the_readme_validates_survives_a_kill_and_calls_the_api(reader):
         ":9093": f":{reader.port}",
         ":9094": f":{free_port()}",
         "examples/": "",
+        # `wait` returns the status of a killed node.
+        "; start": " || [ $? = 137 ]; start",
     }
     reader.machine.environment["USER"] = "engineer"
     printed = reader.type("""trap 'kill "${nodes[@]}"' ERR; set -E\n""" + cluster + api + "wait")
