@@ -7,7 +7,7 @@ set -u -o pipefail
 cd "$(dirname "$0")/.." || exit
 unset ONLY FILTER AM_TESTS AM_LONG_TESTS
 
-steps=(comparisons mesh kill9 health upgrade packaging scanners code-order simulation swift-test)
+steps=(comparisons mesh kill9 memcheck health upgrade packaging scanners code-order simulation swift-test)
 for step in "$@"; do
     [[ " ${steps[*]} " == *" $step "* ]] && continue
     echo "release-check: there is no step $step; the steps are: ${steps[*]}" >&2
@@ -33,7 +33,7 @@ release_tests() {
 run_step() {
     case $1 in
     comparisons) run_tests "$1" scenarios api notify amtool ;;
-    mesh | kill9 | health) run_tests "$1" scenarios "$1" ;;
+    mesh | kill9 | memcheck | health) run_tests "$1" scenarios "$1" ;;
     upgrade) run_tests "$1" scenarios procedures ;;
     packaging) release_tests "$1" Packaging ;;
     scanners) release_tests "$1" Scanners ;;

@@ -1,4 +1,4 @@
-"""A name server and a mail server. They use their standard ports, so they need the namespaces of run.sh."""
+"""A name server and a mail server. On their standard ports, they need the namespaces of run.sh."""
 
 import base64
 import socket
@@ -44,8 +44,8 @@ class MailServer(socketserver.ThreadingTCPServer):
     USER, PASSWORD = "alerts", "hush-mail"
     allow_reuse_address = daemon_threads = True
 
-    def __init__(self, tls: ssl.SSLContext) -> None:
-        super().__init__(("127.0.0.1", 587), MailSession)
+    def __init__(self, tls: ssl.SSLContext, port: int = 587) -> None:
+        super().__init__(("127.0.0.1", port), MailSession)
         self.tls = tls
         self.messages: list[bytes] = []
 
