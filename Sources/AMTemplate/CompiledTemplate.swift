@@ -49,9 +49,10 @@ package struct CompiledTemplate: Sendable {
     /// - Throws: Go's error message; the output is discarded.
     package func render(
         _ data: TemplateValue, at moment: Timestamp, limits: RenderLimits = .standard,
-        attachment: AnyObject? = nil
+        attachment: AnyObject? = nil, filter: (any ElementFilter)? = nil
     ) throws(TemplateError) -> TemplateText {
-        let context = RenderContext(data: data, now: moment, limits: limits, attachment: attachment)
+        let context = RenderContext(
+            data: data, now: moment, limits: limits, attachment: attachment, filter: filter)
         return try render(data, within: context)
     }
 
