@@ -19,12 +19,15 @@ import Testing
         ("wechat", "corp_id: c, api_secret: s, api_url: 'http://h/'"),
     ]
 
-    @Test func `as many alerts are listed as fit, and the others are counted`() async throws {
-        let alerts = (0..<1_000).map { number in
+    @Test func `as many alerts are listed as fit, including the new one, and the others are counted`()
+        async throws
+    {
+        var alerts = (0..<1_000).map { number in
             Attempts.alert(
                 ["alertname": "PodDown", "pod": "frontend-\(number)"],
                 annotations: ["summary": "<is> & 'remains' down"])
         }
+        alerts[999].isNew = true
         var faults: [String] = []
         for (kind, entry) in Self.services {
             let attempts = try Attempts(kind, "{\(entry)}", service: StrictService.service(to: kind))
@@ -34,7 +37,7 @@ import Testing
             let sent = URLQuery.parse(query).parameters.map(\.1).joined() + request.text
             let listed = sent.split(separator: "pod = frontend").count - 1
             let isCounted = sent.contains("\(1_000 - listed) more alerts are not shown.")
-            if result != "delivered" || listed == 0 || !isCounted {
+            if result != "delivered" || !sent.contains("frontend-999") || !isCounted {
                 faults.append("\(kind) \(entry): \(result), \(listed) listed, \(sent.suffix(300))")
             }
         }

@@ -12,7 +12,7 @@ extension Rendering {
         let whole = factsIfBlank(message(template, field), of: template, beside: [title])
         if fits(whole) { return whole }
         warn("Truncated \(field)", [LogField("group_key", notification.groupKey)])
-        return shortened(whole, of: template, fits: fits)
+        return shortened(whole, of: template, fits: fits).text
     }
 
     /// A rendered text with as many alerts as fit into `limit` Unicode scalars. Warns if it has to be cut.
@@ -24,7 +24,7 @@ extension Rendering {
     ) -> String {
         guard Truncate.runes(whole, limit).isCut else { return whole }
         _ = cut(whole, toRunes: limit, warning: warning, fields: fields)
-        return shortened(whole, of: template) { !Truncate.runes($0, limit).isCut }
+        return shortened(whole, of: template) { !Truncate.runes($0, limit).isCut }.text
     }
 
     /// A copy for rendering the same message again, which does not repeat its warnings and template failures.
@@ -37,59 +37,47 @@ extension Rendering {
 
     /// A rendered template, shortened unless `fits` accepts it. Logs no warning.
     func fitted(_ whole: String, of template: MessageTemplate, fits: (String) -> Bool) -> String {
-        fits(whole) ? whole : shortened(whole, of: template, fits: fits)
+        fits(whole) ? whole : shortened(whole, of: template, fits: fits).text
     }
 
-    /// Renders the template again with as many alerts as fit, and adds a remark such as "3 more alerts are
-    /// not shown". If even one alert is too long, its text is truncated.
+    /// Renders the template again with as many alerts in its lists as fit, and appends a remark such as "3 more
+    /// alerts are not shown". Everything else, such as counts and conditions, still covers all alerts.
     /// - Parameter whole: The text with all alerts.
-    func shortened(_ whole: String, of template: MessageTemplate, fits: (String) -> Bool) -> String {
+    /// - Returns: The text, and whether it had to be truncated, which can break its markup. That happens if even
+    ///   one alert is too long, or if omitting alerts does not help.
+    func shortened(_ whole: String, of template: MessageTemplate, fits: (String) -> Bool)
+        -> (text: String, isCut: Bool)
+    {
         let count = notification.alerts.count
-        let one = count > 1 ? listing(1).mainText(template, "") : whole
-        // If the template does not list the alerts, omitting some does not help.
-        if one == whole { return Self.cut(whole, before: "", fits: fits) }
-        var listed = 0
-        var best = ""
-        var tooMany = count
-        while tooMany - listed > 1 {
-            let middle = (listed + tooMany) / 2
-            let text = Self.insert(
-                remark(leftOut: count - middle), into: listing(middle).mainText(template, ""),
-                shortenedFrom: whole)
-            if fits(text) {
-                (listed, best) = (middle, text)
-            } else {
-                tooMany = middle
-            }
+        guard count > 1 else { return (Self.cut(whole, before: "", fits: fits), true) }
+        func ending(_ draft: MessageDrafts.Draft) -> String {
+            remark(leftOut: count - (draft.listed ?? count))
         }
-        return listed > 0 ? best : Self.cut(one, before: remark(leftOut: count - 1), fits: fits)
-    }
+        func finished(_ draft: MessageDrafts.Draft) -> (text: String, isCut: Bool) {
+            let text = draft.text + ending(draft)
+            return fits(text)
+                ? (text, false) : (Self.cut(draft.text, before: ending(draft), fits: fits), true)
+        }
+        let drafts = MessageDrafts(of: template, by: self)
+        let one = drafts.shortest()
+        if one.text == whole { return (Self.cut(whole, before: "", fits: fits), true) }
+        guard one.listed != nil, fits(one.text + ending(one)) else { return finished(one) }
 
-    /// Inserts `remark` between the list of alerts and the footer, or appends it if there is no footer.
-    ///
-    /// The footer, such as a paragraph of links, is found by comparison. It consists of the final paragraphs
-    /// that `text` and `whole` have in common. If those paragraphs also occur earlier in `whole`, the
-    /// template repeats them for each alert, so they are not a footer.
-    private static func insert(_ remark: String, into text: String, shortenedFrom whole: String) -> String {
-        let (bytes, all) = (Array(text.trimmingWhiteSpace().utf8), Array(whole.trimmingWhiteSpace().utf8))
-        let shared = zip(bytes.reversed(), all.reversed()).prefix { $0 == $1 }.count
-        guard let gap = bytes.suffix(shared).firstRange(of: [0x0A, 0x0A])?.lowerBound,
-            all.dropLast(bytes.count - gap).firstRange(of: bytes[gap...]) == nil
-        else { return text + remark }
-        return String(decoding: bytes[..<gap] + remark.utf8 + bytes[gap...], as: UTF8.self)
-    }
-
-    /// The same message with fewer alerts in its list, firing ones first. Everything else, such as the
-    /// status, still covers all alerts.
-    private func listing(_ count: Int) -> Rendering {
-        let firing = notification.alerts.filter { !$0.isResolved }
-        let shown = Array((firing + notification.alerts.filter(\.isResolved)).prefix(count))
-        var copy = self
-        copy.data = data.listing(shown, localZone: context.localZone)
-        copy.listed = shown
-        // Do not report template failures again. They were reported when all alerts were rendered.
-        copy.context.reportTemplateFailure = { _, _ in }
-        return copy
+        // Each draft walks the whole group, so start where the search would end if all alerts were equally long.
+        let growth = max(0, whole.utf8.count - one.text.utf8.count)
+        let guess = Self.largest(in: 1..<count, near: 1) { admitted in
+            let length = one.text.utf8.count + growth * (admitted - 1) / (count - 1)
+            return fits(String(decoding: whole.utf8.prefix(length), as: UTF8.self) + ending(one))
+        }
+        var best = one
+        let admitted = Self.largest(in: 1..<count, near: guess) { admitted in
+            let draft = drafts.draft(admitting: admitted, from: one.source)
+            guard fits(draft.text + ending(draft)) else { return false }
+            best = draft
+            return true
+        }
+        // If the first alert that the template lists is too long, its beginning says more than an empty list.
+        return finished(best.listed == 0 ? drafts.draft(admitting: admitted + 1, from: one.source) : best)
     }
 
     private func remark(leftOut count: Int) -> String {
@@ -102,18 +90,21 @@ extension Rendering {
 
     /// Returns the longest prefix of `text` that fits when an ellipsis and `remark` are appended.
     static func cut(_ text: String, before remark: String, fits: (String) -> Bool) -> String {
-        let scalars = Array(text.unicodeScalars.prefix(1 << 20))
-        func beginning(_ length: Int) -> String {
-            var view = String.UnicodeScalarView()
-            view.append(contentsOf: scalars.prefix(length))
-            return String(view) + "…" + remark
+        func beginning(_ length: Int) -> String { String(text.unicodeScalars.prefix(length)) + "…" + remark }
+        return beginning(largest(in: 0..<min(text.utf8.count, 1 << 20), near: 1_000) { fits(beginning($0)) })
+    }
+
+    /// A binary search whose first steps stay close to `guess`.
+    /// - Returns: The largest number that fits, which is the last one for which `fits` returned true, or else
+    ///   the lower bound, which is not tested.
+    private static func largest(in range: Range<Int>, near guess: Int, fits: (Int) -> Bool) -> Int {
+        var (fitting, tooLarge) = (range.lowerBound, range.upperBound)
+        var (next, reach) = (min(max(guess, fitting + 1), tooLarge - 1), 1)
+        while tooLarge - fitting > 1 {
+            if fits(next) { fitting = next } else { tooLarge = next }
+            next = min(max((fitting + tooLarge) / 2, next - reach), next + reach)
+            reach = min(4 * reach, range.count)
         }
-        var length = 0
-        var tooLong = scalars.count
-        while tooLong - length > 1 {
-            let middle = (length + tooLong) / 2
-            if fits(beginning(middle)) { length = middle } else { tooLong = middle }
-        }
-        return beginning(length)
+        return fitting
     }
 }

@@ -11,8 +11,6 @@ package struct Rendering: Sendable {
     var data: TemplateData
     /// The markup that the service reads.
     private(set) var markup: TextMarkup
-    /// The alerts that the message lists, or nil if it lists all of them.
-    var listed: [NotifiedAlert]?
 
     /// - Parameters:
     ///   - notification: The notification, whose route labels must already be rendered.
@@ -37,6 +35,11 @@ package struct Rendering: Sendable {
         try raw(template).string
     }
 
+    /// Renders a template like `text`, but with only the admitted alerts in its lists.
+    func text(_ template: MessageTemplate, filter: AlertFilter) throws(DeliveryFailure) -> String {
+        try raw(template, filter: filter).string
+    }
+
     /// Renders a template like `text`, but keeps invalid UTF-8 unchanged.
     /// - Throws: The same errors as `text`.
     package func bytes(_ template: MessageTemplate) throws(DeliveryFailure) -> [UInt8] {
@@ -50,17 +53,21 @@ package struct Rendering: Sendable {
         return copy
     }
 
-    private func raw(_ template: MessageTemplate) throws(DeliveryFailure) -> TemplateText {
-        let result = try executed(template)
+    private func raw(_ template: MessageTemplate, filter: AlertFilter? = nil) throws(DeliveryFailure)
+        -> TemplateText
+    {
+        let result = try executed(template, filter: filter)
         if template.isSecret { context.recordSecret(result.string) }
         return result
     }
 
-    private func executed(_ template: MessageTemplate) throws(DeliveryFailure) -> TemplateText {
+    private func executed(_ template: MessageTemplate, filter: AlertFilter?) throws(DeliveryFailure)
+        -> TemplateText
+    {
         guard let compiled = template.compiled else { return TemplateText(template.source) }
         do throws(TemplateError) {
             return try compiled.render(
-                .pointer(data), at: notification.flushedAt, attachment: MarkupScope(markup))
+                .pointer(data), at: notification.flushedAt, attachment: MarkupScope(markup), filter: filter)
         } catch {
             throw DeliveryFailure(error.message, mayRetry: false)
         }

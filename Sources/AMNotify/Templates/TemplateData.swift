@@ -48,11 +48,9 @@ package final class TemplateData: TemplateObject {
 
     package func field(_ index: Int) -> TemplateValue { common[index]?.value ?? fields[index] }
 
-    /// The same data with other alerts in the list. The status and the common labels stay.
-    func listing(_ alerts: [NotifiedAlert], localZone: Zone) -> TemplateData {
-        var fields = Array(fields.dropLast())
-        fields[Self.alertsIndex] = Self.list(alerts, GoLocation.local(localZone), subject.externalURL)
-        return TemplateData(fields, about: subject, routeLabelsAreRendered: true, common: common)
+    /// The elements of `.Alerts`.
+    var alerts: [TemplateValue] {
+        if case .list(let list) = fields[Self.alertsIndex] { list.elements } else { [] }
     }
 
     /// A copy whose `.Summary` is shortened for an SMS.

@@ -91,9 +91,9 @@ import Testing
         let items = chat.text.split(separator: "\n").filter { $0.hasPrefix("- ") }
         #expect(!items.isEmpty)
         #expect(items.last?.hasSuffix("pod=api-\(items.count)") == true)
-        #expect(
-            chat.text.contains(
-                "api-\(items.count)\n\n\(150 - items.count) more alerts are not shown.\n\nLabels:"))
+        #expect(chat.text.contains("api-\(items.count)\n\nLabels:"))
+        let paragraphs = chat.text.split(separator: "\n\n").filter { !$0.contains("duty") }
+        #expect(paragraphs.last == "\(150 - items.count) more alerts are not shown.")
         #expect(chat.body.contains("[FIRING:150] A"))
         #expect(chat.body.contains("duty") == (kind != "ntfy"))
     }

@@ -39,9 +39,11 @@ import Testing
                 let remark = left == 0 ? "" : "\(left) more alerts are not shown."
                 let size = attempts.sent.last?.body.count ?? 0
                 let isUsed = size <= 24_000 && (left == 0 || size > 22_000)
-                let hasResolved = text.contains("Alerts Resolved")
-                if result != "delivered" || !text.hasSuffix(remark) || !isUsed || hasResolved != (count == 50)
-                {
+                // A shortened card has one resolved alert, and gives the other places to firing ones.
+                let resolved = text.split(separator: "Alerts Resolved").dropFirst().joined().ranges(
+                    of: "pod = ")
+                let hasResolved = resolved.count == (left == 0 ? count / 4 : 1)
+                if result != "delivered" || !text.hasSuffix(remark) || !isUsed || !hasResolved {
                     faults.append("\(kind) \(count): \(result), \(listed) listed, \(text.suffix(50))")
                 }
             }

@@ -27,6 +27,7 @@ import Testing
         }
         let table = [
             (", message: '<foo>Disk &amp; more</foo>'", "Disk & more"),
+            (", message: '<b>Disk'", "Disk"),
             (#", parse_mode: MarkdownV2, message: '*Disk* a\_b\.'"#, "*Disk* a_b."),
         ]
         for (more, text) in table {
@@ -97,6 +98,25 @@ import Testing
         #expect(
             Self.field(sent, "text")?.hasSuffix("pod-11 \n\n\(count - 12) more alerts are not shown.") == true
         )
+    }
+
+    @Test(
+        arguments: [
+            "<a\nhref='http://graph'>graph</a>", "<B>Disk</b>", "<b>\u{FE0F}Disk</b>", "<b>Disk</b >",
+        ], [1, 400])
+    func `unusual HTML is left for Telegram to judge, also in a shortened message`(html: String, count: Int)
+        async throws
+    {
+        let line = html.replacing("\n", with: "\\n")
+        let attempts = try Attempts(
+            "telegram",
+            Self.entry(#", message: "\#(line){{ range .Alerts }} down: {{ .Labels.pod }}{{ end }}""#),
+            service: StrictService.service(to: "telegram"))
+        #expect(await attempts.attempt(Self.alerts(count, link: "")) == "delivered")
+        #expect(attempts.sent.map { Self.field($0, "parse_mode") } == ["HTML"])
+        let text = Self.field(try #require(attempts.sent.first), "text") ?? ""
+        #expect(text.hasPrefix(html))
+        #expect(text.hasSuffix("not shown.") == (count > 1))
     }
 
     @Test func `if one link is too long, all alerts are listed without links`() async throws {

@@ -71,7 +71,7 @@ struct ChatMessage {
         let whole = rendering.mainText(chat.message, "message")
         if fits(framed(whole)) { return framed(whole) }
         rendering.warn("Truncated message", [LogField("group_key", rendering.notification.groupKey)])
-        return framed(rendering.shortened(whole, of: chat.message) { fits(framed($0)) })
+        return framed(rendering.shortened(whole, of: chat.message) { fits(framed($0)) }.text)
     }
 
     /// Sends a request.

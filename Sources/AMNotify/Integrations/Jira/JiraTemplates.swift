@@ -111,7 +111,7 @@ extension JiraTemplates {
         if Self.fitsAsDocument(text) { return JiraDocument.paragraphs(of: text) }
         rendering.warn("Truncated description", [LogField("group_key", rendering.notification.groupKey)])
         return JiraDocument.paragraphs(
-            of: rendering.shortened(text, of: description, fits: Self.fitsAsDocument))
+            of: rendering.shortened(text, of: description, fits: Self.fitsAsDocument).text)
     }
 
     /// Jira applies the limit to the JSON of the document, in which each line takes some 50 more characters.

@@ -132,18 +132,18 @@ package struct Telegram: ButtonIntegration {
         }
     }
 
-    /// Renders the message with as many alerts as fit. Truncation or a template mistake can leave an HTML tag
-    /// open, which Telegram rejects. Such a message is sent as plain text.
+    /// Renders the message with as many alerts as fit. Truncation can leave an HTML tag open, and such a
+    /// message is sent as plain text. Telegram judges all other markup, because it accepts more than `isWhole`.
     private func text(_ rendering: Rendering) -> TelegramText {
         func marked(_ text: String) -> TelegramText { TelegramText(text: text, parseMode: parseMode) }
         let whole = rendering.mainText(message, "message")
-        if marked(whole).fits { return marked(whole).isWhole ? marked(whole) : marked(whole).plain.cut }
+        if marked(whole).fits { return marked(whole) }
         rendering.warn("Truncated message", [LogField("group_key", rendering.notification.groupKey)])
-        let short = marked(rendering.shortened(whole, of: message) { marked($0).fits })
-        if short.isWhole { return short }
+        let short = rendering.shortened(whole, of: message) { marked($0).fits }
+        if !short.isCut || marked(short.text).isWhole { return marked(short.text) }
         let plain = marked(whole).plain
         if plain.fits { return plain }
-        return marked(rendering.shortened(whole, of: message) { marked($0).plain.fits }).plain.cut
+        return marked(rendering.shortened(whole, of: message) { marked($0).plain.fits }.text).plain.cut
     }
 
     private func body(_ message: Draft, for notification: Notification) -> [UInt8] {
