@@ -60,6 +60,49 @@ struct SilenceLinkTests {
         #expect(page == "alerts" ? link.filter == #"{severity="critical"}"# : link.filter.contains("A|Bb"))
     }
 
+    @Test func `the link of warnings and infos matches no critical alert`() throws {
+        let severities = ["", "warning", "info", "P3", ".*"]
+        var random = SeededRandom(seed: 2)
+        for _ in 0..<200 {
+            let alerts: [LabelSet] = (0..<Int.random(in: 1...4, using: &random)).map { _ in
+                let name = Label("alertname", Bool.random(using: &random) ? "A" : "B")
+                let severity = severities[Int.random(in: severities.indices, using: &random)]
+                return LabelSet(severity.isEmpty ? [name] : [name, Label("severity", severity)])
+            }
+            let matchers = try MatcherParser(dialect: .utf8).parseList(Self.link(alerts).filter, origin: .api)
+                .result.get()
+            let matches = { (labels: LabelSet) in matchers.allSatisfy { $0.matches(labels[$0.name] ?? "") } }
+            let critical: LabelSet = ["alertname": alerts[0]["alertname"] ?? "", "severity": "critical"]
+            let hasNoSeverity = alerts.allSatisfy { $0["severity"] == nil }
+            #expect(alerts.allSatisfy(matches) && matches(critical) == hasNoSeverity, "\(matchers)")
+        }
+    }
+
+    @Test(arguments: [
+        ("info", #"{alertname="A",severity=~"info|warning"}"#),
+        ("warning", #"{alertname="A",severity="warning"}"#),
+        ("critical", #"{alertname="A"}"#), ("P1", #"{alertname="A"}"#),
+    ])
+    func `a link has the severities unless one is critical`(other: String, filter: String) {
+        let alerts: [LabelSet] = ["warning", other].map { ["alertname": "A", "severity": $0] }
+        #expect(Self.link(alerts).filter == filter)
+    }
+
+    @Test func `severities are never the only matcher`() {
+        #expect(Self.link([["alertname": "A", "severity": "info"], ["severity": "warning"]]).filter == "{}")
+    }
+
+    @Test(arguments: [(2_000, "silences/new"), (2_001, "alerts")])
+    func `severities count towards the 2,000 bytes`(size: Int, page: String) {
+        func alerts(_ padding: Int) -> [LabelSet] {
+            ["info", "w" + String(repeating: "w", count: padding)].map { ["alertname": "A", "severity": $0] }
+        }
+        let padding = size - SilenceLink.url(for: alerts(0), below: "http://am").utf8.count
+        let link = Self.link(alerts(padding))
+        #expect(link.page == "http://am/#/" + page)
+        #expect(page == "alerts" ? link.filter == #"{alertname="A"}"# : link.filter.contains("info|ww"))
+    }
+
     @Test func `a long label is never dropped`() {
         let value = String(repeating: "v", count: 3_000)
         let link = Self.link([["alertname": "A", "query": value]])
