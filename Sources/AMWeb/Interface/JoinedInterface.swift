@@ -19,7 +19,7 @@ struct JoinedInterface: Sendable {
     private init() {
         let page = InterfaceFile.lines(of: "index.html")
         let links = page.filter { $0.hasPrefix("<link rel=\"stylesheet\"") }
-        let styles = links.flatMap { InterfaceFile.lines(of: String($0.split(separator: "\"")[3])) }
+        let styles = links.flatMap { JoinedModules.code(of: String($0.split(separator: "\"")[3])) }
         let first = JoinedModules(Self.firstScript)
         files = [
             Self.stylesPath: InterfaceFile("css", lines: styles),
@@ -89,13 +89,13 @@ private struct JoinedModules {
         lines += body
     }
 
-    /// The lines of a module without indentation, and without those that are only a comment.
-    private static func code(of path: String) -> [Substring] {
+    /// The lines of a module or a style sheet without indentation, and without those that are only a comment.
+    static func code(of path: String) -> [Substring] {
         var isInComment = false
         return InterfaceFile.lines(of: path).compactMap { indented in
             let line = Substring(indented.utf8.drop { $0 == UInt8(ascii: " ") })
             guard isInComment || line == "/**" else {
-                let isComment = line.hasPrefix("//") || line.hasPrefix("/** ") && line.hasSuffix(" */")
+                let isComment = line.hasPrefix("//") || line.hasPrefix("/*") && line.hasSuffix(" */")
                 return isComment ? nil : line
             }
             isInComment = line != "*/"
