@@ -8,8 +8,11 @@ from pathlib import Path
 from PIL import Image
 from playwright.sync_api import Browser
 
+from conftest import KEEP_TOASTS, TAKE_TIME
 from deployment import ROOT, SHOP_DEFAULTS, Deployment, chromium, night_zone
+from kube_prometheus import KubeDeployment
 from link_page import link_of
+from overlays import visit_overlays
 from samples import alert, in_minutes, shop_alerts, shop_silences, silence, storm_alerts
 from screens import visit_screens
 from steps import click, open_schedule, type_text, visit
@@ -104,11 +107,26 @@ def on_call(browser: Browser) -> bytes:
         return page.screenshot(animations="disabled")
 
 
+def overlays(browser: Browser, folder: Path) -> None:
+    """Each message and dialog on a small phone, with both themes side by side."""
+    with KubeDeployment() as kube, browser.new_page(has_touch=True, reduced_motion="reduce") as page:
+        page.set_viewport_size({"width": 360, "height": 640})
+        page.add_init_script(KEEP_TOASTS + TAKE_TIME)
+        for name in visit_overlays(page, kube.with_alerts()):
+            shots = []
+            for theme in ("light", "dark"):
+                page.emulate_media(color_scheme=theme)
+                shots.append(page.screenshot())
+            save(folder / f"overlay-{name}.png", *shots)
+
+
 def main(folder: Path | None) -> None:
     with chromium() as browser, Deployment(SHOP_DEFAULTS) as shop:
         save((folder or ROOT / "docs/images") / "ack-link.png", *link_pages(browser))
         save((folder or ROOT / "docs/images") / "storm.png", storm(browser))
         save((folder or ROOT / "docs/images") / "on-call.png", on_call(browser))
+        if folder:
+            overlays(browser, folder)
         fill(shop)
         phone = []
         for width in (1440, 768, 390) if folder else (1440, 390):

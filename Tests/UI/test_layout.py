@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator
+from contextlib import ExitStack
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
@@ -10,8 +11,9 @@ from playwright.sync_api import Page, expect
 
 from kube_prometheus import KubeDeployment, kube_alerts
 from link_page import link_of
+from overlays import DIALOG, visit_overlays
 from screens import visit_screens
-from steps import shows, visit
+from steps import click, shows, visit
 
 # The default of many Linux desktops, and about a tenth wider than Inter.
 WIDE_FONT = """{
@@ -28,6 +30,17 @@ CUT_NAMES = """(names) => names.filter((name) => {
     const box = name.closest('.summary, .cut-off, .tile-name').getBoundingClientRect();
     return range.getBoundingClientRect().right > box.right + 1;
 }).map((name) => name.textContent)"""
+OVERLAY_FAULTS = """(overlay) => {
+    const { left, right, top, bottom, height } = overlay.getBoundingClientRect();
+    const text = overlay.matches('.toast') && overlay.firstChild;
+    return [
+        ...textFaults(overlay),
+        (Math.min(left, top) < 0 || right > innerWidth || bottom > innerHeight) && 'leaves the window',
+        overlay.scrollWidth > overlay.clientWidth && 'scrolls sideways',
+        text && height > innerHeight / 4 && `is ${height} px high`,
+        text && text.scrollHeight > text.clientHeight + 2 && 'hides its end',
+    ].filter(Boolean);
+}"""
 
 
 @pytest.fixture(scope="module")
@@ -60,6 +73,22 @@ def test_all_text_can_be_read_in_a_wide_font(page: Page, kube: KubeDeployment, h
             resize(page, width, height)
             faults += [f"{name} at {width}: {fault}" for fault in page.evaluate("textFaults()")[:3]]
     assert not faults, "\n".join(faults)
+
+
+@pytest.mark.parametrize("has_touch", [True])
+def test_messages_and_dialogs_fit_a_phone(page: Page, cleanup: ExitStack) -> None:
+    page.add_init_script(WIDE_FONT)
+    resize(page, 360, 640)
+    faults = []
+    for name in visit_overlays(page, cleanup.enter_context(KubeDeployment()).with_alerts()):
+        overlay = page.locator(".toast" if name.endswith("message") else DIALOG).last
+        faults += [f"{name}: {fault}" for fault in overlay.evaluate(OVERLAY_FAULTS)[:3]]
+    assert not faults, "\n".join(faults)
+
+    # The server's errors have any length.
+    click(page, "Reset")
+    page.locator(".toast > span").evaluate("(text) => text.append(' and more'.repeat(100))")
+    assert page.locator(".toast").evaluate(OVERLAY_FAULTS) == ["hides its end"]
 
 
 @pytest.mark.parametrize("zone", ["UTC"])

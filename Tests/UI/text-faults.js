@@ -71,10 +71,13 @@ function narrowed(outer, element) {
   };
 }
 
-/** Each line of each text that is painted, as high as its capital letters. */
-function paintedLines() {
+/**
+ * Each line of each text that is painted, as high as its capital letters.
+ * @param {Element} root
+ */
+function paintedLines(root) {
   const known = new Map();
-  const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT);
   const range = new Range();
   const lines = [];
   for (let node = walker.nextNode(); node; node = walker.nextNode()) {
@@ -110,8 +113,8 @@ function brokenWords(node) {
   );
 }
 
-function textFaults() {
-  const lines = paintedLines();
+function textFaults(root = document.body) {
+  const lines = paintedLines(root);
   const { clientWidth, scrollWidth } = document.documentElement;
   const faults = scrollWidth > clientWidth ? ["the page scrolls sideways"] : [];
   for (const [index, { node, name, layer, letters, painted, whole }] of lines.entries()) {

@@ -2,7 +2,7 @@
 
 import { askForText } from "../components/dialog.js";
 import { rejectsClick } from "../components/stray-click.js";
-import { showToast } from "../components/toast.js";
+import { showToast, toastRoom } from "../components/toast.js";
 import { now } from "../data/clock.js";
 import { serverGroup } from "../data/groups.js";
 import { serverUrl } from "../data/navigation.js";
@@ -84,13 +84,14 @@ function postAcknowledgements(alerts, comment) {
       }),
   );
   const done = joinPresent([
-    `${nameAlerts(alerts, store.lines)}: ${plural(alerts.length, "alert")} acknowledged for ${formatDuration(duration)}`,
+    `${plural(alerts.length, "alert")} acknowledged for ${formatDuration(duration)}`,
     duration < wanted && "the most that max_duration allows",
     duration > longestDuration(store.policy) && "which overrides max_duration",
   ]);
+  const outcome = joinPresent([done, restOfGroup(alerts)], ". ");
   applyChanges(
     [...creations, ...renewals],
-    joinPresent([done, restOfGroup(alerts)], ". "),
+    `${nameAlerts(alerts, store.lines, toastRoom() - outcome.length)}: ${outcome}`,
     comment ? undefined : { label: "Add a comment", action: () => askForComment(alerts) },
     `acknowledge ${alerts.map(({ id }) => id).sort()}`,
   );

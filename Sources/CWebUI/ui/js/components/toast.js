@@ -2,6 +2,7 @@
 
 import { isRepeatedClick } from "../dom/aim.js";
 import { h } from "../dom/h.js";
+import { isPhone } from "../dom/layout.js";
 import { redraw, redrawLive } from "../dom/render.js";
 
 import { textButton } from "./controls.js";
@@ -9,6 +10,9 @@ import { textButton } from "./controls.js";
 /** @type {{text: string, undo?: () => unknown, next?: MenuItem} | undefined} */
 let toast;
 let count = 0;
+
+/** About how many characters a message can show without scrolling. */
+export const toastRoom = () => (isPhone() ? 180 : Infinity);
 
 /**
  * @param {string} text
@@ -34,8 +38,12 @@ export const toastView = () =>
     "div.toast",
     { key: count, onanimationend: hideToast },
     h("span", toast.text),
-    toast.next && textButton(toast.next.label, toast.next.action),
-    toast.undo && textButton("Undo", undoLast),
+    (toast.next || toast.undo) &&
+      h(
+        "div",
+        toast.next && textButton(toast.next.label, toast.next.action),
+        toast.undo && textButton("Undo", undoLast),
+      ),
   );
 
 /** A list that has stood still since the click before the message sorts itself in this redraw. */
