@@ -129,6 +129,25 @@ def test_an_aimed_press_is_never_rejected(page: Page, empty: Deployment, case: s
     assert acknowledged(empty) == ["First" if case == "stayed in place" else "Second"]
 
 
+@pytest.mark.parametrize(("edge", "message"), [("right", "3 alerts acknowledged"), ("left", REJECTED)])
+def test_a_button_that_shifts_takes_a_click_where_it_was_before(
+    page: Page, empty: Deployment, edge: str, message: str
+) -> None:
+    fire(empty, "Disk", instance="a")
+    visit(page, empty.url)
+    before = first_button(page, "Acknowledge").bounding_box()
+    pass_time(page, 1000)
+    for instance in "bc":
+        fire(empty, "Disk", instance=instance)
+    after = first_button(page, "Acknowledge all 3").bounding_box()
+    assert before
+    assert after
+    assert after["x"] + 10 < before["x"]
+    x = before["x"] + before["width"] - 5 if edge == "right" else after["x"] + 5
+    page.mouse.click(x, after["y"] + after["height"] / 2)
+    shows(page, ".toast", message)
+
+
 def test_a_new_button_that_does_not_write_works_at_once(page: Page, empty: Deployment) -> None:
     visit(page, empty.url)
     fire(empty, "Newcomer")
