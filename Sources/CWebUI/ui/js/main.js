@@ -9,7 +9,7 @@ import { mount, redraw, redrawLive } from "./dom/render.js";
 import { checkIconPolicy, frameView } from "./frame/frame.js";
 import { addPages } from "./frame/router.js";
 import { notifyOfNewAlerts } from "./frame/saved-views.js";
-import { handleShortcut } from "./frame/shortcuts.js";
+import { handleShortcut, ignoreComposition } from "./frame/shortcuts.js";
 import { SECOND } from "./text/duration.js";
 
 /** How often ages are brought up to date. */
@@ -26,6 +26,7 @@ function tick() {
 }
 
 mount(elementById("app"), frameView);
+addEventListener("keydown", ignoreComposition, { capture: true });
 addEventListener("keydown", handleShortcut);
 addEventListener("resize", redraw);
 addressEvents.addEventListener("change", () => connection.schedule());

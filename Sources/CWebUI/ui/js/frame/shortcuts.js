@@ -11,6 +11,9 @@ import { availableTabs } from "./bar.js";
 import { currentPage } from "./router.js";
 import { showShortcuts } from "./shortcut-list.js";
 
+/** The key code of a key that an input method has taken. */
+const COMPOSITION_KEY_CODE = 229;
+
 let previousKey = "";
 /**
  * The field that keys are meant for, until the user leaves it. A live update may remove it before that.
@@ -48,6 +51,15 @@ const GLOBAL = {
   t: () => toggleTheme(),
   u: () => undoLast(),
 };
+
+/**
+ * Keeps the keys of an input method from all handlers: its Escape cancels a word, and its Enter confirms one. Safari
+ * sends that Enter after the composition has ended, so only the key code tells.
+ * @param {KeyboardEvent} event
+ */
+export function ignoreComposition(event) {
+  if (event.isComposing || event.keyCode === COMPOSITION_KEY_CODE) event.stopPropagation();
+}
 
 /** @param {KeyboardEvent} event */
 export function handleShortcut(event) {

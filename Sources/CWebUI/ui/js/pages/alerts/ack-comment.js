@@ -27,7 +27,7 @@ export function commentField(id, members) {
   const label = "Comment for the acknowledgement (optional)";
   /** @param {KeyboardEvent} event */
   const onkeydown = (event) => {
-    if (event.key !== "Enter" || event.isComposing) return;
+    if (event.key !== "Enter") return;
     // The same key would submit the dialog that asks for the name.
     event.preventDefault();
     if (open.length === 0) return showToast(`Nothing was sent. ${whyNothingIsOpen(id, own)}`);
