@@ -345,6 +345,9 @@ static const unsigned char ui_js_model_recent_names_js[] = {
 static const unsigned char ui_js_model_records_js[] = {
 #embed "ui/js/model/records.js"
 };
+static const unsigned char ui_js_model_repetition_js[] = {
+#embed "ui/js/model/repetition.js"
+};
 static const unsigned char ui_js_model_report_js[] = {
 #embed "ui/js/model/report.js"
 };
@@ -684,6 +687,7 @@ static const am_webui_file files[] = {
     {"js/model/quiet-kinds.js", "text/javascript; charset=utf-8", ui_js_model_quiet_kinds_js, sizeof ui_js_model_quiet_kinds_js},
     {"js/model/recent-names.js", "text/javascript; charset=utf-8", ui_js_model_recent_names_js, sizeof ui_js_model_recent_names_js},
     {"js/model/records.js", "text/javascript; charset=utf-8", ui_js_model_records_js, sizeof ui_js_model_records_js},
+    {"js/model/repetition.js", "text/javascript; charset=utf-8", ui_js_model_repetition_js, sizeof ui_js_model_repetition_js},
     {"js/model/report.js", "text/javascript; charset=utf-8", ui_js_model_report_js, sizeof ui_js_model_report_js},
     {"js/model/routes.js", "text/javascript; charset=utf-8", ui_js_model_routes_js, sizeof ui_js_model_routes_js},
     {"js/model/selectors.js", "text/javascript; charset=utf-8", ui_js_model_selectors_js, sizeof ui_js_model_selectors_js},

@@ -82,7 +82,11 @@ def test_silence_on_one_host_silences_that_host(page: Page, own_shop: Deployment
     for control in (page.get_by_role("button", name="4 h"), page.get_by_label("Comment")):
         expect(control).to_be_in_viewport(ratio=1)
     for scope, reach, count in (
-        ("Its group", "with cluster prod-eu-1 and namespace monitoring, on any instance", "3 alerts"),
+        (
+            "Its group",
+            "with cluster prod-eu-1, namespace monitoring and severity warning, on any instance",
+            "3 alerts",
+        ),
         ("All of this name", "every NodeFilesystemAlmostOutOfSpace alert, on any", "3 alerts"),
         ("This alert", "only this alert", "1 alert"),
     ):

@@ -2,7 +2,9 @@
 
 import json
 from contextlib import ExitStack
+from datetime import UTC, datetime, timedelta
 from urllib.parse import parse_qs, urlsplit
+from zoneinfo import ZoneInfo
 
 import pytest
 from playwright.sync_api import Page, Request, Route, expect
@@ -72,6 +74,113 @@ def test_a_group_is_silenced_by_its_names(page: Page, cluster: Deployment) -> No
     assert unsilenced(cluster) == [named("etcdNoLeader")]
 
 
+def disk(instance: str, severity: str = "warning", cluster: str = "staging") -> dict[str, str]:
+    return named("DiskFull", severity, namespace="shop", instance=instance, cluster=cluster)
+
+
+@pytest.mark.parametrize("origin", ["filter", "typed filter", "grouping", "details"])
+def test_a_group_keeps_to_its_severities_and_its_list(page: Page, cluster: Deployment, origin: str) -> None:
+    fire(cluster, disk("a"), disk("b", "info"), disk("prod", cluster="prod"))
+    links = {
+        "filter": "alerts?filter=cluster=staging",
+        "typed filter": "alerts",
+        "grouping": "alerts?customGrouping=true&group=cluster",
+        "details": f"alert/{cluster.fingerprint(instance='a')}?filter=cluster=staging",
+    }
+    visit(page, cluster.url, links[origin])
+    if origin == "typed filter":
+        type_text(page.locator("#filter"), "cluster=staging")
+        press(page, "Escape")
+    if origin == "details":
+        click(page.locator("#details"), "Silence")
+        click(page, "Its group")
+    else:
+        click(page.locator(".group", has_text="2 alerts"), "Silence")
+    expect(page.get_by_role("button", name="Its group")).to_have_attribute("aria-pressed", "true")
+    shows(page, ".reach", "staging", "severity info or warning")
+    severities = page.get_by_role("button", name="severity")
+    severities.click()
+    expect(page.locator(".reach")).not_to_contain_text("severity")
+    severities.click()
+    save(page)
+    fire(cluster, disk("replacement"), disk("page", "critical"))
+    assert sorted(labels["instance"] for labels in unsilenced(cluster)) == ["page", "prod"]
+
+
+def test_the_preview_looks_back_a_week_for_the_critical_stage(page: Page, cluster: Deployment) -> None:
+    fire_and_resolve(cluster, disk("a", "critical"))
+    fire(cluster, disk("a"))
+    before = datetime.now(UTC)
+    with page.expect_request("**/history?*status=firing*") as sent:
+        visit(page, cluster.url, FORM)
+    shows(page, ".submit", "In the last 7 days, this would also have muted DiskFull (critical).")
+    start = datetime.fromisoformat(parse_qs(urlsplit(sent.value.url).query)["start"][0])
+    assert round((before - start) / timedelta(hours=1)) == 7 * 24
+
+
+@pytest.mark.parametrize(
+    "order", ["hour duration days", "days duration hour", "days hour end", "hour duration date days"]
+)
+def test_a_nightly_window_is_saved_as_typed(page: Page, cluster: Deployment, zone: str, order: str) -> None:
+    """It is after 03:00 in the browser's zone."""
+    tomorrow = datetime.now(ZoneInfo(zone)) + timedelta(days=1)
+    keys = {
+        "hour": ("#start", [*["Tab"] * 3, *"0100A"]),
+        "end": ("#end", [*["Tab"] * 3, *"0200A"]),
+        "date": ("#start", [*f"{tomorrow:%m%d%Y}"]),
+    }
+    visit(page, cluster.url, FORM)
+    for step in order.split():
+        if step in keys:
+            page.locator(keys[step][0]).focus()
+            press(page, *keys[step][1])
+        else:
+            click(
+                page, *(["1 h"] if step == "duration" else ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"])
+            )
+    shows(page, ".series", "every day from 01:00 to 02:00 (1 h", f"Begins {tomorrow:%a %-d %b} 01:00")
+    click(page, f"Silence for 1 h from {tomorrow:%a} 01:00")
+    shows(page, ".toast", f"Will be silenced from {tomorrow:%a} 01:00 to 02:00")
+    [saved] = cluster.silences()
+    assert [datetime.fromisoformat(saved[key]) for key in ("startsAt", "endsAt")] == [
+        tomorrow.replace(hour=hour, minute=0, second=0, microsecond=0) for hour in (1, 2)
+    ]
+
+
+@pytest.mark.parametrize(("name", "value"), [("alertname", "JobFailed"), ("JobFailed", "")])
+def test_a_bare_word_needs_a_choice(page: Page, cluster: Deployment, name: str, value: str) -> None:
+    visit(page, cluster.url, FORM)
+    click(page, "Edit matchers", "Add matcher")
+    page.keyboard.type("JobFailed")
+    click(page, "Silence for 2 h")
+    shows(page, "#problems", "JobFailed has no value")
+    click(page, f'{name}="{value}"', "Silence for 2 h")
+    shows(page, ".toast", "Silenced until")
+    [saved] = cluster.silences()
+    assert [(one["name"], one["value"]) for one in saved["matchers"]] == [
+        ("namespace", "shop"),
+        (name, value),
+    ]
+
+
+def test_a_pattern_that_only_the_server_runs_is_previewed_and_saved(page: Page, cluster: Deployment) -> None:
+    fire_and_resolve(cluster, named("Earlier", env="eu-Prod"))
+    fire(cluster, named("Muted", env="eu-PROD"), named("Other", env="EU-prod"))
+    query = 'filter=env=~"eu-(?i)prod"'
+    visit(page, cluster.url, f"alerts?{query}")
+    shows(page, ".empty", "The browser cannot run this filter")
+    visit(page, cluster.url, f"silences/new?{query}")
+    shows(page, ".result", "1 alert will be silenced", "would also have muted Earlier")
+    expect(page.locator(".result .entry")).to_have_count(1)
+    shows(page, ".result .entry", "eu-PROD")
+    save(page)
+    shows(page, ".result", "Mutes 1 alert")
+    assert unsilenced(cluster) == [named("Other", env="EU-prod")]
+    visit(page, cluster.url, f"silences/new?{query}&{SIGNED}&start=2037-03-07T02:00Z")
+    page.locator(".submit .main").click()
+    shows(page, ".result", "cannot list the alerts")
+
+
 def test_unlike_alerts_keep_their_labels_or_are_explained(page: Page, cluster: Deployment) -> None:
     fire(cluster, named("NotReady", node="n1"), named("CrashLooping", pod="cart-1"), {"disk": "sda"})
     visit(page, cluster.url)
@@ -106,7 +215,7 @@ def test_the_preview_names_what_it_would_have_muted(page: Page, cluster: Deploym
         click(page, "PostgresDown")
     shows(opened.value, "h1", "1 new alert")
     opened.value.close()
-    assert len(requests) == 2
+    assert len(requests) == 3
 
 
 def test_the_history_is_asked_when_typing_pauses(page: Page, cluster: Deployment) -> None:
@@ -120,7 +229,7 @@ def test_the_history_is_asked_when_typing_pauses(page: Page, cluster: Deployment
     type_text(page.get_by_label("Label 1"), "namespace=orders")
     page.clock.resume()
     shows(page, ".recent-names", "PostgresDown")
-    assert requests == [['namespace="orders"']]
+    assert [filters[0] for filters in requests] == ['namespace="orders"'] * 2
 
 
 @pytest.mark.failing_requests

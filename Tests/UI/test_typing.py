@@ -171,6 +171,51 @@ def test_shortcuts_work_as_soon_as_the_user_has_left_a_field(page: Page, empty: 
     expect(rows(page).get_by_role("button", pressed=True)).to_have_count(1)
 
 
+@pytest.mark.parametrize("is_composing", [True, False], ids=["composing", "only the key code"])
+def test_the_keys_of_an_input_method_stay_in_the_field(
+    page: Page, empty: Deployment, is_composing: bool
+) -> None:
+    """Safari's Enter follows the end of the composition."""
+    writes = record_writes(page)
+    session = page.context.new_cdp_session(page)
+    empty.post_alerts([alert({"alertname": "Open"})])
+    details = f"alert/{empty.fingerprint(alertname='Open')}"
+    for link, selector in ((details, "#ack-comment"), ("alerts", "#filter"), ("silences/new", "#name-0")):
+        visit(page, empty.url, link)
+        field = page.locator(selector)
+        type_text(field, "x")
+        for key, code in (("Escape", 27), ("Enter", 13)):
+            if is_composing:
+                session.send(
+                    "Input.imeSetComposition", {"text": "ka", "selectionStart": 2, "selectionEnd": 2}
+                )
+            session.send(
+                "Input.dispatchKeyEvent",
+                {"type": "rawKeyDown", "key": key, "windowsVirtualKeyCode": code if is_composing else 229},
+            )
+            page.keyboard.insert_text("確")
+        press(page, *"kan")
+        expect(field).to_have_value("x確確kan")
+    assert writes == []
+
+
+def test_enter_in_a_matcher_does_not_save_on_android(page: Page, empty: Deployment) -> None:
+    session = page.context.new_cdp_session(page)
+    visit(page, empty.url, FORM)
+    click(page, "Edit matchers")
+    page.evaluate(
+        "window.submits = []; addEventListener('submit', () => submits.push(document.activeElement.id), true)"
+    )
+    for label in ("Use a", "Label 1", "Value of a", "Created by"):
+        page.get_by_label(label, exact=True).focus()
+        session.send(
+            "Input.dispatchKeyEvent",
+            {"type": "keyDown", "key": "Enter", "windowsVirtualKeyCode": 229, "text": "\r"},
+        )
+    shows(page, ".toast", "Silenced until")
+    assert page.evaluate("submits") == ["creator"]
+
+
 class Churn:
     """Changes alerts, silences and acknowledgements at random, also those of the alert on the screen."""
 

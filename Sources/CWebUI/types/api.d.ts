@@ -207,6 +207,8 @@ interface ApiPreview {
   commonLabels: Labels;
   differingLabels: Record<string, number>;
   sameAs: string[];
+  /** As many as the request's `limit` allows. */
+  alerts?: ApiAlert[];
   warning?: string;
 }
 

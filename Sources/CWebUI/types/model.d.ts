@@ -21,6 +21,8 @@ interface MatcherRow extends Matcher {
   isTyped?: boolean;
   /** Whether the field has been left since, so that an error in that text can be shown. */
   isFinished?: boolean;
+  /** Whether the name was typed without a value, so that an empty one may be a mistake. */
+  needsValue?: boolean;
 }
 
 /** One part of a filter. An invalid one keeps its source in `value`, and matches nothing. */
@@ -29,6 +31,18 @@ interface Term extends Matcher {
   error?: string;
   /** If the term is still being typed: the text whose continuations `value` accepts. */
   prefix?: string;
+  /** Whether nothing follows the operator, not even empty quotes. */
+  needsValue?: boolean;
+  /** Of an invalid term whose only fault is that the browser cannot run its pattern: the term as it was meant. */
+  forServer?: Term;
+}
+
+/** How the list that a silence starts from is narrowed. */
+interface ListFilter {
+  /** The part that a silence can have too. */
+  matchers: Matcher[];
+  /** Whether it hides any of these firing alerts. */
+  hidesAny(alerts: Alert[]): boolean;
 }
 
 /** What a filter can be applied to. */

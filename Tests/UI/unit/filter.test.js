@@ -44,6 +44,7 @@ for (const [filter, expected] of Object.entries({
 
 for (const [filter, error] of Object.entries({
   "a=~(": "not a regular expression at position 4",
+  "a!~b(?i)c": "the browser cannot run the pattern at position 4",
   'a="b': "a quote is not closed at position 3",
   "a==b": "unexpected = at position 3",
   "=b": "a label name is missing at position 1",

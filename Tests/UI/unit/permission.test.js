@@ -196,7 +196,7 @@ test("each rule of the policy is named, and only the duration binds an acknowled
 });
 
 test("patterns that the browser cannot judge are left to the server", () => {
-  for (const commentPattern of ["(?U)OPS", String.raw`OPS\-\pL`, "[[:^alpha:]]"])
+  for (const commentPattern of ["(?U)OPS", String.raw`OPS\-\p{Letter}`, "[[:^alpha:]]"])
     deepEqual(brokenKeys({ commentPattern }, "filter=a=1&comment=c"), [], commentPattern);
   const draft = new SilenceDraft();
   draft.rows = [{ name: "pod", operator: "!~", value: "(?U)1", enabled: true }];

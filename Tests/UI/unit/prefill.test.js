@@ -10,19 +10,21 @@ import {
   writeSelector,
 } from "../../../Sources/CWebUI/ui/js/filter/matcher.js";
 import { parseFilter } from "../../../Sources/CWebUI/ui/js/filter/parse.js";
+import { applyFilter } from "../../../Sources/CWebUI/ui/js/filter/terms.js";
 import { parseAddress } from "../../../Sources/CWebUI/ui/js/model/address.js";
+import { listFilter } from "../../../Sources/CWebUI/ui/js/model/alert-query.js";
 import { pickLabels } from "../../../Sources/CWebUI/ui/js/model/labels.js";
 import { Permission } from "../../../Sources/CWebUI/ui/js/model/permission.js";
 import { flattenRoutes, routeFinder } from "../../../Sources/CWebUI/ui/js/model/routes.js";
 import { DEFAULT_SETTINGS } from "../../../Sources/CWebUI/ui/js/model/settings.js";
 import { SilenceDraft } from "../../../Sources/CWebUI/ui/js/model/silence-draft.js";
-import { choiceLink, SilencePrefill } from "../../../Sources/CWebUI/ui/js/model/silence-prefill.js";
+import { SilencePrefill } from "../../../Sources/CWebUI/ui/js/model/silence-prefill.js";
 import { describeReach, explainUnbounded } from "../../../Sources/CWebUI/ui/js/model/silence-reach.js";
 import { makeAlert } from "./samples.js";
 
 const VALUES = {
   alertname: ["DiskFull", "Disk.ull", "Kube|Down", "PostgresDown"],
-  severity: ["critical", "warning"],
+  severity: ["critical", "warning", "info"],
   namespace: ["shop", "data"],
   pod: ["cart-1", 'a "b", c+d'],
   node: ["n1", "n2"],
@@ -70,11 +72,13 @@ function world(root, labelSets, grants = [""]) {
   });
   const silence = grants.map((filter) => ({ matchers: parseFilter(filter).map(matcherToApi) }));
   const permission = new Permission({ readOnly: false, confinedTo: { silence } });
-  const prefill = new SilencePrefill(
-    { alerts, routes, permission, policy: {} },
-    DEFAULT_SETTINGS.narrowLabels,
-  );
-  return { alerts, permission, prefill };
+  const filtered = (filter, { states = ["firing"], ...settings } = {}) =>
+    new SilencePrefill(
+      { alerts, routes, permission, policy: {} },
+      { ...DEFAULT_SETTINGS, ...settings },
+      listFilter(parseFilter(filter), states, 0),
+    );
+  return { alerts, permission, prefill: filtered(""), filtered };
 }
 
 function randomWorld({ chance, pick }) {
@@ -127,13 +131,45 @@ test("each prefilled silence covers its alerts, is valid, and matches no other n
       if (own.length > 0) check("groups", prefill.groupLink(group), own);
       for (const alert of own.length === group.length ? group : []) {
         for (const scope of prefill.choices(alert).filter(({ id }) => id !== "host"))
-          check("choices", choiceLink(scope, alert), scope.id === "group" ? group : [alert]);
+          check("choices", prefill.choiceLink(scope, alert), scope.id === "group" ? group : [alert]);
       }
     }
     for (const share of [0.1, 0.2, 0.6]) {
       const selected = alerts.filter(() => random.chance(share));
       const own = permission.forOneSilence(selected);
       if (own.length > 0) check("selections", prefill.selectionLink(selected), own);
+    }
+  }
+  for (const [kind, count] of Object.entries(seen)) ok(count > 30, `only ${count} ${kind}`);
+});
+
+test("a group's silence matches no critical stage of its warnings and infos, and nothing that the filter hides", () => {
+  const seen = { mild: 0, hidden: 0 };
+  for (let seed = 1; seed <= 400; seed++) {
+    const random = generator(seed);
+    const { alerts, permission, filtered } = randomWorld(random);
+    const filter = random.pick(["", "node=n1", "team!=web", 'severity=~"warning|info"']);
+    const shown = applyFilter(alerts, parseFilter(filter), 0);
+    const hidden = alerts.filter((alert) => !shown.includes(alert));
+    const prefill = filtered(filter);
+    for (const group of groupsOf(shown).filter(
+      (all) => permission.forOneSilence(all).length === all.length,
+    )) {
+      const scope = prefill.choices(group[0]).find(({ id }) => id === "group");
+      if (!scope) continue;
+      const isMild =
+        group.some(({ labels }) => labels.severity) &&
+        group.every(({ labels }) => labels.severity !== "critical");
+      for (const matchers of group.length > 1
+        ? [scope.matchers, matchersOf(prefill.groupLink(group))]
+        : [scope.matchers]) {
+        const [matches, context] = [labelsTest(matchers), `seed ${seed}: ${writeSelector(matchers)}`];
+        for (const { labels } of group)
+          ok(matches(labels) && !(isMild && matches({ ...labels, severity: "critical" })), context);
+        for (const { labels } of hidden) ok(!matches(labels), context);
+      }
+      seen.mild += isMild && group.length > 1;
+      seen.hidden += hidden.length > 0 && group.length > 1;
     }
   }
   for (const [kind, count] of Object.entries(seen)) ok(count > 30, `only ${count} ${kind}`);
@@ -151,16 +187,51 @@ test("a group without a namespace is silenced by its names, and only without a n
   );
 });
 
-test("a group's silence covers a replacement pod, but not that of a filtered group", () => {
-  const pods = ["a", "b", "c"].map((pod) => critical("Crash", { namespace: "shop", pod }));
-  const { alerts, prefill } = world(kubeRoutes(), pods);
+for (const [severities, added, severityLabel = "severity"] of [
+  [["warning", "warning"], ', severity="warning"'],
+  [["warning", "info"], ', severity=~"info|warning"'],
+  [["warning", ""], ', severity=~"|warning"'],
+  [["P3", "P4"], ', priority=~"P3|P4"', "priority"],
+  [["warning", "page"], ""],
+  [["", ""], ""],
+]) {
+  test(`a group with the severities "${severities}" adds "${added}"`, () => {
+    const labelSets = severities.map((value, pod) => ({
+      alertname: "A",
+      pod: `${pod}`,
+      ...(value && { [severityLabel]: value }),
+    }));
+    const { alerts, filtered } = world(route("", []), labelSets);
+    deepEqual(selectorOf(filtered("", { severityLabel }).groupLink(alerts)), `{alertname="A"${added}}`);
+  });
+}
+
+test("a group's silence covers a replacement pod, unless it would mute a firing alert that the filter hides", () => {
+  const pods = ["x1", "x2", "x3"].map((pod) => critical("Crash", { namespace: "shop", pod }));
+  const { alerts, filtered } = world(kubeRoutes(), [
+    ...pods,
+    critical("Crash", { namespace: "data", pod: "x4" }),
+  ]);
+  const podMatchers = (prefill, listed = alerts.slice(1, 3)) =>
+    writeSelector(matchersOf(prefill.groupLink(listed)).filter(({ name }) => name === "pod"));
+  // Without a filter, x1 has joined a list that stands still.
   deepEqual(
-    [alerts, alerts.slice(1)].map((shown) => selectorOf(prefill.groupLink(shown))),
-    [
-      '{alertname="Crash", namespace="shop", severity="critical"}',
-      '{alertname="Crash", namespace="shop", pod=~"b|c", severity="critical"}',
-    ],
+    ["", "crash", "-x4", "pod!=x1", "-x1"].map((filter) => podMatchers(filtered(filter))),
+    ["{}", "{}", "{}", '{pod!="x1"}', '{pod=~"x2|x3"}'],
   );
+  deepEqual(podMatchers(filtered("", { states: ["silenced"] })), '{pod=~"x2|x3"}');
+  deepEqual(podMatchers(filtered(""), [alerts[0]]), '{pod="x1"}');
+  deepEqual(podMatchers(filtered(""), alerts.slice(2)), '{pod=~"x3|x4"}');
+  alerts[0].state = "inhibited";
+  deepEqual(podMatchers(filtered("-x1")), "{}");
+});
+
+test("Its group covers its alert, also if the filter hides that", () => {
+  const { alerts, filtered } = world(route("", []), [{ alertname: "A", cluster: "prod", team: "db" }]);
+  const scope = filtered("cluster=staging team=db")
+    .choices(alerts[0])
+    .find(({ id }) => id === "group");
+  deepEqual(writeSelector(scope.matchers), '{alertname="A", team="db"}');
 });
 
 test("a group's button leaves out a hidden alert's name, and still opens with Its group", () => {
@@ -208,6 +279,10 @@ for (const [filter, sentence] of Object.entries({
   'alertname=~"A.*" instance="" pod=""':
     "every alert with alertname like A.* and without an instance or a pod",
   'alertname="" pod!=""': "every alert with a pod and without an alertname",
+  'severity=~"info|warning" severity=~"warning|info" severity!=critical':
+    "every alert with severity info or warning",
+  'a=1 b=2 c=3 d=4 e=5 severity=~"P2|P3|P4|P5"':
+    "every alert with a 1, b 2, c 3, severity P2 or P3 or P4 or P5 and 2 more labels",
   'pod=~"a|b|c|d|e"': "every alert with pod a or b or c or 2 others",
   'a=1 b=2 cluster=eu node=~"|n1" pod=~"|p"':
     "every alert with cluster eu, node n1 or none, pod p or none and 2 more labels",

@@ -10,10 +10,13 @@ import {
   listsAlertNames,
   withoutCurrent,
 } from "../../../Sources/CWebUI/ui/js/model/recent-names.js";
+import { DEFAULT_SETTINGS } from "../../../Sources/CWebUI/ui/js/model/settings.js";
+import { SeverityScale } from "../../../Sources/CWebUI/ui/js/model/severity.js";
 import { STANDARD_SCALE } from "./samples.js";
 
 const fired = (alertname, severity = "warning", more = {}) => ({
   labels: { alertname, severity, namespace: "shop", ...more },
+  severity: STANDARD_SCALE.named(severity),
 });
 
 /** Searches records as the server does: newest first, 100 at a time, and among at most `reach` for each request. */
@@ -36,24 +39,59 @@ test("a rare alert is found behind any number of frequent ones, and the most sev
   const records = [...Array(5000).fill(fired("Slow.1")), fired("Today"), fired("PostgresDown", "critical")];
   const { others, mayBeMore, filters } = await search(records, { current: [fired("Today")] });
   deepEqual([others, mayBeMore], [["PostgresDown", "Slow.1"], false]);
-  deepEqual(filters, [
-    ['namespace="shop"', 'alertname!~"Today"'],
-    ['namespace="shop"', String.raw`alertname!~"Slow\\.1|Today"`],
+  deepEqual(filters.slice(1), [
+    ['namespace="shop"', 'alertname!~"PostgresDown|Today"'],
+    ['namespace="shop"', String.raw`alertname!~"Slow\\.1|PostgresDown|Today"`],
   ]);
 });
 
 test("an empty page with a cursor is not the end", async () => {
   const records = [...Array(250).fill(fired("A", "info", { namespace: "data" })), fired("B")];
   const { others, mayBeMore, filters } = await search(records, { reach: 100 });
-  deepEqual([others, mayBeMore, filters.length], [["B"], false, 3]);
+  deepEqual([others, mayBeMore, filters.length], [["B"], false, 6]);
 });
 
 test("the search stops after ten requests, and then there may be more", async () => {
-  const records = Array.from({ length: 1001 }, (_, index) => fired(`KubeDeploymentReplicasMismatch${index}`));
+  const records = Array.from({ length: 901 }, (_, index) => fired(`KubeDeploymentReplicasMismatch${index}`));
   const { others, mayBeMore, filters } = await search(records);
-  deepEqual([others.length, mayBeMore, filters.length], [1000, true, 10]);
+  deepEqual([others.length, mayBeMore, filters.length], [900, true, 10]);
   ok(filters.every((filter) => String(new URLSearchParams({ filter })).length < 4200));
   deepEqual((await search(records.slice(1))).mayBeMore, false);
+});
+
+test("a firing name is listed only if it was critical and is not now", async () => {
+  const records = [fired("Disk", "critical"), fired("Down", "critical"), fired("Load", "error")];
+  const current = [fired("Disk"), fired("Down"), fired("Down", "critical"), fired("Load")];
+  const { names, others, filters } = await search(records, { current });
+  deepEqual([others, filters[0].at(-1)], [["Disk"], 'alertname!~"Down"']);
+  ok(describeCriticalNames(withoutCurrent(names, current), false).endsWith("muted Disk (critical)."));
+});
+
+test("a critical alert is found behind the warnings of its name, and behind a frequent critical one", async () => {
+  const records = [
+    ...Array(500).fill(fired("Disk")),
+    ...Array(500).fill(fired("Down", "page")),
+    fired("Disk", "SEV-1"),
+  ];
+  const { names, mayBeMore } = await search(records);
+  deepEqual([names.map(({ severity }) => severity.name), mayBeMore], [["SEV-1", "page"], false]);
+});
+
+test("critical alerts get three requests, and then there may be more", async () => {
+  const records = [...Array(400).fill(fired("Disk")), fired("Disk", "critical")];
+  const { filters, mayBeMore } = await search(records, { reach: 100 });
+  deepEqual([filters.filter((filter) => filter[1]?.startsWith("severity")).length, mayBeMore], [3, true]);
+});
+
+test("the critical values are those of the scale", () => {
+  const scale = new SeverityScale({
+    ...DEFAULT_SETTINGS,
+    severityLabel: "level",
+    severities: ["A+", "urgent"],
+  });
+  const matches = labelsTest([scale.criticalMatcher]);
+  for (const level of ["A+", "a+", "AA", "urgent", "Critical", "sev_1", "p10", "warning", ""])
+    deepEqual(matches({ level }), scale.of({ level }).level === "critical", level);
 });
 
 test("a damaged history may have more", async () =>

@@ -35,6 +35,10 @@ for (const [text, selector] of Object.entries({
   'pod="cart-1': "blocked",
   "pod==cart-1": "blocked",
   "pod=~(": "blocked",
+  "pod=": "blocked",
+  'pod=""': '{a="1", pod=""}',
+  "pod!=": '{a="1", pod!=""}',
+  "pod=~a(?i)b": '{a="1", pod=~"a(?i)b"}',
   "pod=a b": "blocked",
   "=a": "blocked",
   "@age>1h": "blocked",
@@ -46,8 +50,28 @@ for (const text of ["pod: cart-1", "pod:cart-1", "pod cart-1", '"pod=cart-1"']) 
   test(`${text} without a value is no label name`, () => deepEqual(typed(text, ""), ["blocked", "blocked"]));
 }
 
-test("a plain name without a value asks for an absent label", () =>
-  deepEqual(typed("k8s.pod-name", "")[1], '{a="1", "k8s.pod-name"=""}'));
+test("a plain name without a value is not saved", () =>
+  deepEqual(typed("KubeJobFailed", ""), ["blocked", "blocked"]));
+
+test("each bare name is replaced by what it means, and one that is turned off is no obstacle", () => {
+  const draft = draftOf("a=1");
+  for (const name of ["Off", " Failed ", "b=2, node="])
+    draft.rows.push({ name, operator: "=", value: "", isTyped: true, enabled: name !== "Off" });
+  draft.replaceBareName({ name: "alertname", operator: "=", value: draft.bareName });
+  draft.replaceBareName({ name: draft.bareName, operator: "=", value: "" });
+  deepEqual(
+    [writeSelector(draft.matchers), draft.problems(NOON)],
+    ['{a="1", alertname="Failed", b="2", node=""}', {}],
+  );
+});
+
+test("a link and an edited silence keep their empty values", () => {
+  const filter = 'a=1, b="", c=';
+  for (const draft of [draftOf(filter), SilenceDraft.fromSilence(makeSilence(filter), DEFAULT_SETTINGS)]) {
+    for (const row of draft.rows) draft.finishTyping(row);
+    deepEqual([writeSelector(draft.matchers), draft.problems(NOON)], ['{a="1", b="", c=""}', {}]);
+  }
+});
 
 test("a label name from a link is not read as a matcher", () => {
   const draft = draftOf('"a=b"="c"');

@@ -2,13 +2,16 @@
 // nothing slides under a finger.
 
 import { acknowledge } from "../actions/alerts.js";
-import { navigate } from "../data/navigation.js";
+import { address, navigate } from "../data/navigation.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
+import { unfinishedTerms } from "../filter/terms.js";
+import { statesOfQuery } from "../model/alert-query.js";
 import { unacknowledged } from "../model/groups.js";
 import { formatNumber } from "../text/words.js";
 import { externalLink } from "./content.js";
 import { button, icon } from "./controls.js";
+import { filterTerms } from "./filter-chips.js";
 import { offersSignIn, signInLink } from "./sign-in.js";
 
 /**
@@ -32,13 +35,28 @@ export function acknowledgeButton(alerts, props, action = acknowledge) {
 }
 
 /**
+ * The links to the silence form for the list as it is shown, which text in the filter box narrows before Enter.
+ * @param {Matcher[]} heading the labels of a listed group, which may be narrower than the notification group
+ */
+export function listPrefill(heading = []) {
+  const box = document.getElementById("filter");
+  const terms = [
+    ...filterTerms().on,
+    ...unfinishedTerms(box instanceof HTMLInputElement ? box.value : ""),
+    ...heading.map((matcher) => /** @type {Term} */ ({ ...matcher, kind: "label" })),
+  ];
+  return store.prefill(terms, statesOfQuery(address.query, terms));
+}
+
+/**
  * For one alert, or for several: their notification group if they have one, or else just these.
  * @param {Alert[]} wanted
+ * @param {Matcher[]} [heading] the labels under which they are listed
  * @param {Props} [props]
  */
-export function silenceButton(wanted, props) {
+export function silenceButton(wanted, heading, props) {
   const isOffered = store.permission.forOneSilence(wanted).length > 0;
-  return isOffered && button("Silence", () => navigate(store.prefill.groupLink(wanted)), props);
+  return isOffered && button("Silence", () => navigate(listPrefill(heading).groupLink(wanted)), props);
 }
 
 /** Stands where the user would look for actions that they do not have. */

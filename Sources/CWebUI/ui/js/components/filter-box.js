@@ -125,9 +125,10 @@ export class FilterBox {
     const { on } = filterTerms();
     const { counts } = this.#applyChips(items);
     const clear = button("Clear the filter", () => this.clear());
-    if (on.some((term) => term.error))
+    const invalid = on.find((term) => term.error);
+    if (invalid)
       return emptyState(
-        "This filter is not valid",
+        invalid.forServer ? "The browser cannot run this filter" : "This filter is not valid",
         `No ${noun} are shown until the part in red is corrected or removed.`,
         clear,
       );
@@ -173,7 +174,6 @@ export class FilterBox {
    */
   #onKey(event, suggestions) {
     const { on } = filterTerms();
-    if (event.isComposing) return;
     if (event.key === "ArrowDown" || event.key === "ArrowUp") {
       this.#isSuggesting = true;
       this.#highlighted = clamp(

@@ -1,6 +1,7 @@
 // What the server has told us. Lists are replaced when anything in them changes, so views can memoize on them.
 
-import { Alert, byPriority } from "../model/alert.js";
+import { Alert, byPriority, STATES } from "../model/alert.js";
+import { listFilter } from "../model/alert-query.js";
 import { indexBy, Memo } from "../model/collections.js";
 import { LineWriter } from "../model/lines.js";
 import { Permission } from "../model/permission.js";
@@ -104,8 +105,9 @@ class Store extends EventTarget {
     return latestEnd(startsAt, now(), this.longestFor(matchers));
   }
 
-  get prefill() {
-    return new SilencePrefill(this, settings.narrowLabels);
+  /** @param {Term[]} terms the filter of the list that the silence starts from */
+  prefill(terms = [], states = STATES) {
+    return new SilencePrefill(this, settings, listFilter(terms, states, now()));
   }
 
   /**

@@ -12,6 +12,12 @@ export const isRegex = ({ operator }) => operator.endsWith("~");
 export const isNegative = ({ operator }) => operator.startsWith("!");
 
 /**
+ * Whether the browser can test values with it. If not, only the server knows what it matches.
+ * @param {Matcher} matcher
+ */
+export const isRunnable = (matcher) => !isRegex(matcher) || compileRegex(matcher.value) !== null;
+
+/**
  * A missing label is empty, even if every object inherits its name ("constructor").
  * @param {Labels} labels
  * @param {string} name

@@ -2,8 +2,8 @@
 // cannot be read becomes an invalid term with the reason.
 
 import { parseDuration } from "../text/duration.js";
-import { isRegex, OPERATORS } from "./matcher.js";
-import { compileRegex } from "./regex.js";
+import { isRegex, isRunnable, OPERATORS } from "./matcher.js";
+import { isMalformedRegex } from "./regex.js";
 
 export const FIELDS = [
   "state",
@@ -60,6 +60,7 @@ function parseTerm(source) {
     name: isField ? name.slice(1).replace("_", "-") : unquote(name),
     operator,
     value: unquote(value),
+    ...(value === "" && { needsValue: true }),
   };
   if (isField && !FIELDS.includes(term.name)) return invalid(source, "unknown field", 0);
   const isAge = isField && term.name === "age";
@@ -67,7 +68,10 @@ function parseTerm(source) {
     return invalid(source, isAge ? "expected < or >" : "expected =, !=, =~ or !~", name.length);
   }
   const problem = quotingProblem(value) ?? valueProblem(term);
-  return problem ? invalid(source, problem, source.length - value.length) : term;
+  const position = source.length - value.length;
+  if (problem) return invalid(source, problem, position);
+  if (isRunnable(term)) return term;
+  return { ...invalid(source, "the browser cannot run the pattern", position), forServer: term };
 }
 
 /**
@@ -95,7 +99,7 @@ function quotingProblem(value) {
 
 /** @param {Term} term */
 function valueProblem(term) {
-  if (isRegex(term)) return compileRegex(term.value) ? undefined : "not a regular expression";
+  if (isRegex(term)) return isMalformedRegex(term.value) ? "not a regular expression" : undefined;
   if (term.kind !== "field") return undefined;
   if (term.name === "age" && Number.isNaN(parseDuration(term.value))) return "not a duration";
   return term.name === "state" && !STATE_NAMES.test(term.value) ? "unknown state" : undefined;

@@ -23,6 +23,20 @@ export function statesOfQuery(query, terms = termsOfQuery(query)) {
 }
 
 /**
+ * @param {Term[]} terms
+ * @param {string[]} states those that are shown
+ * @param {number} now
+ * @returns {ListFilter}
+ */
+export const listFilter = (terms, states, now) => ({
+  matchers: terms
+    .filter(({ kind }) => kind === "label")
+    .map(({ name, operator, value }) => ({ name, operator, value })),
+  hidesAny: (alerts) =>
+    applyFilter(alerts, terms, now).filter(({ state }) => states.includes(state)).length < alerts.length,
+});
+
+/**
  * Null for the server's notification groups.
  * @param {URLSearchParams} query
  */

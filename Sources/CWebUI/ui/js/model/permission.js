@@ -112,8 +112,9 @@ export class Permission {
    * @param {Alert[]} members that alert, and then the others of its group
    * @param {ApiRoute[]} routes by id
    * @param {(matchers: Matcher[]) => boolean} meetsPolicy
+   * @param {import("./silence-scope.js").GroupLimits} [limits]
    */
-  choices(members, routes, meetsPolicy = () => true) {
+  choices(members, routes, meetsPolicy = () => true, limits) {
     const [alert] = members;
     const isAllowed = (/** @type {Matcher[]} */ matchers) => {
       const pinned = this.pin(matchers, [alert]);
@@ -122,7 +123,7 @@ export class Permission {
     };
     const grants = this.#grants.filter((grant) => grantCovers(grant, alert.labels));
     const own = grants.length > 0 ? mostCovered(grants, members) : [alert];
-    return scopesOf(own, routes, isAllowed).map(({ id, label, matchers, alerts }) => ({
+    return scopesOf(own, routes, isAllowed, limits).map(({ id, label, matchers, alerts }) => ({
       id,
       label,
       matchers: this.pin(matchers, alerts),

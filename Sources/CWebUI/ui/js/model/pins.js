@@ -40,22 +40,11 @@ export function pinnedValues(matcher) {
 }
 
 /**
- * Null if the browser cannot compile a pattern, or might read it otherwise than the server.
- * @param {string} pattern
- * @param {boolean} anchored
- */
-export function reliableRegex(pattern, anchored) {
-  const regex = compileRegex(pattern, { anchored });
-  const needsUnicode = /\\[pP]|\\x\{/.test(pattern);
-  return pattern.includes("[:^") || (needsUnicode && !regex?.unicode) ? null : regex;
-}
-
-/**
  * Whether a matcher rejects an alert without its label, or only the server can tell.
  * @param {Matcher} matcher
  */
 export function requiresLabel(matcher) {
-  const matchesEmpty = isRegex(matcher) ? reliableRegex(matcher.value, true)?.test("") : matcher.value === "";
+  const matchesEmpty = isRegex(matcher) ? compileRegex(matcher.value)?.test("") : matcher.value === "";
   return matchesEmpty === undefined || matchesEmpty === isNegative(matcher);
 }
 
@@ -65,7 +54,7 @@ export class LabelLimit {
   constructor(matcher) {
     this.matcher = matcher;
     this.name = matcher.name;
-    this.regex = isRegex(matcher) ? reliableRegex(matcher.value, true) : undefined;
+    this.regex = isRegex(matcher) ? compileRegex(matcher.value) : undefined;
   }
 
   /**

@@ -1,6 +1,6 @@
 // The alert names that a silence would have muted lately, besides those that fire now.
 
-import { labelValue, writeMatcher } from "../filter/matcher.js";
+import { isRunnable, labelValue, writeMatcher } from "../filter/matcher.js";
 import { escapeRegex } from "../filter/regex.js";
 import { compareText, listFirst } from "../text/words.js";
 import { muteTest } from "./page-labels.js";
@@ -8,10 +8,11 @@ import { listedValues } from "./pins.js";
 
 export const RECENT_DAYS = 7;
 const MAX_REQUESTS = 10;
+const MAX_CRITICAL_REQUESTS = 3;
 /** In characters after encoding. nginx rejects a request line of more than 8 kB. */
 const MAX_EXCLUDED_LENGTH = 4000;
 
-/** @typedef {{name: string, severity: Severity}} RecentName */
+/** @typedef {{name: string, severity: Severity, isFiring?: boolean}} RecentName */
 /** @typedef {{records: {labels: Labels}[], cursor?: string, warning?: string}} RecordPage */
 
 /** @param {{labels: Labels}} alert */
@@ -26,25 +27,38 @@ export const listsAlertNames = (matchers) =>
 
 /**
  * Reads the history page by page. Each request leaves out the names that are known by then, so a rare alert is
- * found behind any number of a frequent one.
+ * found behind any number of a frequent one. The critical alerts come first, or a warning would hide the critical
+ * stage of its name.
  * @param {Matcher[]} matchers
  * @param {{labels: Labels}[]} current the alerts that match now
- * @param {{of: (labels: Labels) => Severity}} scale
+ * @param {import("./severity.js").SeverityScale} scale
  * @param {(filter: string[], cursor?: string) => Promise<RecordPage>} fetchPage
  * @returns {Promise<{names: RecentName[], mayBeMore: boolean}>} with the current names; the most severe first
  */
 export async function findRecentNames(matchers, current, scale, fetchPage) {
-  const mutes = muteTest(matchers);
+  // The server applies the other matchers.
+  const mutes = muteTest(matchers.filter(isRunnable));
   const alerts = [...current];
-  /** @type {string | undefined} */
-  let cursor;
-  let [requests, isDamaged] = [0, false];
-  do {
-    const page = await fetchPage([...matchers, ...exclusion(alerts)].map(writeMatcher), cursor);
-    alerts.push(...page.records);
-    isDamaged ||= Boolean(page.warning);
-    cursor = page.cursor;
-  } while (cursor && ++requests < MAX_REQUESTS);
+  let [requests, mayBeMore] = [0, false];
+  /**
+   * @param {Matcher[]} filter
+   * @param {() => {labels: Labels}[]} known
+   * @param {number} maxRequests including those of an earlier search
+   */
+  const search = async (filter, known, maxRequests) => {
+    /** @type {string | undefined} */
+    let cursor;
+    do {
+      const page = await fetchPage([...filter, ...exclusion(known())].map(writeMatcher), cursor);
+      alerts.push(...page.records);
+      mayBeMore ||= Boolean(page.warning);
+      cursor = page.cursor;
+    } while (++requests < maxRequests && cursor);
+    mayBeMore ||= Boolean(cursor);
+  };
+  const critical = () => alerts.filter(({ labels }) => scale.of(labels).level === "critical");
+  await search([...matchers, scale.criticalMatcher], critical, MAX_CRITICAL_REQUESTS);
+  await search(matchers, () => alerts, MAX_REQUESTS);
   const byName = Map.groupBy(
     alerts.filter(({ labels }) => mutes(labels)),
     alertnameOf,
@@ -54,7 +68,7 @@ export async function findRecentNames(matchers, current, scale, fetchPage) {
     severity: alike.map(({ labels }) => scale.of(labels)).reduce((a, b) => (b.rank < a.rank ? b : a)),
   }));
   names.sort((a, b) => a.severity.rank - b.severity.rank || compareText(a.name, b.name));
-  return { names, mayBeMore: Boolean(cursor) || isDamaged };
+  return { names, mayBeMore };
 }
 
 /**
@@ -74,16 +88,24 @@ function exclusion(alerts) {
 }
 
 /**
+ * Leaves out the names that fire, unless one was critical and is not now.
  * @param {RecentName[]} names
- * @param {{labels: Labels}[]} current
+ * @param {{labels: Labels, severity: Severity}[]} current
+ * @returns {RecentName[]}
  */
 export function withoutCurrent(names, current) {
-  const firing = new Set(current.map(alertnameOf));
-  return names.filter(({ name }) => !firing.has(name));
+  const firing = Map.groupBy(current, alertnameOf);
+  const isCritical = (/** @type {{severity: Severity}} */ { severity }) => severity.level === "critical";
+  return names.flatMap((recent) => {
+    const alike = firing.get(recent.name);
+    if (!alike) return [recent];
+    return isCritical(recent) && !alike.some(isCritical) ? [{ ...recent, isFiring: true }] : [];
+  });
 }
 
 /** @param {RecentName} recent */
-export const recentTitle = ({ name }) => name || "Unnamed alert";
+export const recentTitle = ({ name, severity, isFiring }) =>
+  (name || "Unnamed alert") + (isFiring ? ` (${severity.name})` : "");
 
 /**
  * The line beside Save. Empty unless a name is critical.

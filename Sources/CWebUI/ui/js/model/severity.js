@@ -1,7 +1,9 @@
 // Gives each value of the severity label its rank and its sign.
 
 import { labelValue } from "../filter/matcher.js";
+import { escapeRegex } from "../filter/regex.js";
 import { formatNumber, plural } from "../text/words.js";
+import { unique } from "./collections.js";
 import { isManualPage } from "./page-labels.js";
 
 /** The most severe first. A word that nobody has explained may be serious, so it stands above `info`. */
@@ -50,6 +52,17 @@ export class SeverityScale {
   of(labels) {
     if (isManualPage(labels)) return this.named("critical");
     return this.named(this.isRoutine(labels) ? "none" : labelValue(labels, this.label));
+  }
+
+  /**
+   * Accepts the critical values, also in spellings such as `SEV-1`.
+   * @returns {Matcher}
+   */
+  get criticalMatcher() {
+    const words = unique([...this.#listed.map(({ name }) => name), ...USUAL_WORDS.keys()])
+      .filter((word) => this.named(word).level === "critical")
+      .map((word) => escapeRegex(word).replace(/(?<=[a-z])\d$/i, "[-_ ]?$&"));
+    return { name: this.label, operator: "=~", value: `(?i)${words.join("|")}` };
   }
 
   /** @param {Labels} labels */

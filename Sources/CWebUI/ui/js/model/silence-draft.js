@@ -6,6 +6,7 @@ import { isoTime, parseTime } from "../text/calendar.js";
 import { parseDuration, SECOND, writeDuration } from "../text/duration.js";
 import { termsOfQuery } from "./address.js";
 import { unique } from "./collections.js";
+import { firstOccurrence } from "./repetition.js";
 
 export class SilenceDraft {
   /** @type {MatcherRow[]} */
@@ -44,6 +45,8 @@ export class SilenceDraft {
     const [start, end] = [query.get("start"), query.get("end")];
     draft.addTerms(termsOfQuery(query));
     draft.addTerms(query.getAll("off").flatMap(parseFilter), false);
+    // A template writes an absent label as `name=`.
+    for (const row of draft.rows) row.needsValue = false;
     if (draft.rows.length === 0) draft.addRow();
     draft.start = start ? parseTime(start) : null;
     draft.end = end
@@ -95,7 +98,7 @@ export class SilenceDraft {
   /** @param {Term[]} terms */
   addTerms(terms, enabled = true) {
     this.rows = this.rows.filter((row) => row.name || row.value);
-    for (const term of terms) {
+    for (const term of terms.map(asServerTerm)) {
       if (term.kind === "label") this.rows.push({ ...term, enabled });
       else this.refused.push(term);
     }
@@ -112,9 +115,9 @@ export class SilenceDraft {
     const terms = typedTerms(row);
     row.isFinished = true;
     if (typingError(row)) return false;
-    Object.assign(row, { name: row.name.trim(), isTyped: false });
+    Object.assign(row, { name: row.name.trim(), isTyped: false, needsValue: true });
     if (!terms) return false;
-    const rows = terms.map(({ name, operator, value }) => ({ name, operator, value, enabled: row.enabled }));
+    const rows = terms.map((term) => ({ ...term, enabled: row.enabled }));
     this.rows.splice(this.rows.indexOf(row), 1, ...rows);
     return true;
   }
@@ -135,12 +138,24 @@ export class SilenceDraft {
 
   /**
    * With those in a label field that has not been left yet: a tap on Save may not leave it.
-   * @returns {Matcher[]}
+   * @returns {Omit<MatcherRow, "enabled">[]}
    */
   get matchers() {
     return this.rows
       .filter((row) => row.enabled && row.name && !typingError(row))
       .flatMap((row) => /** @type {Matcher[] | null} */ (typedTerms(row)) ?? [row]);
+  }
+
+  /** The first name that was typed without a value. As `Word=""` it would narrow nothing. */
+  get bareName() {
+    return this.matchers.find(isBareName)?.name.trim();
+  }
+
+  /** @param {Matcher} matcher what `bareName` stands for */
+  replaceBareName(matcher) {
+    for (const row of [...this.rows]) this.finishTyping(row);
+    const bare = this.matchers.find(isBareName);
+    this.rows = this.rows.map((row) => (row === bare ? { ...matcher, enabled: true } : row));
   }
 
   /** Whether a label field has a matcher that cannot be read. Leaving it out would silence more. */
@@ -159,14 +174,42 @@ export class SilenceDraft {
     return this.start !== null && this.start < now && !isKept ? null : this.start;
   }
 
+  /** The days and the zone of a new series. Empty for a single silence and for an edit. */
+  get newRepetition() {
+    return (!this.id && this.annotation("amserver_repeat")) || "";
+  }
+
   /**
-   * What is still to come: for a silence that has begun, a duration counts from now.
+   * What the fields show. If the start has passed, a duration counts from now, except in a new series.
+   * @param {number} now
+   * @returns {Period}
+   */
+  typedPeriod(now) {
+    const from = this.newRepetition ? (this.start ?? now) : Math.max(this.start ?? now, now);
+    return { from, to: typeof this.end === "number" ? this.end : from + parseDuration(this.end) };
+  }
+
+  /**
+   * What is sent to the server.
+   * @param {number} now
+   * @returns {Period}
+   */
+  savedPeriod(now) {
+    const { from, to } = this.typedPeriod(now);
+    const end = typeof this.end === "number" ? { to } : { duration: to - from };
+    const first =
+      this.newRepetition && this.start !== null && firstOccurrence(this.newRepetition, from, end, now);
+    return first || { from: this.start ?? now, to };
+  }
+
+  /**
+   * What is still to come.
    * @param {number} now
    * @returns {Period}
    */
   period(now) {
-    const from = Math.max(this.start ?? now, now);
-    return { from, to: typeof this.end === "number" ? this.end : from + parseDuration(this.end) };
+    const { from, to } = this.savedPeriod(now);
+    return { from: Math.max(from, now), to };
   }
 
   /**
@@ -182,6 +225,8 @@ export class SilenceDraft {
     else if (this.hasUnreadableRow) problems.matchers = "Correct or remove the matcher that cannot be read.";
     else if (this.rows.some((row) => row.enabled && row.value && !row.name))
       problems.matchers = "A matcher has no label name.";
+    else if (this.bareName)
+      problems.matchers = `${this.bareName} has no value. Enter one, or choose what you mean.`;
     else if (this.matchers.length === 0) problems.matchers = "Add at least one matcher.";
     if (Number.isNaN(from)) problems.start = "Enter a start, or leave it empty for now.";
     else if (Number.isNaN(this.end)) problems.end = "Enter a complete end, or a duration.";
@@ -200,11 +245,12 @@ export class SilenceDraft {
    * @returns {PostableSilence}
    */
   toApi(now) {
+    const { from, to } = this.savedPeriod(now);
     return {
       id: this.id,
       matchers: this.matchers.map(matcherToApi),
-      startsAt: isoTime(this.start ?? now),
-      endsAt: isoTime(this.period(now).to),
+      startsAt: isoTime(from),
+      endsAt: isoTime(to),
       createdBy: this.createdBy.trim(),
       comment: this.comment.trim(),
       annotations: Object.fromEntries(this.annotations.filter(([name]) => name)),
@@ -213,12 +259,22 @@ export class SilenceDraft {
 }
 
 /**
+ * The server runs a silence, so it may have a pattern that the browser cannot run.
+ * @param {Term} term
+ */
+const asServerTerm = (term) => term.forServer ?? term;
+
+/** @param {Omit<MatcherRow, "enabled">} row */
+const isBareName = ({ operator, value, isTyped, needsValue }) =>
+  (isTyped || needsValue) && operator === "=" && !value;
+
+/**
  * What was typed into a row's label field, unless that is a plain name. A name that came from a link or a silence
  * may contain any character, so it is never parsed.
  * @param {MatcherRow} row
  */
 function typedTerms({ name, isTyped }) {
-  const terms = isTyped ? parseFilter(name) : [];
+  const terms = isTyped ? parseFilter(name).map(asServerTerm) : [];
   return terms.every(({ kind }) => kind === "text") ? null : terms;
 }
 

@@ -1,10 +1,11 @@
 // What `silence_policy` has against a silence. A rule that cannot be judged here is left to the server.
 
-import { isRegex } from "../filter/matcher.js";
+import { isRunnable } from "../filter/matcher.js";
+import { compileRegex } from "../filter/regex.js";
 import { formatDuration, parseDuration, SECOND, writeDuration } from "../text/duration.js";
 import { formatNumber, plural } from "../text/words.js";
 import { muteTest } from "./page-labels.js";
-import { pinnedValues, reliableRegex } from "./pins.js";
+import { pinnedValues } from "./pins.js";
 
 /** How far the browser's idea of the server's time may be ahead. */
 const CLOCK_MARGIN = 5 * SECOND;
@@ -50,7 +51,7 @@ export function policyBreaches(policy, draft, alerts, now) {
     });
   if (draft.annotation("amserver_ack")) return breaches;
 
-  const pattern = commentPattern && reliableRegex(commentPattern, false);
+  const pattern = commentPattern && compileRegex(commentPattern, { anchored: false });
   if (pattern && !pattern.test(draft.comment.trim()))
     breaches.push({
       field: "comment",
@@ -73,8 +74,7 @@ export function matcherBreaches({ requireOneOf = [], maxAlerts }, matchers, aler
       field: "matchers",
       text: `Set ${requireOneOf.join(" or ")} to a value, or to a list like a|b (require_one_of).`,
     });
-  const isCountable =
-    matchers.length && matchers.every((one) => !isRegex(one) || reliableRegex(one.value, true));
+  const isCountable = matchers.length && matchers.every(isRunnable);
   if (maxAlerts === undefined || !isCountable) return breaches;
   const matches = muteTest(matchers);
   const count = alerts.filter(({ labels }) => matches(labels)).length;

@@ -1,32 +1,32 @@
 // The links to the silence form that start from alerts, and the form's choices for them.
 
-import { labelsTest, sortMatchers, writeSelector } from "../filter/matcher.js";
+import { isRunnable, labelsTest, sortMatchers, writeSelector } from "../filter/matcher.js";
 import { withQuery } from "./address.js";
 import { unique } from "./collections.js";
 import { leadingGroup, membersOf } from "./groups.js";
+import { muteTest } from "./page-labels.js";
 import { coveringMatchers } from "./selectors.js";
 import { matcherBreaches } from "./silence-policy.js";
 import { areSameMatchers } from "./silence-scope.js";
 
-/**
- * @param {{matchers: Matcher[]}} scope one of the choices for the alert
- * @param {Alert} alert
- */
-export const choiceLink = ({ matchers }, alert) =>
-  withQuery("#/silences/new", { filter: writeSelector(matchers), alert: alert.id });
+/** @type {ListFilter} */
+const UNFILTERED = { matchers: [], hidesAny: () => false };
 
 export class SilencePrefill {
   #data;
-  #narrowLabels;
+  #settings;
+  #filter;
 
   /**
    * @param {{alerts: Alert[], routes: ApiRoute[], policy: ApiSilencePolicy,
    *   permission: import("./permission.js").Permission}} data
-   * @param {string[]} narrowLabels those that begin turned off
+   * @param {Settings} settings
+   * @param {ListFilter} filter
    */
-  constructor(data, narrowLabels) {
+  constructor(data, settings, filter = UNFILTERED) {
     this.#data = data;
-    this.#narrowLabels = narrowLabels;
+    this.#settings = settings;
+    this.#filter = filter;
   }
 
   /**
@@ -40,6 +40,7 @@ export class SilencePrefill {
       unique([alert, ...members]),
       routes,
       (matchers) => matcherBreaches(policy, matchers, alerts).length === 0,
+      { severityLabel: this.#settings.severityLabel, within: this.#within(alert) },
     );
   }
 
@@ -50,13 +51,21 @@ export class SilencePrefill {
    * @param {Matcher[]} matchers
    */
   choicesOfLink(alert, matchers) {
-    const matches = labelsTest(matchers);
+    const matches = labelsTest(matchers.filter(isRunnable));
     const listed = this.choices(
       alert,
       this.#groupOf(alert).filter(({ labels }) => matches(labels)),
     );
     const isOfButton = listed.some((one) => one.id === "group" && areSameMatchers(one.matchers, matchers));
     return isOfButton ? listed : this.choices(alert);
+  }
+
+  /**
+   * @param {{matchers: Matcher[]}} scope one of the choices for the alert
+   * @param {Alert} alert
+   */
+  choiceLink({ matchers }, alert) {
+    return withQuery("#/silences/new", { filter: writeSelector(matchers), ...this.#origin(alert) });
   }
 
   /**
@@ -67,35 +76,59 @@ export class SilencePrefill {
     const { permission } = this.#data;
     const alerts = permission.forOneSilence(wanted);
     const all = sortMatchers(coveringMatchers(alerts));
-    const wide = all.filter(({ name }) => !this.#narrowLabels.includes(name));
+    const wide = all.filter(({ name }) => !this.#settings.narrowLabels.includes(name));
     const on = sortMatchers(permission.pin(wide, alerts));
     const off = all.filter(({ name }) => !on.some((one) => one.name === name));
     return withQuery("#/silences/new", {
       filter: writeSelector(on),
       off: off.length ? writeSelector(off) : null,
-      alert: alerts.length === 1 ? alerts[0].id : null,
+      ...(alerts.length === 1 && this.#origin(alerts[0])),
     });
   }
 
   /**
-   * For their notification group if they are all that fires in it, and else for just these alerts.
+   * For their notification group. It is for just these alerts if there is only one, if they are of several groups, or
+   * if the group's silence would mute a firing alert that the filter hides.
    * @param {Alert[]} wanted at least one of them is the user's own
    */
   groupLink(wanted) {
     const { permission } = this.#data;
     const alerts = permission.forOneSilence(wanted);
-    const chosen = new Set(alerts);
-    const members = wanted.length > 1 ? permission.own(this.#groupOf(alerts[0])) : [];
-    const isGroup =
-      members.filter((alert) => chosen.has(alert)).length === chosen.size &&
-      members.every((alert) => chosen.has(alert) || alert.state !== "firing");
+    const members = new Set(wanted.length > 1 ? this.#groupOf(alerts[0]) : []);
+    const isGroup = alerts.every((alert) => members.has(alert));
     const scope = isGroup && this.choices(alerts[0], alerts).find(({ id }) => id === "group");
-    return scope ? choiceLink(scope, alerts[0]) : this.selectionLink(alerts);
+    if (!scope) return this.selectionLink(alerts);
+    const [chosen, mayMute] = [new Set(alerts), muteTest(scope.matchers.filter(isRunnable))];
+    const others = this.#data.alerts.filter(
+      (one) => one.state === "firing" && !chosen.has(one) && mayMute(one.labels),
+    );
+    return this.#filter.hidesAny(others) ? this.selectionLink(alerts) : this.choiceLink(scope, alerts[0]);
   }
 
-  /** @param {Alert} alert */
+  /**
+   * The parameters from which the form works out its choices.
+   * @param {Alert} alert
+   */
+  #origin(alert) {
+    const within = this.#within(alert);
+    return { alert: alert.id, within: within.length ? writeSelector(within) : null };
+  }
+
+  /**
+   * The matchers of the filter that an alert passes. Its details stay open when the filter hides it.
+   * @param {Alert} alert
+   */
+  #within({ labels }) {
+    return this.#filter.matchers.filter((matcher) => labelsTest([matcher])(labels));
+  }
+
+  /**
+   * As far as the matchers of the filter accept them.
+   * @param {Alert} alert
+   */
   #groupOf(alert) {
     const group = leadingGroup(alert, this.#data.routes);
-    return group ? membersOf(this.#data.alerts, group) : [];
+    const passes = labelsTest(this.#within(alert));
+    return group ? membersOf(this.#data.alerts, group).filter(({ labels }) => passes(labels)) : [];
   }
 }

@@ -8,6 +8,9 @@ import { pickLabels } from "./labels.js";
 import { requiresLabel } from "./pins.js";
 import { pathMatchers } from "./routes.js";
 import { coveringMatchers, valuesMatcher } from "./selectors.js";
+import { DEFAULT_SETTINGS } from "./settings.js";
+
+/** @typedef {{severityLabel?: string, within?: Matcher[]}} GroupLimits `within`: from the filter of the list */
 
 export const ANY_PORT = "(:[0-9]+)?";
 /** A host with an optional port. A URL is none. */
@@ -38,18 +41,44 @@ function hostScopes(labels, isAllowed) {
 }
 
 /**
+ * A warning and its critical stage often have one name, so the names alone would also mute the later page.
+ * `SilenceLink` in the server has the same rule.
+ * @param {Alert[]} alerts
+ * @param {string} severityLabel
+ */
+function severityMatchers(alerts, severityLabel) {
+  const isNeeded =
+    alerts.some(({ labels }) => labelValue(labels, severityLabel)) &&
+    alerts.every(({ severity }) => severity.level !== "critical");
+  return isNeeded ? [valuesMatcher(severityLabel, alerts)] : [];
+}
+
+/**
+ * The labels that make a group. One that it lacks must be absent.
+ * @param {Labels} labels
+ * @param {string[]} groupBy
+ */
+export function groupingMatchers(labels, groupBy) {
+  const absent = groupBy.filter((name) => name !== "..." && !labelValue(labels, name));
+  return [...equalMatchers(labels), ...absent.map((name) => oneOf(name, [""]))];
+}
+
+/**
  * These alerts of one group, and those of the same names that join it later, such as that of a replacement pod.
  * @param {Alert[]} alerts
  * @param {ApiRoute[]} routes by id
+ * @param {GroupLimits} limits
  */
-function groupMatchers(alerts, routes) {
+function groupMatchers(alerts, routes, { severityLabel = DEFAULT_SETTINGS.severityLabel, within = [] }) {
   const { route, labels = {} } = leadingGroup(alerts[0], routes) ?? {};
-  const groupBy = route === undefined ? [] : (routes[route]?.groupBy ?? []);
-  const absent = groupBy.filter((name) => name !== "..." && !labelValue(labels, name));
-  const own = [...equalMatchers(labels), ...absent.map((name) => oneOf(name, [""]))];
+  const own = groupingMatchers(labels, route === undefined ? [] : (routes[route]?.groupBy ?? []));
   // Group labels alone would also match alerts that take another route.
-  const ofRoute = pathMatchers(routes, route).filter(({ name }) => !own.some((one) => one.name === name));
-  const all = [valuesMatcher("alertname", alerts), ...own, ...ofRoute];
+  const further = [
+    ...severityMatchers(alerts, severityLabel),
+    ...pathMatchers(routes, route),
+    ...within,
+  ].filter(({ name }) => !own.some((one) => one.name === name));
+  const all = [valuesMatcher("alertname", alerts), ...own, ...further];
   return [...new Map(all.map((matcher) => [writeMatcher(matcher), matcher])).values()];
 }
 
@@ -59,13 +88,14 @@ function groupMatchers(alerts, routes) {
  * @param {Alert[]} members the alert to start from, and then the others of its group
  * @param {ApiRoute[]} routes by id
  * @param {(matchers: Matcher[]) => boolean} isAllowed whether the user may silence every port of a host
+ * @param {GroupLimits} limits
  */
-export function scopesOf(members, routes, isAllowed = () => true) {
+export function scopesOf(members, routes, isAllowed = () => true, limits = {}) {
   const alerts = members.slice(0, 1);
   const scopes = [
     { id: "alert", label: "This alert", alerts, matchers: coveringMatchers(alerts) },
     ...hostScopes(alerts[0].labels, isAllowed).map((scope) => ({ ...scope, alerts })),
-    { id: "group", label: "Its group", alerts: members, matchers: groupMatchers(members, routes) },
+    { id: "group", label: "Its group", alerts: members, matchers: groupMatchers(members, routes, limits) },
     { id: "name", label: "All of this name", alerts, matchers: [valuesMatcher("alertname", alerts)] },
   ];
   return scopes.filter(({ matchers }) => matchers.some(requiresLabel));

@@ -3,17 +3,10 @@
 import { isNegative, isRegex, labelsTest, matcherFromApi, writeMatcher } from "../filter/matcher.js";
 import { unescapeRegex } from "../filter/regex.js";
 import { formatDuration, SECOND } from "../text/duration.js";
-import {
-  capitalize,
-  isolateText,
-  joinPresent,
-  listWords,
-  plural,
-  shortenMiddle,
-  splitList,
-} from "../text/words.js";
+import { capitalize, isolateText, joinPresent, listWords, plural, shortenMiddle } from "../text/words.js";
 import { unique } from "./collections.js";
 import { muteTest } from "./page-labels.js";
+import { parseRepetition } from "./repetition.js";
 
 /** The comments that the interface, amtool, links and buttons give an acknowledgement if the user writes none. */
 const DEFAULT_ACK_COMMENTS = [
@@ -184,12 +177,6 @@ export class Silence {
 /** @param {Matcher} matcher */
 const matchesShifts = ({ name, operator }) =>
   operator === "=" && (name === "amserver_on_call" || name === "amserver_member");
-
-/** Reads "tue,thursday Europe/Berlin". */
-export function parseRepetition(text = "") {
-  const [days = "", zone = "UTC"] = splitList(text, " ");
-  return { days: splitList(days.toLowerCase()).map((day) => day.slice(0, 3)), zone };
-}
 
 /**
  * Finds the silences that match a label set, without trying each of thousands.

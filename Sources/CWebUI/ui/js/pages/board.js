@@ -93,7 +93,8 @@ function boardProblem(terms) {
   const invalid = terms.find((term) => term.error);
   if (connection.outage)
     return `No answer from the server. This data is from ${calendar.moment(connection.updatedAt)}.`;
-  if (invalid) return `The filter ${invalid.value} is not valid: ${invalid.error}.`;
+  if (invalid)
+    return `The filter ${invalid.value} is not ${invalid.forServer ? "supported" : "valid"}: ${invalid.error}.`;
   return (
     settings.watchdog &&
     !store.watchdog &&

@@ -5,6 +5,7 @@ import { pageAboutAlert } from "../../actions/pages.js";
 import {
   acknowledgeButton,
   linkButtons,
+  listPrefill,
   noteIfForeign,
   silenceButton,
 } from "../../components/alert-buttons.js";
@@ -35,7 +36,6 @@ import { groupTitle, orderedLabels } from "../../model/labels.js";
 import { textsOf } from "../../model/lines.js";
 import { isManualPage, PAGE_ID_LABEL, withoutBorrowed } from "../../model/page-labels.js";
 import { describeRecord } from "../../model/records.js";
-import { choiceLink } from "../../model/silence-prefill.js";
 import { storiesOf } from "../../model/story.js";
 import { formatDuration } from "../../text/duration.js";
 import { joinPresent } from "../../text/words.js";
@@ -204,7 +204,12 @@ function actionButtons(alert, facts) {
     .own(members)
     .some((other) => other !== alert && other.state === "firing");
   const host =
-    isOwn && !isManualPage(alert.labels) && store.prefill.choices(alert, []).find(({ id }) => id === "host");
+    isOwn &&
+    !isManualPage(alert.labels) &&
+    store
+      .prefill()
+      .choices(alert, [])
+      .find(({ id }) => id === "host");
   const pageId = alert.labels[PAGE_ID_LABEL];
   return [
     h(
@@ -218,7 +223,8 @@ function actionButtons(alert, facts) {
         }),
       escalateButton([alert], facts.groups),
       silenceButton([alert]),
-      host && button(host.label.replace("This", "Silence"), () => navigate(choiceLink(host, alert))),
+      host &&
+        button(host.label.replace("This", "Silence"), () => navigate(listPrefill().choiceLink(host, alert))),
       facts.isResolvable && resolveButton(alert),
       store.canPage && pageId && button("Show delivery", () => followPage(pageId)),
       store.canPage && button("Page another team", () => pageAboutAlert(alert)),

@@ -14,6 +14,7 @@ import { isNarrow, isPhone, widestName } from "../../dom/layout.js";
 import { clamp, Memo, memoize } from "../../model/collections.js";
 import { currentEpisode } from "../../model/episodes.js";
 import { groupTitle, labelsKey, labelsText, pickLabels } from "../../model/labels.js";
+import { groupingMatchers } from "../../model/silence-scope.js";
 import { MINUTE } from "../../text/duration.js";
 import { formatNumber, joinPresent, plural } from "../../text/words.js";
 import { labelLine } from "./label-line.js";
@@ -137,13 +138,13 @@ function groupHeader(list, group) {
  * The keyboard has `A` and `X` for them, so the list stays one stop for Tab.
  * @param {Group} group
  */
-function groupButtons({ alerts, worst }) {
+function groupButtons({ alerts, worst, labels, groupBy }) {
   if (severityScale.isRoutine(worst.labels) || worst.state === "resolved") return null;
   const firing = alerts.filter(({ state }) => state !== "resolved");
   return h(
     "div.group-buttons",
     acknowledgeButton(firing, { tabindex: -1, class: [!worst.isUrgent && "bare"] }),
-    silenceButton(firing, { tabindex: -1, class: "bare" }),
+    silenceButton(firing, groupingMatchers(labels, groupBy ?? []), { tabindex: -1, class: "bare" }),
   );
 }
 

@@ -4,7 +4,7 @@ import { acknowledge, alertUrl } from "../../actions/alerts.js";
 import { copyText } from "../../actions/clipboard.js";
 import { extendSilences } from "../../actions/silences.js";
 import { acknowledgeFoundButton } from "../../components/acknowledge-all.js";
-import { noteIfForeign } from "../../components/alert-buttons.js";
+import { listPrefill, noteIfForeign } from "../../components/alert-buttons.js";
 import { emptyState } from "../../components/content.js";
 import { button, selectionBar, textButton } from "../../components/controls.js";
 import { FilterBox } from "../../components/filter-box.js";
@@ -141,7 +141,7 @@ export class AlertsPage {
 
   #silence() {
     const { targets } = this.#list;
-    if (store.permission.forOneSilence(targets).length) navigate(store.prefill.selectionLink(targets));
+    if (store.permission.forOneSilence(targets).length) navigate(listPrefill().selectionLink(targets));
     else if (targets.length) showToast(store.permission.explanation);
   }
 

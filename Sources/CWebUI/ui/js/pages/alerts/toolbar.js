@@ -1,5 +1,6 @@
 // The controls above the list: states, layout, order and grouping.
 
+import { listPrefill } from "../../components/alert-buttons.js";
 import { button, choice, icon } from "../../components/controls.js";
 import { askForText, menuButton } from "../../components/dialog.js";
 import { filterTerms } from "../../components/filter-chips.js";
@@ -82,7 +83,7 @@ export function silenceTheseButton(typed, shown) {
   const link = () =>
     isOfLabels
       ? withQuery("#/silences/new", { filter: writeSelector(store.permission.pin(terms, own)) })
-      : store.prefill.selectionLink(own);
+      : listPrefill().selectionLink(own);
   return own.length > 0 && button("Silence these", () => navigate(link()));
 }
 

@@ -92,7 +92,7 @@ export function sentGroupView(group, receiver, lines) {
       "div.actions.handle",
       acknowledgeButton(alerts, { class: [alerts[0]?.isUrgent && !isUnsent(group, receiver) && "main"] }),
       escalateButton(alerts, group.state ? [group.state] : []),
-      silenceButton(alerts),
+      silenceButton(alerts, equalMatchers(labels)),
       linkButtons(first.annotations),
     ),
     noteIfForeign(alerts),

@@ -7,13 +7,11 @@ import { calendar, settings } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { focusOn } from "../../dom/render.js";
-import { parseRepetition } from "../../model/silence.js";
+import { describeRepetition, parseRepetition, REPEAT_DAYS } from "../../model/repetition.js";
 import { endPresets } from "../../model/silence-draft.js";
 import { presetsWithin } from "../../model/silence-policy.js";
 import { MINUTE, writeDuration } from "../../text/duration.js";
 import { capitalize, joinPresent } from "../../text/words.js";
-
-const DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
 /** @param {SilenceDraft} draft */
 export function presetButtons(draft) {
@@ -35,7 +33,7 @@ export function presetButtons(draft) {
  * @param {(id: string) => Props} field
  */
 export function timeFields(draft, field) {
-  const { from, to } = draft.period(now());
+  const { from, to } = draft.typedPeriod(now());
   /** @param {string | number} end */
   const setEnd = (end) => {
     draft.end = end;
@@ -50,11 +48,20 @@ export function timeFields(draft, field) {
     draft.start = time;
   };
   const start = draft.effectiveStart(now(), store.silencesById.get(draft.id ?? ""));
+  /**
+   * An earlier hour of today is shown as now. It returns with the focus, because its day may be typed next.
+   * @param {FieldEvent} event
+   */
+  const onfocus = ({ target }) => {
+    if (start === null && !draft.id && draft.start !== null && draft.start >= calendar.dayAt(now(), 0))
+      target.value = calendar.toField(draft.start);
+  };
+  const series = describeRepetition(draft.newRepetition, draft.savedPeriod(now()), calendar);
   const remaining = to > from ? writeDuration(Math.ceil((to - from) / MINUTE) * MINUTE) : "";
   return [
     h(
       "div.times",
-      labelled("Start", dateField(start ?? now(), setStart, field("start"))),
+      labelled("Start", dateField(start ?? now(), setStart, { ...field("start"), onfocus })),
       labelled(
         "Duration",
         h("input.field", {
@@ -65,12 +72,15 @@ export function timeFields(draft, field) {
       ),
       labelled("End", dateField(to, setEndTime, field("end"))),
     ),
+    // A series keeps the room of this line, or the days would move after the first of them is chosen.
     h(
       "p.small.faint",
-      start === null && "Starts when you save. ",
+      { style: { visibility: series ? "hidden" : undefined } },
+      (series ? from <= now() : start === null) && "Starts when you save. ",
       Number.isFinite(to) && `Ends ${calendar.full(to)}.`,
     ),
     store.has("ack") && !draft.annotation("amserver_ack") && scheduleFields(draft),
+    series && h("p.series", { role: "status" }, series),
   ];
 }
 
@@ -83,7 +93,7 @@ function scheduleFields(draft) {
   const { days, zone } = parseRepetition(draft.annotation("amserver_repeat"));
   /** @param {string} toggled */
   const toggleDay = (toggled) => {
-    const chosen = DAYS.filter((day) => days.includes(day) !== (day === toggled)).join();
+    const chosen = REPEAT_DAYS.filter((day) => days.includes(day) !== (day === toggled)).join();
     draft.setAnnotation("amserver_repeat", chosen && `${chosen} ${days.length ? zone : calendar.zoneName}`);
   };
   const edited = store.silencesById.get(draft.id ?? "");
@@ -96,7 +106,7 @@ function scheduleFields(draft) {
         "div.presets",
         { role: "group", "aria-label": "Repeat on" },
         h("span", "Repeat on"),
-        DAYS.map((day) =>
+        REPEAT_DAYS.map((day) =>
           button(capitalize(day), () => toggleDay(day), { "aria-pressed": days.includes(day) }),
         ),
       ),

@@ -13,7 +13,15 @@ import { openDialog } from "../../components/dialog.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { focusOn } from "../../dom/render.js";
-import { isNegative, labelsTest, OPERATORS, oneOf, valueTest } from "../../filter/matcher.js";
+import {
+  isNegative,
+  isRunnable,
+  labelsTest,
+  OPERATORS,
+  oneOf,
+  valueTest,
+  writeMatcher,
+} from "../../filter/matcher.js";
 import { parseFilter } from "../../filter/parse.js";
 import { frequentNames, frequentValues } from "../../filter/suggest.js";
 import { negateTerm, writeTerm } from "../../filter/terms.js";
@@ -81,6 +89,35 @@ export function matcherFields(draft, field) {
 }
 
 /**
+ * The two things that a name without a value can mean.
+ * @param {SilenceDraft} draft
+ */
+export function bareNameChoices(draft) {
+  const name = draft.bareName;
+  if (!name) return null;
+  /**
+   * @param {Matcher} matcher
+   * @param {string} meaning
+   */
+  const offer = (matcher, meaning) => {
+    const onclick = () => {
+      draft.replaceBareName(matcher);
+      focusOn("matchers");
+    };
+    return h(
+      "p.matchers",
+      h("span", meaning),
+      h("button.chip", { type: "button", onclick }, h("span", writeMatcher(matcher))),
+    );
+  };
+  return h(
+    "div.stack",
+    offer(oneOf("alertname", [name]), "Alerts of this name:"),
+    offer(oneOf(name, [""]), "Alerts without this label:"),
+  );
+}
+
+/**
  * @param {SilenceDraft} draft
  * @param {number} index
  */
@@ -88,12 +125,14 @@ function matcherRow(draft, index) {
   const row = draft.rows[index];
   const name = row.name || `matcher ${index + 1}`;
   const matches = labelsTest([row]);
-  const plain = { autocapitalize: "off", spellcheck: "false" };
+  // Without a form, a field cannot submit one. Android's Enter may count as composing, and then `onRowKey` misses it.
+  const plain = { autocapitalize: "off", spellcheck: "false", form: "" };
   return h(
     "div.matcher",
     { class: [!row.enabled && "off"], onkeydown: (event) => onRowKey(event, draft, index) },
     checkbox({
       "aria-label": `Use ${name}`,
+      form: "",
       checked: row.enabled,
       onchange: ({ target }) => {
         row.enabled = target.checked;
@@ -146,7 +185,9 @@ function matcherRow(draft, index) {
     h(
       "span.small.faint.right",
       { title: "What this matcher alone matches" },
-      row.name && plural(store.alerts.filter(({ labels }) => matches(labels)).length, "alert"),
+      row.name &&
+        isRunnable(row) &&
+        plural(store.alerts.filter(({ labels }) => matches(labels)).length, "alert"),
     ),
     iconButton("close", `Remove ${name}`, () => draft.rows.splice(index, 1)),
   );
@@ -159,7 +200,7 @@ function matcherRow(draft, index) {
  * @param {number} index
  */
 function onRowKey(event, draft, index) {
-  if (event.key !== "Enter" || event.isComposing || event.target instanceof HTMLButtonElement) return;
+  if (event.key !== "Enter" || event.target instanceof HTMLButtonElement) return;
   event.preventDefault();
   if (event.target !== document.getElementById(`name-${index}`)) return;
   const row = draft.rows[index];

@@ -20,6 +20,7 @@ import { formatDuration, SECOND } from "../../text/duration.js";
 import { messageOf } from "../../text/words.js";
 import { withSilence } from "../silences/lookup.js";
 import { annotationFields, presetButtons, reasonFields, timeFields } from "./fields.js";
+import { bareNameChoices } from "./matchers.js";
 import { SilencePreview } from "./preview.js";
 import { objectionNotes, objectionsTo, obstaclesTo } from "./rules.js";
 import { ScopeFields } from "./scope.js";
@@ -81,7 +82,7 @@ export class SilenceFormPage {
         h(
           "div.form",
           edited && occurrenceNote([edited], "This changes"),
-          this.#problemList(problems),
+          this.#problemList(problems, draft),
           Object.entries(parts).map(([legend, fields]) =>
             h("fieldset", h("legend", legend), h("div.stack", fields)),
           ),
@@ -103,15 +104,19 @@ export class SilenceFormPage {
     ];
   }
 
-  /** @param {Record<string, string>} problems */
-  #problemList(problems) {
-    const lines = Object.entries(problems).map(([id, text]) =>
+  /**
+   * @param {Record<string, string>} problems
+   * @param {SilenceDraft} draft
+   */
+  #problemList(problems, draft) {
+    const lines = Object.entries(problems).map(([id, text]) => [
       h(
         "p",
         { id: `${id}-problem` },
         textButton(text, () => focusOn(id)),
       ),
-    );
+      id === "matchers" && bareNameChoices(draft),
+    ]);
     return (
       (lines.length > 0 || this.#refusal) &&
       h(
@@ -151,7 +156,11 @@ const settingsWithinPolicy = () => ({
  * " from Sat 02:00" for a silence that starts later, so that a wrong start is seen.
  * @param {SilenceDraft} draft
  */
-const laterStart = ({ start }) => (start !== null && start > now() ? ` from ${calendar.moment(start)}` : "");
+function laterStart(draft) {
+  const time = now();
+  const { from } = draft.period(time);
+  return from > time ? ` from ${calendar.moment(from)}` : "";
+}
 
 /** @param {SilenceDraft} draft */
 function saveLabel(draft) {

@@ -10,8 +10,8 @@ import { settings, severityScale } from "../../data/preferences.js";
 import { Query } from "../../data/query.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
-import { isRegex, matcherToApi, writeSelector } from "../../filter/matcher.js";
-import { compileRegex } from "../../filter/regex.js";
+import { isRegex, isRunnable, matcherToApi, writeSelector } from "../../filter/matcher.js";
+import { isMalformedRegex } from "../../filter/regex.js";
 import { frequentValues } from "../../filter/suggest.js";
 import { STATES } from "../../model/alert.js";
 import { muteTest } from "../../model/page-labels.js";
@@ -47,11 +47,14 @@ export class SilencePreview {
   view(draft) {
     const obstacle = whyNoPreview(draft);
     const matchers = obstacle ? [] : draft.matchers;
-    const matches = muteTest(matchers);
-    const matched = obstacle ? [] : store.alerts.filter(({ labels }) => matches(labels));
+    const answer = obstacle ? undefined : this.#query.read({ matchers, total: store.alerts.length });
+    const preview = answer ?? this.#query.latest;
+    const matched = obstacle ? [] : previewedAlerts(matchers, answer);
     [this.caution, this.summary] = [null, ""];
     return [
-      obstacle ? unavailable(obstacle) : this.#current(draft, matched),
+      obstacle || !preview
+        ? unavailable(obstacle || this.#query.error || "Loading…")
+        : this.#current(draft, preview, matched),
       // An acknowledgement does not apply to alerts that start later.
       this.#recent.view(draft.annotation("amserver_ack") ? [] : matchers, matched),
     ];
@@ -59,13 +62,12 @@ export class SilencePreview {
 
   /**
    * @param {SilenceDraft} draft
+   * @param {ApiPreview} preview
    * @param {Alert[]} matched by priority
    */
-  #current(draft, matched) {
+  #current(draft, preview, matched) {
     const { matchers } = draft;
-    const preview = this.#query.read({ matchers, total: store.alerts.length }) ?? this.#query.latest;
-    if (!preview) return unavailable(this.#query.error || "Loading…");
-
+    const isComplete = matchers.every(isRunnable) || matched.length === preview.count;
     this.summary = plural(preview.count, "alert");
     const { from, to } = draft.period(now());
     const alerts = matched.toSorted((a, b) => a.severity.rank - b.severity.rank).slice(0, this.#limit);
@@ -90,7 +92,7 @@ export class SilencePreview {
       cautions,
       alertLines(alerts, { target: "_blank" }),
       matched.length > alerts.length && this.#showMore(matchers),
-      preview.count > 1 && differences(preview, matched),
+      preview.count > 1 && isComplete && differences(preview, matched),
     ];
   }
 
@@ -106,6 +108,18 @@ export class SilencePreview {
       this.#limit = MOST_PREVIEWED;
     });
   }
+}
+
+/**
+ * By priority. If the browser cannot run a pattern, they are those that the server has listed.
+ * @param {Matcher[]} matchers
+ * @param {ApiPreview | undefined} preview
+ */
+function previewedAlerts(matchers, preview) {
+  const matches = muteTest(matchers);
+  if (matchers.every(isRunnable)) return store.alerts.filter(({ labels }) => matches(labels));
+  const listed = new Set(preview?.alerts?.map(({ fingerprint }) => fingerprint));
+  return store.alerts.filter(({ id }) => listed.has(id));
 }
 
 /**
@@ -136,12 +150,14 @@ function differences({ differingLabels }, matched) {
 
 /** @param {SilenceDraft} draft */
 function whyNoPreview({ matchers, refused, hasUnreadableRow }) {
-  const invalid = matchers.find((matcher) => isRegex(matcher) && !compileRegex(matcher.value));
+  const invalid = matchers.find((matcher) => isRegex(matcher) && isMalformedRegex(matcher.value));
   if (refused.length) return "Remove the parts in red first.";
   if (hasUnreadableRow) return "Complete the matcher in the label field.";
   if (matchers.length === 0) return "Add a matcher to see which alerts it silences.";
   if (explainUnbounded(matchers)) return "At least one matcher must not accept an empty value.";
-  return invalid ? `The value of ${invalid.name} is not a regular expression.` : "";
+  if (invalid) return `The value of ${invalid.name} is not a regular expression.`;
+  const isCountable = store.has("preview") || matchers.every(isRunnable);
+  return isCountable ? "" : "The browser cannot run one of the patterns. You can still save the silence.";
 }
 
 /** @param {string} reason */
@@ -157,12 +173,11 @@ async function fetchPreview({ matchers }) {
   /** @type {ApiPreview} */
   const preview = await postJson(`${API_OWN}/silences/preview`, {
     matchers: matchers.map(matcherToApi),
-    limit: 0,
+    limit: matchers.every(isRunnable) ? 0 : MOST_PREVIEWED,
     severityLabel: settings.severityLabel,
   });
   // The API counts acknowledged alerts as silenced.
-  const matches = muteTest(matchers);
-  const held = store.firing.filter((alert) => alert.acknowledgement && matches(alert.labels)).length;
+  const held = previewedAlerts(matchers, preview).filter((alert) => alert.acknowledgement).length;
   preview.byState.silenced = Math.max(0, preview.byState.silenced - held);
   return preview;
 }

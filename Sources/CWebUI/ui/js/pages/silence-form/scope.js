@@ -3,10 +3,12 @@
 import { choice, textButton } from "../../components/controls.js";
 import { wholeLine } from "../../components/line.js";
 import { address } from "../../data/navigation.js";
+import { settings } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { isPhone } from "../../dom/layout.js";
-import { equalMatchers } from "../../filter/matcher.js";
+import { equalMatchers, isRunnable } from "../../filter/matcher.js";
+import { parseFilter } from "../../filter/parse.js";
 import { muteTest } from "../../model/page-labels.js";
 import { describeReach, explainUnbounded } from "../../model/silence-reach.js";
 import { areSameMatchers } from "../../model/silence-scope.js";
@@ -36,7 +38,8 @@ export class ScopeFields {
         store.alerts
           .filter(({ labels }) => Object.keys(labels).length === rows.length)
           .find(({ labels }) => areSameMatchers(equalMatchers(labels), rows)));
-    this.#scopes = this.#alert ? store.prefill.choicesOfLink(this.#alert, matchers) : [];
+    const within = address.query.getAll("within").flatMap(parseFilter);
+    this.#scopes = this.#alert ? store.prefill(within).choicesOfLink(this.#alert, matchers) : [];
     if (this.#alert && refused.length === 0) draft.choose(matchers, this.#alert.labels);
     if (matchers.length === 0 || refused.length) this.#detail = "rows";
     else this.#detail = isPhone() && draft.rows.length > FEW_CHIPS ? "summary" : "chips";
@@ -47,10 +50,12 @@ export class ScopeFields {
   /** @param {(id: string) => Props} field */
   view(field) {
     const { matchers, refused, hasUnreadableRow } = this.#draft;
-    const matches = muteTest(matchers);
+    const matches = muteTest(matchers.filter(isRunnable));
     const matched = store.alerts.filter(({ labels }) => matches(labels));
     // Each matcher is incomplete while it is typed, and without any sentence its row would jump.
-    const sentence = hasUnreadableRow ? "One matcher is incomplete." : describeReach(matchers, matched);
+    const sentence = hasUnreadableRow
+      ? "One matcher is incomplete."
+      : describeReach(matchers, matched, settings.severityLabel);
     const reach = matchers.length > 0 && refused.length === 0 && sentence;
     // A row that is being typed has no value yet, which needs no explanation.
     const unbounded = this.#detail !== "rows" && explainUnbounded(matchers);

@@ -13,7 +13,7 @@ import { calendar } from "../../data/preferences.js";
 import { Query } from "../../data/query.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
-import { writeSelector } from "../../filter/matcher.js";
+import { isRunnable, writeSelector } from "../../filter/matcher.js";
 import { withQuery } from "../../model/address.js";
 import { describeRecord } from "../../model/records.js";
 import { formatDuration, HOUR } from "../../text/duration.js";
@@ -99,6 +99,12 @@ function facts({ id, raw, matchers, startsAt, endsAt }) {
 
 /** @param {Silence} silence */
 function matchingAlerts(silence) {
+  const isKnown = silence.matchers.every(isRunnable);
+  if (!isKnown && silence.state !== "active")
+    return h(
+      "p.panel.result.soft",
+      "The browser cannot run one of its patterns, so it cannot list the alerts.",
+    );
   const alerts = store.alertsOf(silence);
   const filter = writeSelector(silence.matchers);
   const resolved =
@@ -109,8 +115,10 @@ function matchingAlerts(silence) {
     { "aria-label": "Matching alerts" },
     h("h2", `${silence.state === "active" ? "Mutes" : "Would mute"} ${plural(alerts.length, "alert")}`),
     alertLines(alerts.slice(0, MOST_ALERTS)),
-    alerts.length > MOST_ALERTS && h("a.link", { href: alertsLink(filter) }, "Show all"),
-    resolved > 0 &&
+    alerts.length > MOST_ALERTS &&
+      h("a.link", { href: alertsLink(isKnown ? filter : `@silenced-by=${silence.id}`) }, "Show all"),
+    isKnown &&
+      resolved > 0 &&
       h(
         "a.link",
         { href: withQuery("#/history", { filter }) },
