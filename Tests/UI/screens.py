@@ -30,7 +30,7 @@ def shop_subjects(shop: Deployment) -> Subjects:
         silence_id=shop.silences("Backup")[0]["id"],
         silence_form_query=(
             "filter=alertname=NodeFilesystemAlmostOutOfSpace,cluster=prod-eu-1,namespace=monitoring"
-            f"&alert={shop.fingerprint(mountpoint='/var/log')}"
+            f",severity=warning&alert={shop.fingerprint(mountpoint='/var/log')}"
         ),
         route_labels="severity=critical,team=db",
     )
